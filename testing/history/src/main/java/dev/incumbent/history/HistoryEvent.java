@@ -1,6 +1,7 @@
 package dev.incumbent.history;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -183,6 +184,21 @@ public sealed interface HistoryEvent {
       implements HistoryEvent {
     public Disturbed {
       whose = List.copyOf(whose);
+    }
+  }
+
+  /**
+   * An interval in which a fault left the coordinator a working majority. A candidate that the
+   * fault did not hit keeps its leaderships, unless the coordinator was out of its reach for too
+   * long (L-3).
+   *
+   * @param remainingNanos for each candidate, the least time that its lease has left when a gap
+   *     starts
+   */
+  record Failover(String what, Map<String, Long> remainingNanos, long fromNanos, long toNanos)
+      implements HistoryEvent {
+    public Failover {
+      remainingNanos = Map.copyOf(remainingNanos);
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ class HistoryFileTest {
           new HistoryEvent.NoQuorum(18, 19, 20),
           new HistoryEvent.Stopped("p", 17, 18),
           new HistoryEvent.Disturbed("pause of c1", List.of("c1"), 17, 18),
+          new HistoryEvent.Failover("crash of n1", Map.of("c1", 19L), 17, 18),
           new HistoryEvent.Silent("c1.1", 17, 18),
           new HistoryEvent.HandoverAsked("e", 17),
           new HistoryEvent.Ran("p", "e", 2, true, 30, 17, 18),

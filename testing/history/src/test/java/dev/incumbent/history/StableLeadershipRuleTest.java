@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Checks which events count as a cause for the end of a leadership. */
@@ -76,6 +77,56 @@ class StableLeadershipRuleTest {
 
   private static HistoryEvent silent(String who) {
     return new HistoryEvent.Silent(who, SEEN - 3 * SECOND, SEEN - 2 * SECOND);
+  }
+
+  @Test
+  void i12_acceptsAnAbandonmentThatEndsATtlAfterTheOtherEnds() {
+    HistoryEvent stall = new HistoryEvent.Silent("c1.1", SEEN - 9 * SECOND, SEEN - 8 * SECOND);
+    assertThat(rules("abandoned", stall)).isEmpty();
+    assertThat(rules("expired", stall)).containsExactly("I12");
+    assertThat(rules("abandoned", new HistoryEvent.Silent("c1.1", 0, SEEN - 11 * SECOND)))
+        .containsExactly("I12");
+  }
+
+  @Test
+  void l3_detectsAnEndAfterAFailoverThatIsShorterThanTheLease() {
+    assertThat(violations("expired", failover("c1.1", 4, 3)))
+        .singleElement()
+        .asString()
+        .contains("L-3", "during crash of n1", "3000 ms");
+  }
+
+  @Test
+  void l3_acceptsAnEndAfterAGapThatOutlastsTheLease() {
+    assertThat(rules("expired", failover("c1.1", 3, 3))).isEmpty();
+  }
+
+  @Test
+  void l3_acceptsASuspicionOnlyAfterAGapOfTwoSeconds() {
+    assertThat(rules("silent", failover("c1.1", 4, 2))).isEmpty();
+    assertThat(rules("silent", failover("c1.1", 4, 1))).containsExactly("L-3");
+  }
+
+  @Test
+  void l3_judgesAHolderThatDoesNotReadByTheGapsOfOthers() {
+    assertThat(rules("expired", failover("c3.1", 3, 3))).isEmpty();
+    assertThat(rules("expired", failover("c3.1", 4, 3))).containsExactly("L-3");
+  }
+
+  /** The Raft leader crashes 5 s before the end is seen, and a process reads ten times a second. */
+  private static HistoryEvent[] failover(String reader, int leaseSeconds, int gapSeconds) {
+    long crash = SEEN - 5 * SECOND;
+    List<HistoryEvent> events = new ArrayList<>();
+    events.add(new HistoryEvent.RaftTerm("n1:1", 1, true));
+    events.add(new HistoryEvent.Silent("n1:1", crash, SEEN));
+    events.add(
+        new HistoryEvent.Failover(
+            "crash of n1", Map.of("c1", leaseSeconds * SECOND), crash, SEEN + 1));
+    for (long at = crash - SECOND; at <= SEEN + SECOND; at += SECOND / 10) {
+      boolean served = at <= crash || at >= crash + gapSeconds * SECOND;
+      events.add(new HistoryEvent.Read(reader, "kv", at, at, served, 1));
+    }
+    return events.toArray(HistoryEvent[]::new);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.incumbent.hosts.LabUnavailableException;
 import dev.incumbent.lab.faults.fault.Fault;
 import dev.incumbent.lab.faults.fault.FaultKinds;
 import dev.incumbent.lab.faults.machine.Postgres;
+import dev.incumbent.lease.LeaseTimings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,11 +148,25 @@ public final class FaultsRun {
         f -> affected.put(f.kind() + " of " + f.fault().target(), f.fault().affectedCandidates()));
     long healed = System.nanoTime();
     long waited = cluster.nodesWaitedNanos();
-    long recoveryMillis = new Recovery(recorder, config.ttl()).awaitAfter(affected, startNanos);
+    long recoveryMillis =
+        new Recovery(recorder, config.ttl())
+            .awaitAfter(affected, remainingLeases(cluster), startNanos);
     if (recoveryMillis < 0) {
       reportStarvation(cluster.nodesWaitedNanos() - waited, System.nanoTime() - healed);
     }
     return recoveryMillis;
+  }
+
+  /** A lease is shortest just before its renewal, and {@code run} stops a grace period early. */
+  private Map<String, Long> remainingLeases(LabCluster cluster) {
+    LeaseTimings timings = LeaseTimings.ofTtl(config.ttl());
+    long nanos = timings.deadlineNanos(-timings.renewal().toNanos());
+    Map<String, Long> remaining = new TreeMap<>();
+    cluster.candidates().forEach(it -> remaining.put(it.toString(), nanos));
+    cluster
+        .runners()
+        .forEach(it -> remaining.put(it.toString(), nanos - RunCandidates.GRACE.toNanos()));
+    return remaining;
   }
 
   /** Helps to distinguish an overloaded machine from nodes that cannot elect a leader. */

@@ -26,10 +26,13 @@ record Recovery(RunRecorder recorder, Duration ttl) {
    * Waits for a write after faults were healed.
    *
    * @param affected for each fault, the candidates that may lose their leaderships
+   * @param remainingNanos for each candidate, the least time that its lease has left
    * @param startNanos when the first fault was injected
    * @return the milliseconds until a write was acknowledged; -1 if none was
    */
-  long awaitAfter(Map<String, List<String>> affected, long startNanos) throws InterruptedException {
+  long awaitAfter(
+      Map<String, List<String>> affected, Map<String, Long> remainingNanos, long startNanos)
+      throws InterruptedException {
     long recoveryMillis = awaitWrite(bound());
     // Counts from the first write, not from healing: a restarted node replays its log before it
     // times any lease.
@@ -37,6 +40,10 @@ record Recovery(RunRecorder recorder, Duration ttl) {
     affected.forEach(
         (fault, candidates) ->
             recorder.add(new HistoryEvent.Disturbed(fault, candidates, startNanos, settledNanos)));
+    if (affected.values().stream().noneMatch(candidates -> candidates.contains("*"))) {
+      String faults = String.join(" and ", affected.keySet());
+      recorder.add(new HistoryEvent.Failover(faults, remainingNanos, startNanos, settledNanos));
+    }
     return recoveryMillis;
   }
 

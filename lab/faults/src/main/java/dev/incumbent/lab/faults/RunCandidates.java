@@ -25,7 +25,7 @@ final class RunCandidates {
   static final String ELECTION = "command";
 
   private static final String SCRIPT = "command.pl";
-  private static final String GRACE = "300ms";
+  static final Duration GRACE = Duration.ofMillis(300);
 
   private final Path directory;
   private final Path script;
@@ -60,7 +60,7 @@ final class RunCandidates {
         "--ttl",
         ttl.toMillis() + "ms",
         "--grace",
-        GRACE,
+        GRACE.toMillis() + "ms",
         "--",
         "perl",
         script.toString(),

@@ -25,7 +25,8 @@ class RecoveryTest {
       Recovery recovery = new Recovery(recorder, TTL);
       long startNanos = System.nanoTime();
       FutureTask<Long> recoveryMillis =
-          new FutureTask<>(() -> recovery.awaitAfter(Map.of("a crash", List.of("c1")), startNanos));
+          new FutureTask<>(
+              () -> recovery.awaitAfter(Map.of("a crash", List.of("c1")), Map.of(), startNanos));
       new Thread(recoveryMillis).start();
       while (recorder.events().isEmpty()) {
         Thread.sleep(1);

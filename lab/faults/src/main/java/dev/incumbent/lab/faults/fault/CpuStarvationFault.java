@@ -48,7 +48,13 @@ record CpuStarvationFault(FaultTargets targets) implements Fault {
     }
     awaitSpinning(hogs);
     processes.forEach(p -> p.runOn(cpu));
-    return new Starved(victims, processes, hogs, cpus, timesOf(processes));
+    return new Starved(
+        victims,
+        targets.affectedCandidates(cluster, victims),
+        processes,
+        hogs,
+        cpus,
+        timesOf(processes));
   }
 
   /** The victims do not starve until the hogs spin, so the measurement must not start earlier. */
@@ -87,6 +93,7 @@ record CpuStarvationFault(FaultTargets targets) implements Fault {
 
   private record Starved(
       List<LabProcess> victims,
+      List<String> affectedCandidates,
       List<ChildProcess> processes,
       List<ChildProcess> hogs,
       String cpus,

@@ -35,6 +35,7 @@ public final class FaultKinds {
     ALL.put("pause-raft-leader", new PauseFault(FaultTargets.RAFT_LEADER));
     ALL.put("pause-majority", new PauseMajorityFault());
     ALL.put("pause-everything", new PauseFault(FaultTargets.EVERYTHING));
+    ALL.put("move-raft-leader", new MoveLeaderFault());
     ALL.put("starve-raft-leader", new CpuStarvationFault(FaultTargets.RAFT_LEADER));
     ALL.put("starve-nodes", new CpuStarvationFault(FaultTargets.NODES));
   }

@@ -12,13 +12,13 @@ interface FaultTargets {
 
   /**
    * Returns the candidates that may lose their leaderships: the chosen processes if they are
-   * clients, none if they are Raft followers, and otherwise all.
+   * clients, none if one node is chosen (L-3), and otherwise all.
    */
   default List<String> affectedCandidates(LabCluster cluster, List<LabProcess> chosen) {
     if (cluster.clients().containsAll(chosen)) {
       return chosen.stream().map(LabProcess::toString).toList();
     }
-    return this == FOLLOWER ? List.of() : List.of("*");
+    return this == FOLLOWER || this == RAFT_LEADER ? List.of() : List.of("*");
   }
 
   /** A fault that stops all nodes runs alone, because other faults need running processes. */

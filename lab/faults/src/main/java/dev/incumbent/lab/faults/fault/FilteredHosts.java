@@ -5,7 +5,14 @@ import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.util.List;
 
 /** An active packet filter fault. The filters' packet counters are its evidence. */
-record FilteredHosts(String target, List<Host> hosts, String action) implements Fault.Injected {
+record FilteredHosts(
+    String target, List<Host> hosts, String action, List<String> affectedCandidates)
+    implements Fault.Injected {
+  /** A fault that may cost every leadership. */
+  FilteredHosts(String target, List<Host> hosts, String action) {
+    this(target, hosts, action, List.of("*"));
+  }
+
   @Override
   public String heal() {
     long packets = hosts.stream().mapToLong(HostTraffic::clearFilters).sum();

@@ -7,6 +7,7 @@ import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** Partitions the network with one-way cuts, at each of which the receiver drops packets. */
 record PartitionFault(Shape shape) implements Fault {
@@ -19,8 +20,20 @@ record PartitionFault(Shape shape) implements Fault {
     Split choose(LabCluster cluster, Random random) throws InterruptedException;
   }
 
-  /** A partition's cuts, with a description for the report. */
-  record Split(String description, List<Cut> cuts) {}
+  /**
+   * A partition's cuts, with a description for the report.
+   *
+   * @param affected the candidates that may lose their leaderships, or {@code *} for all
+   */
+  record Split(String description, List<Cut> cuts, List<String> affected) {
+    Split(String description, List<Cut> cuts) {
+      this(description, cuts, List.of("*"));
+    }
+
+    Split affecting(LabProcess... candidates) {
+      return new Split(description, cuts, Stream.of(candidates).map(LabProcess::toString).toList());
+    }
+  }
 
   @Override
   public Layer layer() {
@@ -32,13 +45,16 @@ record PartitionFault(Shape shape) implements Fault {
     Split split = shape.choose(cluster, random);
     split.cuts().forEach(cut -> HostTraffic.dropFrom(cut.to(), cut.from()));
     return new FilteredHosts(
-        split.description(), split.cuts().stream().map(Cut::to).distinct().toList(), "dropped");
+        split.description(),
+        split.cuts().stream().map(Cut::to).distinct().toList(),
+        "dropped",
+        split.affected());
   }
 
   /** Isolates the Raft leader. */
   static Split isolatedLeader(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess leader = cluster.raftLeader();
-    return split(List.of(leader), others(cluster.members(), List.of(leader)));
+    return split(List.of(leader), others(cluster.members(), List.of(leader))).affecting();
   }
 
   /** Splits the nodes into a minority and a majority, and puts each client on a random side. */
@@ -56,7 +72,7 @@ record PartitionFault(Shape shape) implements Fault {
   /** Isolates the Raft leader together with the leading candidate. */
   static Split minority(LabCluster cluster, Random random) throws InterruptedException {
     List<LabProcess> together = List.of(cluster.raftLeader(), cluster.leader());
-    return split(together, others(cluster.members(), together));
+    return split(together, others(cluster.members(), together)).affecting(together.get(1));
   }
 
   /** Drops either all incoming or all outgoing packets of the Raft leader. */
@@ -70,7 +86,8 @@ record PartitionFault(Shape shape) implements Fault {
               ? new Cut(other.host(), leader.host())
               : new Cut(leader.host(), other.host()));
     }
-    return new Split(leader + (dropsIncoming ? " hears nobody" : " is heard by nobody"), cuts);
+    return new Split(leader + (dropsIncoming ? " hears nobody" : " is heard by nobody"), cuts)
+        .affecting();
   }
 
   /** Splits the nodes into two groups, with one follower that can reach both. */
