@@ -14,7 +14,6 @@ import dev.incumbent.lab.simulation.check.KeyValueCheck;
 import dev.incumbent.lab.simulation.cluster.SimBackups;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -32,7 +31,7 @@ public final class SimCalls {
   private final SimWorld world;
   private final TreeMap<Long, PendingWrite> writes = new TreeMap<>();
   private final TreeMap<Long, PendingRead> reads = new TreeMap<>();
-  private final TreeSet<Long> changes = new TreeSet<>();
+  private final TreeMap<Long, Consumer<OperationResult>> changes = new TreeMap<>();
   private long lastCallId;
 
   SimCalls(SimWorld world) {
@@ -44,8 +43,13 @@ public final class SimCalls {
   }
 
   public void change(SimClient client, Operation operation) {
+    change(client, operation, result -> {});
+  }
+
+  /** Requests a change, and passes the result to {@code callback}. */
+  public void change(SimClient client, Operation operation, Consumer<OperationResult> callback) {
     long call = nextCallId();
-    changes.add(call);
+    changes.put(call, callback);
     client.deliver(new ClientEvent.Change(call, operation));
   }
 
@@ -85,7 +89,10 @@ public final class SimCalls {
   }
 
   void onAnswer(long call, OperationResult result) {
-    changes.remove(call);
+    Consumer<OperationResult> changed = changes.remove(call);
+    if (changed != null) {
+      changed.accept(result);
+    }
     PendingWrite write = writes.remove(call);
     if (write != null) {
       world.invariants.keyValues().onReply(write.tracked, result);

@@ -1,8 +1,10 @@
 package dev.incumbent.lab.simulation.store;
 
 import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimScenario;
@@ -17,6 +19,7 @@ import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimClock;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -142,22 +145,27 @@ public final class DeadProcessScenario {
     world.tally.count(Exercised.OPERATOR_ALONE);
     FencingToken deadToken = crashHolder();
     other.start(Role.OPERATOR);
-    request(new Operation.Revoke(election, deadToken));
+    AtomicBoolean due = new AtomicBoolean(true);
     await(
         "the end of a revoked leadership",
         takeoverBoundMillis(),
         () -> {
-          boolean rejected =
-              !client(other).application().calls().hasPendingChange()
-                  && view()
-                      .flatMap(ElectionView::holder)
-                      .filter(it -> it.withdrawn().isEmpty())
-                      .isPresent();
-          if (rejected && store.staleReads()) {
-            request(new Operation.Revoke(election, deadToken));
+          if (due.getAndSet(false)) {
+            client(other)
+                .application()
+                .calls()
+                .change(
+                    client(other),
+                    new Operation.Revoke(election, deadToken),
+                    reply -> due.set(store.staleReads() && isRejection(reply)));
           }
           return token().isEmpty();
         });
+  }
+
+  private static boolean isRejection(OperationResult reply) {
+    return reply instanceof OperationResult.Failed failed
+        && failed.failure().code() != FailureCode.OUTCOME_UNKNOWN;
   }
 
   /** A removal is rejected during a lock delay, so the operator retries it. */
