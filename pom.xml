@@ -136,6 +136,7 @@
     <clients.vertx.version>5.1.10</clients.vertx.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <druid.version>1.2.27</druid.version>
+    <hibernate.test.version>6.6.53.Final</hibernate.test.version>
     <hikari.version>7.1.0</hikari.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <curator.version>5.9.0</curator.version>
@@ -143,6 +144,7 @@
     <gson.version>2.14.0</gson.version>
     <h2.version>2.5.252</h2.version>
     <!-- Used by lab/simulation/coverage.sh only. -->
+    <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <jacoco.version>0.8.13</jacoco.version>
     <jedis.version>8.0.2</jedis.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -156,6 +158,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <mongodb-crypt.version>5.5.2</mongodb-crypt.version>
     <mongodb.version>5.15.0</mongodb.version>
+    <narayana.version>7.2.2.Final</narayana.version>
     <p6spy.version>3.9.1</p6spy.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.62.0</playwright.version>

@@ -20,8 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 class HeldLeadershipTest {
@@ -218,5 +223,60 @@ class HeldLeadershipTest {
 
     assertThat(seen)
         .containsExactly(Optional.of(held), Optional.empty(), Optional.of(held), Optional.empty());
+  }
+
+  @Test
+  void anExecutorBindsItsOwnTasksAlsoAfterTheEnd() throws Exception {
+    ExecutorService pool = Executors.newSingleThreadExecutor();
+    ExecutorService bound = held.executor(pool);
+    nanos.set(11 * SECOND);
+
+    assertThat(held.remaining()).isZero();
+    assertThat(bound.submit(CurrentLeadership::find).get()).contains(held);
+    assertThat(bound.submit(() -> held.call(() -> 1))).failsWithin(Duration.ofMinutes(1));
+    assertThat(pool.submit(CurrentLeadership::find).get()).isEmpty();
+    bound.shutdown();
+    assertThat(pool.isShutdown()).isTrue();
+  }
+
+  @Test
+  void aPropagationRestoresTheThreadOnceAndOnlyOnThatThread() {
+    CurrentLeadership.Propagation outer = CurrentLeadership.propagate(held);
+    CurrentLeadership.Propagation hidden = CurrentLeadership.propagate(null);
+    assertThat(CurrentLeadership.find()).isEmpty();
+    hidden.close();
+    assertThat(CompletableFuture.runAsync(outer::close, work -> new Thread(work).start()))
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableThat()
+        .withCauseInstanceOf(IllegalStateException.class);
+    assertThat(CurrentLeadership.find()).contains(held);
+    outer.close();
+    hidden.close();
+    assertThat(CurrentLeadership.find()).isEmpty();
+  }
+
+  @Test
+  void aWrappedExecutorWarnsOnceOfATaskWithoutALeadership() throws Exception {
+    List<Optional<Leadership>> seen = new ArrayList<>();
+    Runnable task = () -> seen.add(CurrentLeadership.find());
+    Executor pool = Runnable::run;
+    List<String> warnings = new ArrayList<>();
+    Logger log = Logger.getLogger(CurrentLeadership.class.getName());
+    log.setFilter(record -> !warnings.add(record.getMessage()));
+    try {
+      CurrentLeadership.wrap(pool).execute(task);
+      Executor wrapped = held.call(() -> CurrentLeadership.wrap(pool));
+      held.executor(pool).execute(() -> wrapped.execute(task));
+      assertThat(warnings).isEmpty();
+
+      wrapped.execute(task);
+      wrapped.execute(task);
+      held.call(() -> CurrentLeadership.wrap(pool)).execute(task);
+    } finally {
+      log.setFilter(null);
+    }
+
+    assertThat(warnings).singleElement().asString().contains("'orders'", "leadership.executor");
+    assertThat(seen).hasSize(5).containsOnlyOnce(Optional.of(held));
   }
 }

@@ -1,6 +1,8 @@
 package dev.incumbent.election.internal;
 
 import dev.incumbent.election.Leadership;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,11 @@ public record LeadershipFrame(
   /** Returns the calling thread's innermost frame, or null if it has no leadership. */
   public static @Nullable LeadershipFrame innermost() {
     return INNERMOST.get();
+  }
+
+  /** Returns this frame and those further up the stack, innermost first. */
+  public Stream<LeadershipFrame> stack() {
+    return Stream.iterate(this, Objects::nonNull, LeadershipFrame::outer);
   }
 
   /** Replaces the calling thread's stack. */

@@ -10,6 +10,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.test.FenceAudit;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -169,6 +171,41 @@ abstract class JobsContract {
         // That is the point.
       }
     }
+  }
+
+  @Test
+  void anAuditCountsAJobsWritesButNotItsBookkeeping() throws Exception {
+    FencedDataSource database = database();
+    Jobs jobs = replica("a", database, it -> it.cronEnabled(false));
+    jobs.scheduleTransactional(DAILY, (run, tx) -> {});
+
+    try (FenceAudit audit = FenceAudit.of(database)) {
+      JobTester.run(jobs, "daily", day(1));
+      assertThatThrownBy(audit::assertAllWritesFenced).hasMessageContaining("committed no write");
+    }
+    jobs.scheduleTransactional(
+        JobDefinition.of("writer", "0 0 0 * * *", ZoneOffset.UTC), (run, tx) -> write(tx, "own"));
+    try (FenceAudit audit = FenceAudit.of(database)) {
+      JobTester.run(jobs, "writer", day(1));
+      audit.assertAllWritesFenced();
+
+      FutureTask<Object> forgotten = new FutureTask<>(() -> writeOne(database));
+      jobs.schedule(
+          JobDefinition.of("forgetful", "0 0 0 * * *", ZoneOffset.UTC),
+          run -> {
+            new Thread(forgotten, "worker-1").start();
+            forgotten.get();
+          });
+      JobTester.run(jobs, "forgetful", day(1));
+      assertThatThrownBy(audit::assertAllWritesFenced)
+          .hasMessageStartingWith("INSERT INTO effect VALUES (?) on worker-1 was not fenced.")
+          .hasMessageContaining("1 of 2");
+    }
+  }
+
+  private static boolean writeOne(DataSource database) throws SQLException {
+    write(database, "forgotten");
+    return true;
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
@@ -12,8 +13,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Objects;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A transaction that is dead or that the fence refuses is rolled back immediately. Until the
  * caller has rolled back too, every use repeats the refusal, so that a commit after an ignored
  * refusal cannot look like a success. That rollback always succeeds, because frameworks would
- * otherwise hide the refusal behind its error.
+ * otherwise hide the refusal behind its error. A JTA transaction forbids a rollback through its
+ * connection and commits past this class, so its session is ended instead.
  *
  * <p>Threads: for one at a time.
  */
@@ -39,6 +42,7 @@ final class ConnectionTransaction {
   private final WatchedConnection watched;
   private final Connection target;
   private final ElectionRows rows;
+  private final AuditedStatements audit;
 
   private boolean mayBeReadOnly;
 
@@ -52,12 +56,12 @@ final class ConnectionTransaction {
   private boolean begunByCommand;
 
   /** The leadership that the open transaction belongs to; kept while there is a refusal. */
-  private @Nullable FencedWriter writer;
+  private @Nullable NestedWriters writer;
 
-  /** The row that the open transaction has locked or is trying to lock. */
-  private @Nullable ElectionRow row;
+  /** The rows that the open transaction has locked or is trying to lock, outermost first. */
+  private final List<ElectionRow> taken = new ArrayList<>();
 
-  /** Present once the open transaction has locked the row. */
+  /** Present once the open transaction has locked the rows. */
   private @Nullable LockedFence held;
 
   /** The savepoints that are newer than the lock: JDBC's objects, and the names of those in SQL. */
@@ -77,14 +81,15 @@ final class ConnectionTransaction {
 
   private volatile boolean closed;
 
-  ConnectionTransaction(WatchedConnection watched, ElectionRows rows) {
+  ConnectionTransaction(WatchedConnection watched, ElectionRows rows, AuditedStatements audit) {
     this.watched = watched;
     this.target = watched.connection();
     this.rows = rows;
+    this.audit = audit;
   }
 
   /** The leadership that the open transaction belongs to; null if there is none. */
-  @Nullable FencedWriter writer() {
+  @Nullable NestedWriters writer() {
     return writer;
   }
 
@@ -96,6 +101,9 @@ final class ConnectionTransaction {
   /** Records a statement that is about to run without the fence. */
   void noteUnfenced(String sql) throws SQLException {
     if (SqlCommands.endsTransaction(sql)) {
+      if (SqlCommands.commits(sql)) {
+        audit.committed(false);
+      }
       reset();
     } else if (!target.getAutoCommit()) {
       hasUnfencedWork = true;
@@ -104,40 +112,57 @@ final class ConnectionTransaction {
     }
   }
 
+  /** Reports statements that have been sent to any open audit. */
+  void audit(List<String> commands) {
+    if (!audit.isOn()) {
+      return;
+    }
+    commands.forEach(audit::add);
+    try {
+      if (writer == null
+          && ((target.getAutoCommit() && !begunByCommand)
+              || commands.stream().anyMatch(rows.dialect(target)::commitsImplicitly))) {
+        audit.committed(false);
+      }
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "The audit judges these statements when their connection closes", e);
+    }
+  }
+
   /**
-   * Prepares the transaction for work: returns once it has locked the row of {@code worker}.
+   * Prepares the transaction for work: returns once it has locked the rows of {@code worker}.
    *
    * @param worker null for work that is not fenced
    */
-  void enter(@Nullable FencedWriter worker) throws Exception {
+  void enter(@Nullable NestedWriters worker) throws Exception {
     if (worker == null) {
       noteUnfenced("");
       return;
     }
     requireWhole();
-    if (writer != null
-        && !(writer.space().equals(worker.space()) && writer.grant().equals(worker.grant()))) {
-      throw FenceRefusals.secondLeadership(writer, worker).toException();
+    if (writer != null) {
+      writer.requireCovers(worker);
     }
-    LockedFence unused = lock(worker);
+    LockedFence unused = lock(writer == null ? worker : writer);
   }
 
-  private LockedFence lock(FencedWriter worker) throws Exception {
+  private LockedFence lock(NestedWriters worker) throws Exception {
     if (held != null && !mustCheckAgain) {
       return held;
     }
     writer = worker;
-    watched.beginTransaction(worker);
-    boolean adopts = row == null && hasUnfencedWork;
+    watched.beginTransaction(worker.combined());
+    boolean adopts = taken.isEmpty() && hasUnfencedWork;
     try {
-      ElectionRow free = row == null ? rows.take(target, worker) : row;
-      row = free;
-      LockedFence lock = free.fence().hold(watched, mayBeReadOnly, isOneStatement);
-      if (adopts) {
-        free.fence().requireClaimVisible(target);
+      while (taken.size() < worker.all().size()) {
+        taken.add(rows.take(target, worker.all().get(taken.size())));
       }
+      for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
+        LockedFence unused = hold(outer.fence(), adopts);
+      }
+      LockedFence lock = hold(innermost(), adopts);
       if (held != null && !held.transaction().equals(lock.transaction())) {
-        throw free.fence().endedEarly();
+        throw innermost().endedEarly();
       }
       held = lock;
       mustCheckAgain = false;
@@ -145,12 +170,24 @@ final class ConnectionTransaction {
       return lock;
     } catch (SQLException | IncumbentException e) {
       Exception reason = failed(e);
-      if (adopts && isRowBehindOnlyInSnapshot(e, reason, worker)) {
-        reason = FenceRefusals.snapshotBeforeClaim(worker).toException();
+      if (adopts && isRowBehindOnlyInSnapshot(e, reason, worker.combined())) {
+        reason = FenceRefusals.snapshotBeforeClaim(worker.innermost()).toException();
         refusal = reason;
       }
       throw reason;
     }
+  }
+
+  private LockedFence hold(FencedTransaction fence, boolean adopts) throws SQLException {
+    LockedFence lock = fence.hold(watched, mayBeReadOnly, isOneStatement);
+    if (adopts) {
+      fence.requireClaimVisible(target);
+    }
+    return lock;
+  }
+
+  private FencedTransaction innermost() {
+    return taken.get(taken.size() - 1).fence();
   }
 
   /**
@@ -183,6 +220,7 @@ final class ConnectionTransaction {
 
   /** Records a fenced statement that has succeeded. */
   void noteExecuted(String sql) {
+    audit.add(sql);
     if (hasUnfencedWork) {
       SqlCommands.findSavepointSet(sql).ifPresent(this::noteSavepoint);
       SqlCommands.findSavepointReleased(sql).ifPresent(name -> noteSavepointEnd(name, true));
@@ -191,7 +229,7 @@ final class ConnectionTransaction {
   }
 
   /** Where that change commits, it must not release a lock or bypass the check. */
-  void beforeIsolationChange(@Nullable FencedWriter worker) throws Exception {
+  void beforeIsolationChange(@Nullable NestedWriters worker) throws Exception {
     boolean isOpen = refusal == null && (held != null || hasUnfencedWork);
     if (worker == null || !isOpen || !rows.dialect(target).commitsAtIsolationChange()) {
       return;
@@ -208,10 +246,10 @@ final class ConnectionTransaction {
    * @param ranSql whether the call can have reached the database
    */
   Exception afterError(SQLException error, boolean ranSql) {
-    if (row == null) {
+    if (taken.isEmpty()) {
       return error;
     }
-    FencedTransaction fence = row.fence();
+    FencedTransaction fence = innermost();
     if (SqlStates.isConnectionLost(error)) {
       return failed(error);
     }
@@ -243,14 +281,15 @@ final class ConnectionTransaction {
    * before the commit, which would close a cursor.
    */
   @Nullable Object executeAlone(
-      FencedWriter writer,
+      NestedWriters writer,
+      List<String> commands,
       Statement statement,
       Method method,
       @Nullable Object @Nullable [] args,
       boolean isDataStatement)
       throws Throwable {
     if (begunByCommand) {
-      throw FenceRefusals.begunByCommand(writer).toException();
+      throw FenceRefusals.begunByCommand(writer.innermost()).toException();
     }
     int fetchSize = statement.getFetchSize();
     if (fetchSize != 0) {
@@ -261,6 +300,7 @@ final class ConnectionTransaction {
       isOneStatement = isDataStatement;
       enter(writer);
       Object result = DriverProxy.pass(statement, method, args);
+      commands.forEach(audit::add);
       commit(writer);
       return result;
     } catch (SQLException e) {
@@ -272,7 +312,7 @@ final class ConnectionTransaction {
       throw failed(e);
     } finally {
       // Returning to autocommit mode commits whatever is open.
-      if (row != null) {
+      if (!taken.isEmpty()) {
         rollBackTarget();
       }
       reset();
@@ -298,13 +338,17 @@ final class ConnectionTransaction {
   /**
    * @param committer null if the commit itself belongs to no leadership
    */
-  void commit(@Nullable FencedWriter committer) throws Exception {
+  void commit(@Nullable NestedWriters committer) throws Exception {
     try {
       requireWhole();
-      FencedWriter worker = writer == null && hasUnfencedWork ? committer : writer;
+      NestedWriters worker = writer == null && hasUnfencedWork ? committer : writer;
       if (worker == null) {
-        reset();
-        target.commit();
+        try {
+          target.commit();
+          audit.committed(false);
+        } finally {
+          reset();
+        }
       } else {
         commitFenced(worker);
       }
@@ -313,10 +357,10 @@ final class ConnectionTransaction {
     }
   }
 
-  private void commitFenced(FencedWriter worker) throws Exception {
+  private void commitFenced(NestedWriters worker) throws Exception {
     if (hasUnfencedWork && held != null && !mustCheckAgain) {
       try {
-        Objects.requireNonNull(row).fence().requireStillHeld(target, held);
+        innermost().requireStillHeld(target, held);
       } catch (SQLException | IncumbentException e) {
         throw failed(e);
       }
@@ -325,7 +369,11 @@ final class ConnectionTransaction {
     }
     LockedFence lock = lock(worker);
     try {
-      Objects.requireNonNull(row).fence().commit(watched, lock);
+      for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
+        outer.fence().requireTimeLeft("the transaction was rolled back");
+      }
+      innermost().commit(watched, lock);
+      audit.committed(true);
       reset();
     } catch (SQLException | IncumbentException e) {
       throw failed(e);
@@ -353,25 +401,30 @@ final class ConnectionTransaction {
   }
 
   /** In JDBC, a change to autocommit mode commits. */
-  void setAutoCommit(boolean wanted, @Nullable FencedWriter committer) throws Exception {
+  void setAutoCommit(boolean wanted, @Nullable NestedWriters committer) throws Exception {
     if (wanted && hasLostWork) {
       commit(committer);
     }
     if (gone || wanted == target.getAutoCommit()) {
       return;
     }
-    if (wanted && refusal == null && committer != null && (row != null || hasUnfencedWork)) {
+    if (wanted && refusal == null && committer != null && (!taken.isEmpty() || hasUnfencedWork)) {
       commit(committer);
     }
     boolean staysOpen = begunByCommand;
-    reset();
+    forget();
     hasUnfencedWork = staysOpen;
     target.setAutoCommit(wanted);
+    if (wanted) {
+      audit.committed(false);
+    }
   }
 
   /** Returns whether the driver's connection still has to be closed. */
   boolean close() {
     closed = true;
+    // A transaction manager can still commit what is open.
+    audit.committed(held != null);
     release();
     return !gone;
   }
@@ -404,17 +457,20 @@ final class ConnectionTransaction {
   }
 
   private void release() {
-    if (row != null) {
-      rows.giveBack(row);
-    }
+    taken.forEach(rows::giveBack);
+    taken.clear();
     watched.endTransaction();
-    row = null;
     held = null;
     mustCheckAgain = false;
     newerSavepoints.clear();
   }
 
   private void reset() {
+    audit.rolledBack();
+    forget();
+  }
+
+  private void forget() {
     release();
     writer = null;
     refusal = null;
@@ -426,7 +482,8 @@ final class ConnectionTransaction {
 
   /** Rolls back, and returns what to throw. */
   private Exception failed(Exception reason) {
-    FencedTransaction fence = row == null ? null : row.fence();
+    List<ElectionRow> checked = List.copyOf(taken);
+    audit.rolledBack();
     hasLostWork = held != null || hasUnfencedWork;
     release();
     if (reason instanceof SQLException e && SqlStates.isConnectionLost(e)) {
@@ -434,8 +491,12 @@ final class ConnectionTransaction {
     } else {
       rollBackTarget();
     }
-    refusal = fence == null ? reason : explained(fence, reason);
-    return refusal;
+    Exception told = reason;
+    for (ElectionRow row : checked) {
+      told = explained(row.fence(), told);
+    }
+    refusal = told;
+    return told;
   }
 
   /** The failure, unless the fence tells more: a lease that ran out may have a successor. */
@@ -485,11 +546,13 @@ final class ConnectionTransaction {
     }
   }
 
+  /** A pool's wrapper may ignore an abort, and leave its transaction for JTA to commit. */
   private void closeTarget() {
     gone = true;
-    try (target) {
-      target.abort(Runnable::run);
-    } catch (SQLException e) {
+    try (target;
+        Connection physical = DriverSockets.physical(target)) {
+      DriverSockets.close(physical);
+    } catch (SQLException | IOException | IllegalAccessException | RuntimeException e) {
       LOG.log(Level.DEBUG, "A lost connection could not be closed", e);
     }
   }

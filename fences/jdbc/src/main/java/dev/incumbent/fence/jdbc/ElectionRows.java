@@ -1,11 +1,14 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
 import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.TokenSpace;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -26,6 +29,12 @@ final class ElectionRows {
   private final Set<String> locked = ConcurrentHashMap.newKeySet();
   private final ThreadTransactions transactions = new ThreadTransactions();
 
+  /**
+   * The largest token that claimed here, at most one entry for each row of the table. It outlasts
+   * its leadership, whose thread may still be running.
+   */
+  private final Map<TokenSpace, Long> claimed = new ConcurrentHashMap<>();
+
   ElectionRows(JdbcFence table) {
     this.table = table;
   }
@@ -43,6 +52,12 @@ final class ElectionRows {
         table.claimScope(scope, claim);
       }
     }
+    claimed.merge(claim.space(), claim.token().value(), Math::max);
+  }
+
+  /** Whether this leadership, or a later one of its election, has claimed through this object. */
+  boolean hasClaimed(Leadership leadership) {
+    return claimed.getOrDefault(leadership.space(), 0L) >= leadership.token().value();
   }
 
   /**

@@ -1,40 +1,78 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.fencing.GrantId;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread's opt-out from fencing. It covers only the leadership that was current when it began, so
- * that nested work of another election is fenced again.
+ * A thread's opt-out from fencing. It covers only the leaderships that the thread had when it
+ * began, so that nested work of another election is fenced again, by that election alone.
+ *
+ * @param isActive false inside {@code withFence}
+ * @param origin the thread's innermost frame when it began
+ * @param optedOut each leadership that has opted out, and the one that was innermost then
  */
-record FenceOptOut(Optional<GrantId> grant) {
+record FenceOptOut(
+    boolean isActive, @Nullable LeadershipFrame origin, Map<GrantId, GrantId> optedOut) {
   private static final ThreadLocal<@Nullable FenceOptOut> CURRENT = new ThreadLocal<>();
 
-  static <T extends @Nullable Object> T call(boolean optedOut, Callable<T> work) throws Exception {
+  static <T extends @Nullable Object> T call(boolean optsOut, Callable<T> work) throws Exception {
     FenceOptOut before = CURRENT.get();
-    set(optedOut ? new FenceOptOut(CurrentLeadership.find().map(Leadership::grant)) : null);
+    if (before == null && !optsOut) {
+      return work.call();
+    }
+    LeadershipFrame origin = LeadershipFrame.innermost();
+    Map<GrantId, GrantId> optedOut = new HashMap<>(before == null ? Map.of() : before.optedOut);
+    if (origin != null) {
+      GrantId own = origin.leadership().grant();
+      if (optsOut) {
+        origin.stack().forEach(frame -> optedOut.putIfAbsent(frame.leadership().grant(), own));
+      } else {
+        optedOut.remove(own);
+        optedOut.values().removeIf(own::equals);
+      }
+    }
+    CURRENT.set(new FenceOptOut(optsOut, origin, optedOut));
     try {
       return work.call();
     } finally {
-      set(before);
+      if (before == null) {
+        CURRENT.remove();
+      } else {
+        CURRENT.set(before);
+      }
     }
   }
 
-  /** Whether the calling thread, which has this leadership or none, has opted out. */
-  static boolean covers(Optional<Leadership> current) {
+  /**
+   * Whether the calling thread's statements are exempt. A propagated task that began inside the
+   * opt-out is not, so that it is fenced also if its executor runs it on the calling thread.
+   */
+  @SuppressWarnings("ReferenceEquality") // Two tasks of one leadership have equal frames.
+  static boolean coversThread() {
     FenceOptOut optOut = CURRENT.get();
-    return optOut != null && optOut.grant.equals(current.map(Leadership::grant));
+    LeadershipFrame current = LeadershipFrame.innermost();
+    return optOut != null
+        && optOut.isActive
+        && grant(optOut.origin).equals(grant(current))
+        && task(optOut.origin) == task(current);
   }
 
-  private static void set(@Nullable FenceOptOut optOut) {
-    if (optOut == null) {
-      CURRENT.remove();
-    } else {
-      CURRENT.set(optOut);
-    }
+  /** Whether an outer leadership of the calling thread has opted out. */
+  static boolean coversOuter(GrantId grant) {
+    FenceOptOut optOut = CURRENT.get();
+    return optOut != null && optOut.optedOut.containsKey(grant);
+  }
+
+  private static Optional<GrantId> grant(@Nullable LeadershipFrame frame) {
+    return Optional.ofNullable(frame).map(it -> it.leadership().grant());
+  }
+
+  private static @Nullable LeadershipFrame task(@Nullable LeadershipFrame frame) {
+    return frame == null || frame.isPropagated() ? frame : task(frame.outer());
   }
 }

@@ -1,7 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
 import java.lang.reflect.InvocationHandler;
@@ -15,7 +14,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +34,13 @@ final class FencedConnection {
   private final Connection fenced;
 
   /** The leadership under which the connection was taken. */
-  private final @Nullable FencedWriter owner;
+  private final @Nullable NestedWriters owner;
 
-  private FencedConnection(WatchedConnection watched, ElectionRows rows) {
+  private FencedConnection(WatchedConnection watched, ElectionRows rows, AuditedStatements audit) {
     this.watched = watched;
     this.target = watched.connection();
     this.rows = rows;
-    this.transaction = new ConnectionTransaction(watched, rows);
+    this.transaction = new ConnectionTransaction(watched, rows, audit);
     rows.transactions().add(transaction);
     this.owner = threadsWriter(null);
     InvocationHandler calls = watching((proxy, method, args) -> callConnection(method, args));
@@ -57,13 +55,13 @@ final class FencedConnection {
                     calls);
   }
 
-  static Connection around(WatchedConnection target, ElectionRows rows) {
-    return new FencedConnection(target, rows).fenced;
+  static Connection around(WatchedConnection target, ElectionRows rows, AuditedStatements audit) {
+    return new FencedConnection(target, rows, audit).fenced;
   }
 
   /** Whether the calling thread is a leader's, or works without the fence on purpose. */
   static boolean isThreadWatched() {
-    return CurrentLeadership.find().isPresent() || FenceOptOut.covers(Optional.empty());
+    return LeadershipFrame.innermost() != null || FenceOptOut.coversThread();
   }
 
   private InvocationHandler watching(InvocationHandler calls) {
@@ -80,23 +78,23 @@ final class FencedConnection {
     };
   }
 
-  /** The calling thread's leadership, else the fallback; null if the thread has opted out. */
-  private static @Nullable FencedWriter threadsWriter(@Nullable FencedWriter fallback) {
-    Optional<Leadership> current = CurrentLeadership.find();
-    if (FenceOptOut.covers(current)) {
+  /** The calling thread's leaderships, else the fallback; null if the thread has opted out. */
+  private @Nullable NestedWriters threadsWriter(@Nullable NestedWriters fallback) {
+    if (FenceOptOut.coversThread()) {
       return null;
     }
-    return current.isPresent() ? FencedWriter.of(current.get()) : fallback;
+    LeadershipFrame current = LeadershipFrame.innermost();
+    return current == null ? fallback : NestedWriters.of(current, rows::hasClaimed);
   }
 
   /** The leadership that a call belongs to; null if the call is not fenced. */
-  private @Nullable FencedWriter writer() {
+  private @Nullable NestedWriters writer() {
     return writer(owner);
   }
 
-  private @Nullable FencedWriter writer(@Nullable FencedWriter fallback) {
-    FencedWriter open = transaction.writer();
-    FencedWriter own = threadsWriter(open == null ? fallback : open);
+  private @Nullable NestedWriters writer(@Nullable NestedWriters fallback) {
+    NestedWriters open = transaction.writer();
+    NestedWriters own = threadsWriter(open == null ? fallback : open);
     return own == null ? open : own;
   }
 
@@ -143,7 +141,7 @@ final class FencedConnection {
   }
 
   private Object setSavepoint(Method method, @Nullable Object @Nullable [] args) throws Throwable {
-    FencedWriter writer = writer();
+    NestedWriters writer = writer();
     if (writer != null && target.getAutoCommit()) {
       throw refused("savepoint of a leader", "in autocommit mode", "one within a transaction");
     }
@@ -215,11 +213,14 @@ final class FencedConnection {
         (proxy, method, args) -> {
           if (WRITES_ROW.contains(method.getName())
               && rows.getConcurrency() == ResultSet.CONCUR_UPDATABLE) {
-            FencedWriter writer = writer();
+            NestedWriters writer = writer();
             if (writer != null && target.getAutoCommit()) {
               throw updatableInAutocommit();
             }
             transaction.enter(writer);
+            Object answer = pass(rows, method, args);
+            transaction.audit(List.of("ResultSet." + method.getName() + "()"));
+            return answer;
           }
           Object answer = pass(rows, method, args);
           return answer instanceof Statement && source != null ? source : fence(method, answer);
@@ -252,7 +253,7 @@ final class FencedConnection {
 
   /** The driver's own API bypasses this proxy, so only a transaction's lock can cover it. */
   private void requireLockForDriver(String call) throws Exception {
-    FencedWriter writer = writer();
+    NestedWriters writer = writer();
     if (writer == null) {
       return;
     }
@@ -304,7 +305,7 @@ final class FencedConnection {
     final List<String> commands = new ArrayList<>();
 
     /** The leadership under which it was filled; it may be executed later. */
-    @Nullable FencedWriter writer;
+    @Nullable NestedWriters writer;
 
     void clear() {
       commands.clear();
@@ -341,7 +342,7 @@ final class FencedConnection {
       String name = method.getName();
       String sql = args != null && args[0] instanceof String text ? text : prepared;
       if (name.startsWith("execute")) {
-        FencedWriter writer = writer(batch.writer == null ? owner : batch.writer);
+        NestedWriters writer = writer(batch.writer == null ? owner : batch.writer);
         return name.endsWith("Batch")
             ? executeBatch(writer, method)
             : execute(writer, List.of(sql), method, args);
@@ -360,7 +361,7 @@ final class FencedConnection {
 
     private void addBatch(String sql, Method method, @Nullable Object @Nullable [] args)
         throws Throwable {
-      FencedWriter writer = writer();
+      NestedWriters writer = writer();
       if (writer != null) {
         transaction.requireWhole();
         requireFenceable(sql);
@@ -373,7 +374,7 @@ final class FencedConnection {
     }
 
     /** Entries are checked again, because they can have been added outside the leadership. */
-    private @Nullable Object executeBatch(@Nullable FencedWriter writer, Method method)
+    private @Nullable Object executeBatch(@Nullable NestedWriters writer, Method method)
         throws Throwable {
       List<String> commands = new ArrayList<>(batch.commands);
       if (!prepared.isEmpty() || commands.isEmpty()) {
@@ -396,7 +397,7 @@ final class FencedConnection {
     /** A proxy cannot stand in for a class, so only a transaction's lock can cover that. */
     private Object unwrapStatement(Class<?> type) throws Exception {
       Object driver = statement.unwrap(type);
-      FencedWriter writer = writer();
+      NestedWriters writer = writer();
       if (writer == null) {
         return driver;
       }
@@ -410,7 +411,7 @@ final class FencedConnection {
     }
 
     private @Nullable Object execute(
-        @Nullable FencedWriter writer,
+        @Nullable NestedWriters writer,
         List<String> commands,
         Method method,
         @Nullable Object @Nullable [] args)
@@ -435,9 +436,23 @@ final class FencedConnection {
       } else if (writer == null && settings < commands.size()) {
         watched.noteUnwatchedStatement();
       }
-      if (writer == null || settings == commands.size()) {
-        return DriverProxy.pass(statement, method, args);
+      if (writer != null && settings < commands.size()) {
+        return executeFenced(writer, commands, method, args);
       }
+      try {
+        return DriverProxy.pass(statement, method, args);
+      } finally {
+        // A batch or a script that fails may have written.
+        transaction.audit(commands);
+      }
+    }
+
+    private @Nullable Object executeFenced(
+        NestedWriters writer,
+        List<String> commands,
+        Method method,
+        @Nullable Object @Nullable [] args)
+        throws Throwable {
       if (!target.getAutoCommit()) {
         transaction.enter(writer);
         Object result = pass(statement, method, args);
@@ -450,7 +465,7 @@ final class FencedConnection {
       // A batch can continue after a deadlock, in a new transaction.
       boolean isDataStatement =
           !method.getName().endsWith("Batch") && SqlCommands.isDataStatement(commands.get(0));
-      return transaction.executeAlone(writer, statement, method, args, isDataStatement);
+      return transaction.executeAlone(writer, commands, statement, method, args, isDataStatement);
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.internal.SqlFence;
+import dev.incumbent.fencing.internal.StatementObservers;
 import dev.incumbent.spi.Counters;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -13,6 +14,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Guarantees: S-3 for every statement that a thread runs while it has a {@link
  * CurrentLeadership}, regardless of when it obtained the connection, and for every statement on a
- * connection that was obtained under a leadership.
+ * connection that was obtained under a leadership. If leaderships are nested, the outer ones that
+ * have claimed this object's {@link #fence} are checked too, outermost first.
  *
  * <p>Not guaranteed: fencing of connections that another thread obtains, unless the leadership was
  * propagated to that thread; of {@link #unfenced} and {@link #withoutFence}; of a driver object
@@ -59,6 +62,7 @@ public final class FencedDataSource implements DataSource {
   private final Optional<String> schema;
   private final JdbcFence table;
   private final ElectionRows rows;
+  private final StatementObservers audits = new StatementObservers(new CopyOnWriteArrayList<>());
 
   private FencedDataSource(Builder builder) {
     this.application = builder.application;
@@ -136,8 +140,8 @@ public final class FencedDataSource implements DataSource {
    *
    * <p>NOT guaranteed: S-3. A stale leader's statements take effect.
    *
-   * <p>Still fenced: a transaction that is fenced already, nested work under another leadership,
-   * and work that is wrapped for other threads.
+   * <p>Still fenced: a transaction that is fenced already, nested work under another leadership (by
+   * that one alone), and tasks to which a leadership is propagated.
    *
    * @throws Exception whatever the work throws
    */
@@ -146,7 +150,8 @@ public final class FencedDataSource implements DataSource {
   }
 
   /**
-   * Runs {@code work} with fencing, even inside {@link #withoutFence}.
+   * Runs {@code work} with fencing, even inside {@link #withoutFence}. An outer leadership that
+   * opted out before the current one was entered stays opted out.
    *
    * @throws Exception whatever the work throws
    */
@@ -180,7 +185,7 @@ public final class FencedDataSource implements DataSource {
   private Connection fenced(Connection taken) throws SQLException {
     FailoverWatch failover = table.failover();
     Connection tracked = LeaderConnections.register(taken, failover::closeIfReplaced);
-    return FencedConnection.around(failover.watch(tracked), rows);
+    return FencedConnection.around(failover.watch(tracked), rows, new AuditedStatements(audits));
   }
 
   @Override
@@ -214,12 +219,18 @@ public final class FencedDataSource implements DataSource {
     if (type.isInstance(this)) {
       return type.cast(this);
     }
+    if (type == StatementObservers.class) {
+      return type.cast(audits);
+    }
     return type.isInstance(application) ? type.cast(application) : application.unwrap(type);
   }
 
   @Override
   public boolean isWrapperFor(Class<?> type) throws SQLException {
-    return type.isInstance(this) || type.isInstance(application) || application.isWrapperFor(type);
+    return type.isInstance(this)
+        || type == StatementObservers.class
+        || type.isInstance(application)
+        || application.isWrapperFor(type);
   }
 
   @Override

@@ -196,7 +196,7 @@ final class FencedTransaction {
     }
   }
 
-  private void requireTimeLeft(String notDone) {
+  void requireTimeLeft(String notDone) {
     writer.identity().requireMillisLeft(notDone);
   }
 

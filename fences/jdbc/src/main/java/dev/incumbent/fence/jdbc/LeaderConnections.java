@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
@@ -57,16 +58,23 @@ public final class LeaderConnections {
   }
 
   /**
-   * Returns the connection as it is, unless the calling thread's leadership is tracked.
+   * Returns the connection as it is, unless one of the calling thread's leaderships is tracked.
    *
    * @param closeIfReplaced see {@link FailoverWatch#closeIfReplaced}
    */
   static Connection register(Connection connection, Predicate<Connection> closeIfReplaced)
       throws SQLException {
-    LeaderConnections tracker = CurrentLeadership.find().map(TRACKED::get).orElse(null);
-    return tracker == null || tracker.supervisorId == Thread.currentThread().getId()
-        ? connection
-        : tracker.add(connection, closeIfReplaced);
+    Connection tracked = connection;
+    Set<LeaderConnections> seen = new HashSet<>();
+    for (var frame = LeadershipFrame.innermost(); frame != null; frame = frame.outer()) {
+      LeaderConnections tracker = TRACKED.get(frame.leadership());
+      if (tracker != null
+          && tracker.supervisorId != Thread.currentThread().getId()
+          && seen.add(tracker)) {
+        tracked = tracker.add(tracked, closeIfReplaced);
+      }
+    }
+    return tracked;
   }
 
   private Connection add(Connection connection, Predicate<Connection> closeIfReplaced)

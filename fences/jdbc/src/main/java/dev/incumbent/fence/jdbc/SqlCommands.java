@@ -23,6 +23,8 @@ final class SqlCommands {
           "(?:COMMIT|END|ABORT|PREPARE\\s+TRANSACTION"
               + "|ROLLBACK(?!(?:\\s+(?:WORK|TRANSACTION))?\\s+TO\\b))\\b");
 
+  private static final Pattern ROLLBACK = command("(?:ROLLBACK|ABORT)\\b");
+
   private static final Pattern TRANSACTION_SETTING =
       command(
           "SET\\s+(?:(?:GLOBAL|SESSION|LOCAL)\\s+)?(?:TRANSACTION|CHARACTERISTICS)\\b"
@@ -86,6 +88,10 @@ final class SqlCommands {
   /** A rollback to a savepoint does not end the transaction. */
   static boolean endsTransaction(String sql) {
     return END.matcher(sql).lookingAt();
+  }
+
+  static boolean commits(String sql) {
+    return endsTransaction(sql) && !ROLLBACK.matcher(sql).lookingAt();
   }
 
   /** Such a statement writes nothing and must precede every query of its transaction. */

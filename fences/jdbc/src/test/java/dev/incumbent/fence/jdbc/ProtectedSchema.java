@@ -40,7 +40,7 @@ record ProtectedSchema(String name, String url) {
     return Scene.writer(grant(election, token));
   }
 
-  private static Claim grant(String election, long token) {
+  static Claim grant(String election, long token) {
     return new Claim(
         new TokenSpace("cluster-1", new ElectionName(election)),
         new FencingToken(token),
@@ -52,8 +52,8 @@ record ProtectedSchema(String name, String url) {
     fenced(dataSource()).fence().claim(grant(election, token));
   }
 
-  void lead(String election, long token, Callable<?> work) throws Exception {
-    Object unused = CurrentLeadership.call(new TestLeadership(writer(election, token)), work);
+  <T> T lead(String election, long token, Callable<T> work) throws Exception {
+    return CurrentLeadership.call(new TestLeadership(writer(election, token)), work);
   }
 
   /** The command with which a script presents the grant of this token. */

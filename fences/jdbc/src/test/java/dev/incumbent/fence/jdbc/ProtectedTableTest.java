@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +91,22 @@ final class ProtectedTableTest {
     assertThat(db.column("SELECT id FROM shipment")).containsExactly("1");
     assertThatThrownBy(() -> db.lead("ship", 1, () -> ProtectedSchema.run(fenced, INSERT)))
         .isInstanceOf(StaleTokenException.class);
+  }
+
+  @Test
+  void theTableMustPermitTheInnermostOfNestedLeaderships() throws Exception {
+    FencedDataSource fenced = db.fenced(db.dataSource());
+    fenced.fence().claim(ProtectedSchema.grant("ship", 2));
+    fenced.fence().claim(ProtectedSchema.grant("job", 7));
+    Callable<Boolean> write = () -> ProtectedSchema.run(fenced, "DELETE FROM shipment");
+    Callable<?> shipping = () -> db.lead("ship", 2, write);
+
+    db.lead("job", 7, shipping);
+    db.lead("ship", 2, () -> db.lead("job", 7, shipping));
+    assertThatThrownBy(() -> db.lead("ship", 2, () -> db.lead("job", 7, write)))
+        .hasMessageContaining("scope is 'job'");
+    db.claim("job", 8);
+    assertThatThrownBy(() -> db.lead("job", 7, shipping)).isInstanceOf(StaleTokenException.class);
   }
 
   @Test

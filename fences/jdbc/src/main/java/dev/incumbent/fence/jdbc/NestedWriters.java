@@ -1,0 +1,68 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The leaderships that a statement is checked against (S-3).
+ *
+ * @param all outermost first, each once. The innermost is checked last, so it is the one that the
+ *     transaction presents to protected tables (S-14)
+ */
+record NestedWriters(List<FencedWriter> all) {
+  /** The innermost leadership, and each entered one that has claimed and has not opted out. */
+  static NestedWriters of(LeadershipFrame innermost, Predicate<Leadership> hasClaimed) {
+    FencedWriter own = FencedWriter.of(innermost.leadership());
+    List<FencedWriter> all = new ArrayList<>(List.of(own));
+    for (LeadershipFrame frame = innermost.outer(); frame != null; frame = frame.outer()) {
+      FencedWriter outer = FencedWriter.of(frame.leadership());
+      if (!frame.isPropagated()
+          && !contains(all, outer)
+          && hasClaimed.test(frame.leadership())
+          && !FenceOptOut.coversOuter(outer.grant())) {
+        all.add(0, outer);
+      }
+    }
+    return new NestedWriters(all);
+  }
+
+  FencedWriter innermost() {
+    return all.get(all.size() - 1);
+  }
+
+  /** The innermost, with the time that is left until the first of the leaderships ends. */
+  FencedWriter combined() {
+    FencedWriter own = innermost();
+    return all.size() == 1
+        ? own
+        : new FencedWriter(own.space(), own.token(), own.grant(), this::remaining);
+  }
+
+  private Duration remaining() {
+    return all.stream().map(it -> it.remaining().get()).min(Duration::compareTo).orElseThrow();
+  }
+
+  /** Returns if a transaction of these leaderships has checked all that {@code worker} needs. */
+  void requireCovers(NestedWriters worker) {
+    if (!isSame(innermost(), worker.innermost())) {
+      throw FenceRefusals.secondLeadership(innermost(), worker.innermost()).toException();
+    }
+    for (FencedWriter needed : worker.all) {
+      if (!contains(all, needed)) {
+        throw FenceRefusals.secondLeadership(innermost(), needed).toException();
+      }
+    }
+  }
+
+  private static boolean contains(List<FencedWriter> writers, FencedWriter wanted) {
+    return writers.stream().anyMatch(it -> isSame(it, wanted));
+  }
+
+  private static boolean isSame(FencedWriter one, FencedWriter other) {
+    return one.grant().equals(other.grant()) && one.space().equals(other.space());
+  }
+}

@@ -1,0 +1,55 @@
+package dev.incumbent.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SqlWritesTest {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "insert into invoice values (1)",
+        "/* select */ UPDATE invoice SET paid = true",
+        "WITH gone AS (DELETE FROM invoice RETURNING id) SELECT * FROM gone",
+        "SELECT * FROM FINAL TABLE (INSERT INTO invoice VALUES (1))",
+        "SELECT * INTO archive FROM invoice",
+        "SELECT * FROM invoice FOR UPDATE",
+        "SELECT * FROM invoice LOCK IN SHARE MODE",
+        "SELECT 1; TRUNCATE invoice",
+        "EXPLAIN ANALYZE DELETE FROM invoice",
+        "/*!50000 DELETE FROM invoice */",
+        "{call archive()}",
+        "BEGIN NOT ATOMIC DELETE FROM invoice; END",
+        "BEGIN; DELETE FROM invoice; COMMIT",
+        "DROP TABLE invoice",
+        "INSERT INTO invoice SELECT run FROM incumbent_job",
+        "UPDATE invoice SET note = 'UPDATE incumbent_job'",
+        "UPDATE incumbent_jobs SET x = 1",
+        "UPDATE incumbent_job SET paused = 1; DELETE FROM invoice"
+      })
+  void countsAsAWrite(String sql) {
+    assertThat(SqlWrites.isApplicationWrite(sql)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "select last_update, share from invoice;",
+        "-- update them later\n(SELECT 1) UNION (SELECT 2)",
+        "/* insert */ WITH due AS (SELECT 1) SELECT 'delete; it''s', \"update\", `into` FROM due",
+        "SHOW search_path",
+        "BEGIN",
+        "SET TRANSACTION READ ONLY",
+        "ROLLBACK TO SAVEPOINT s",
+        "UPDATE incumbent_job SET paused = 1",
+        "INSERT INTO \"My Schema\".incumbent_job (run) VALUES (1)",
+        "DELETE FROM `app`.`incumbent_job`",
+        "SELECT token FROM app.incumbent_fence FOR SHARE",
+        "CREATE TABLE IF NOT EXISTS incumbent_job (run BIGINT)"
+      })
+  void doesNotCount(String sql) {
+    assertThat(SqlWrites.isApplicationWrite(sql)).isFalse();
+  }
+}
