@@ -29,7 +29,7 @@ public record WorkProblem(Kind kind, String name, String cause) {
     CANNOT_CLAIM,
     /** The job table cannot be read, or a due job cannot be started. */
     CANNOT_START,
-    /** A call has been running far longer than its successful ones did. */
+    /** A call has been running far longer than its successful ones did, or may never return. */
     SLOW,
     /** A job's row has gone back, after a restore or a failover that lost commits. */
     ROLLED_BACK;

@@ -1,5 +1,7 @@
 package dev.incumbent.fencing;
 
+import java.util.Optional;
+
 /**
  * A store that checks fencing tokens. This interface covers the claim, which Incumbent makes during
  * promotion. How a write carries its token depends on the store, and is documented on each
@@ -75,5 +77,13 @@ public interface Fence {
    */
   default boolean isInTransaction() {
     return false;
+  }
+
+  /**
+   * Returns why a call under the given grant may wait for the store forever, if there is such a
+   * call. The client reports it as the problem {@code slow} (L-6). Never blocks.
+   */
+  default Optional<String> findProblem(GrantId grant) {
+    return Optional.empty();
   }
 }

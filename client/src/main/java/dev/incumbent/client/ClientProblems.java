@@ -5,11 +5,12 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
+import dev.incumbent.fencing.Fence;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ final class ClientProblems {
   private record FailedClaim(WorkProblem problem, long atNanos) {}
 
   private final Map<ElectionName, FailedClaim> claims = new ConcurrentHashMap<>();
-  private final Set<Leadership> working = ConcurrentHashMap.newKeySet();
+  private final Map<Leadership, Collection<Fence>> working = new ConcurrentHashMap<>();
   private final List<Supplier<List<WorkProblem>>> sources = new CopyOnWriteArrayList<>();
   private final LongSupplier nanos;
 
@@ -58,8 +59,8 @@ final class ClientProblems {
   }
 
   /** The leadership's promotion or work has started. */
-  void started(Leadership leadership) {
-    working.add(leadership);
+  void started(Leadership leadership, Collection<Fence> fences) {
+    working.put(leadership, fences);
   }
 
   void returned(Leadership leadership) {
@@ -71,8 +72,12 @@ final class ClientProblems {
     List<WorkProblem> reported = sources.stream().flatMap(it -> it.get().stream()).toList();
     List<WorkProblem> all = new ArrayList<>(reported);
     claims.values().forEach(it -> all.add(it.problem()));
-    for (Leadership leadership : working) {
+    for (Map.Entry<Leadership, Collection<Fence>> entry : working.entrySet()) {
+      Leadership leadership = entry.getKey();
       String name = leadership.election().value();
+      entry.getValue().stream()
+          .flatMap(fence -> fence.findProblem(leadership.grant()).stream())
+          .forEach(cause -> all.add(new WorkProblem(Kind.SLOW, name, cause)));
       // A source that reports the same call knows its name.
       if (leadership.remaining().isZero()
           && reported.stream()

@@ -140,7 +140,7 @@ final class LeadershipRun {
   }
 
   private void promote() {
-    candidacy.problems.started(leadership);
+    candidacy.problems.started(leadership, candidacy.fences.values());
     Optional<Failure> failure = promotion.run();
     candidacy.problems.returned(leadership);
     tell(
@@ -155,7 +155,7 @@ final class LeadershipRun {
       return;
     }
     candidacy.problems.claimed(leadership.election());
-    candidacy.problems.started(leadership);
+    candidacy.problems.started(leadership, candidacy.fences.values());
     leads = true;
     publishJeopardy();
     if (candidacy.task instanceof AsyncLeaderTask task) {

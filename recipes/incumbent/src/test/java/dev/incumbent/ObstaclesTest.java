@@ -10,6 +10,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.GrantId;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -98,6 +100,31 @@ final class ObstaclesTest {
     Await.until(
         () ->
             standby.coordinator().health().canLead() && standby.coordinator().problems().isEmpty());
+  }
+
+  @Test
+  void reportsACallThatItsFenceCannotFree() {
+    Fence stuck =
+        new Fence() {
+          @Override
+          public String name() {
+            return "ledger";
+          }
+
+          @Override
+          public void claim(Claim claim) {}
+
+          @Override
+          public Optional<String> findProblem(GrantId grant) {
+            return Optional.of("A call waits.");
+          }
+        };
+    Incumbent replica = replicas.add("a");
+    replica.lead("stuck", LeadOptions.defaults().fencedBy(stuck), it -> it.stopSignal().await());
+
+    Await.until(() -> !replica.coordinator().problems().isEmpty());
+    assertThat(replica.coordinator().problems())
+        .containsExactly(new WorkProblem(WorkProblem.Kind.SLOW, "stuck", "A call waits."));
   }
 
   @Test

@@ -200,8 +200,7 @@ public class IncumbentAutoConfiguration {
     if (coordinator != null && !properties.isInDataSource()) {
       return Incumbent.connect(coordinator, client);
     }
-    DataSource pool =
-        EvictingDataSource.around(fenced.map(FencedDataSource::unfenced).orElseGet(database::get));
+    DataSource pool = fenced.map(FencedDataSource::unfenced).orElseGet(database::get);
     String schema = properties.schema();
     return schema == null || !isPostgres(pool)
         ? Incumbent.connect(pool, client)

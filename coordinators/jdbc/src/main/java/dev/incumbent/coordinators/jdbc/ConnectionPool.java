@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.client.Daemon;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -129,10 +130,14 @@ final class ConnectionPool {
     }
   }
 
-  private synchronized CompletableFuture<Void> startBorrowing() {
+  private synchronized CompletableFuture<Void> startBorrowing() throws SQLException {
     CompletableFuture<Void> attempt = new CompletableFuture<>();
     Thread borrower = Daemon.thread("incumbent-jdbc-borrow", () -> borrow(attempt));
-    borrower.start();
+    try {
+      borrower.start();
+    } catch (OutOfMemoryError e) {
+      throw new SQLException("no thread could be started to borrow a connection: " + e, "08001", e);
+    }
     borrowers.add(borrower);
     return attempt;
   }
@@ -224,10 +229,14 @@ final class ConnectionPool {
 
   /** Closes a healthy one in good order, so that the server logs no aborted connection. */
   private void retire(PooledConnection session) {
-    if (borrowed) {
+    try {
+      if (borrowed) {
+        end(session);
+      } else {
+        session.connection().close();
+      }
+    } catch (SQLException | RuntimeException e) {
       end(session);
-    } else {
-      quietly(session.connection()::close);
     }
   }
 
@@ -272,17 +281,9 @@ final class ConnectionPool {
     used.forEach(session -> endUsed(session.connection(), borrowed));
   }
 
+  /** The application's pool replaces it, so its session settings reach no other user. */
   private static void end(PooledConnection session) {
-    end(session.connection());
-  }
-
-  /**
-   * Aborts a connection, without waiting for the server if the driver allows that. The
-   * application's pool then replaces it, so the election's session settings reach no other user.
-   */
-  static void end(Connection connection) {
-    quietly(() -> connection.abort(Runnable::run));
-    quietly(connection::close);
+    DriverConnections.discard(session.connection());
   }
 
   /**
@@ -291,30 +292,9 @@ final class ConnectionPool {
    * borrower.
    */
   static void endUsed(Connection connection, boolean borrowed) {
-    if (borrowed) {
-      quietly(() -> connection.abort(Runnable::run));
-    } else {
-      end(connection);
-    }
-  }
-
-  /** The driver's own, below what a pool has put around it. */
-  static Connection physical(Connection connection) throws SQLException {
-    return connection.isWrapperFor(Connection.class)
-        ? connection.unwrap(Connection.class)
-        : connection;
-  }
-
-  private interface Ending {
-    void run() throws SQLException;
-  }
-
-  /** It is of no use any more, whatever it says. */
-  private static void quietly(Ending ending) {
-    try {
-      ending.run();
-    } catch (SQLException | RuntimeException e) {
-      // The next step ends it.
+    boolean unused = DriverConnections.abort(connection);
+    if (!borrowed) {
+      DriverConnections.discard(connection);
     }
   }
 

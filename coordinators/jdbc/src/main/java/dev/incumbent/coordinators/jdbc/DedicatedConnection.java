@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.client.Daemon;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that one thread keeps open, and opens again if it is lost. It holds the client's
@@ -35,6 +37,7 @@ final class DedicatedConnection {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicReference<Optional<Connection>> current =
       new AtomicReference<>(Optional.empty());
+  private final AtomicReference<@Nullable ConnectionUser> unstarted = new AtomicReference<>();
   private boolean established;
 
   /**
@@ -47,8 +50,21 @@ final class DedicatedConnection {
   }
 
   void start(ConnectionUser user) {
-    String name = "incumbent-" + purpose + "-" + address.label();
-    Daemon.thread(name, Daemon.lasting(() -> run(user))).start();
+    unstarted.set(user);
+    resume();
+  }
+
+  /** Starts the thread if an earlier start has failed for lack of threads. */
+  void resume() {
+    ConnectionUser user = unstarted.get() == null ? null : unstarted.getAndSet(null);
+    if (user != null && closed.getCount() > 0) {
+      try {
+        String name = "incumbent-" + purpose + "-" + address.label();
+        Daemon.thread(name, Daemon.lasting(() -> run(user))).start();
+      } catch (OutOfMemoryError e) {
+        unstarted.set(user);
+      }
+    }
   }
 
   /** Records that the connection does its job, so that its loss is logged and repaired quickly. */
@@ -100,7 +116,7 @@ final class DedicatedConnection {
       user.use(connection);
     } finally {
       current.set(Optional.empty());
-      ConnectionPool.end(connection);
+      DriverConnections.discard(connection);
     }
   }
 

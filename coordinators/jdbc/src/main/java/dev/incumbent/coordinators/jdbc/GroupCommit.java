@@ -7,6 +7,7 @@ import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
 import dev.incumbent.coordinators.jdbc.CallQueue.Call;
 import dev.incumbent.coordinators.jdbc.CallQueue.Limits;
 import dev.incumbent.coordinators.jdbc.JdbcLeaseStore.Work;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -202,7 +203,7 @@ final class GroupCommit {
     return session -> {
       Future<?> abort =
           watchdog.schedule(
-              () -> threads.execute(() -> ConnectionPool.endUsed(session.connection(), true)),
+              () -> DriverConnections.abort(session.connection()),
               2 * timeouts.call().toNanos(),
               TimeUnit.NANOSECONDS);
       try {

@@ -1,5 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
@@ -291,7 +293,7 @@ record JdbcAddress(
       return driver().getClass();
     }
     try (Connection connection = pool.get().getConnection()) {
-      return ConnectionPool.physical(connection).getClass();
+      return DriverConnections.physical(connection).getClass();
     }
   }
 
@@ -331,9 +333,10 @@ record JdbcAddress(
       connection.setAutoCommit(true);
       connection.setReadOnly(false);
       dialect.prepareBorrowed(connection, timeouts);
-      return connection;
+      return ApplicationPool.withoutErrorLog(connection);
     } catch (SQLException | RuntimeException e) {
-      ConnectionPool.end(connection);
+      DriverConnections.discard(connection);
+      PoolCheck.start(this, timeouts);
       throw e;
     }
   }

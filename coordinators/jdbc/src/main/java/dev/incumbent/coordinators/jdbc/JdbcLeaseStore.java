@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.jdbc;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
@@ -23,6 +24,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -153,7 +155,7 @@ final class JdbcLeaseStore implements LeaseStore {
         BackendReport report = dialect.inspect(connection);
         return dialect.findOldSnapshot(connection).map(report::withOldSnapshot).orElse(report);
       } finally {
-        ConnectionPool.end(connection);
+        DriverConnections.discard(connection);
       }
     } catch (SQLException e) {
       throw dialect.isDenied(e)
@@ -423,6 +425,9 @@ final class JdbcLeaseStore implements LeaseStore {
    */
   private void failed(PooledConnection session, SQLException failure) {
     oldSnapshot.failed(failure);
+    if (dialect.isReadOnly(failure)) {
+      PoolCheck.start(address, timeouts);
+    }
     if (!dialect.needsNewConnection(failure) && isUsable(session.connection(), failure)) {
       sessions.giveBack(session);
     } else {
@@ -439,6 +444,8 @@ final class JdbcLeaseStore implements LeaseStore {
   }
 
   private PooledConnection take(String what) {
+    userLocks.resume();
+    Objects.requireNonNull(listener.get()).ifPresent(PostgresListener::resume);
     PooledConnection session;
     try {
       session = sessions.take();
@@ -507,7 +514,7 @@ final class JdbcLeaseStore implements LeaseStore {
       oldSnapshot.opened(connection);
       return new PooledConnection(connection, place);
     } catch (SQLException | RuntimeException e) {
-      ConnectionPool.end(connection);
+      DriverConnections.discard(connection);
       throw e;
     }
   }

@@ -50,6 +50,10 @@ final class PostgresListener {
     return listener;
   }
 
+  void resume() {
+    dedicated.resume();
+  }
+
   void close() {
     dedicated.close();
   }

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -62,6 +63,10 @@ final class UserLocks extends SessionLocks {
       }
       dedicated.start(this::hold);
     }
+  }
+
+  void resume() {
+    dedicated.resume();
   }
 
   void close() {
@@ -128,8 +133,7 @@ final class UserLocks extends SessionLocks {
    * session, or replace a live one's.
    */
   private static boolean isDirect(Connection connection, long sessionId) {
-    return findNumber(connection, "org.mariadb.jdbc.Connection", "getThreadId")
-        .or(() -> findNumber(connection, "com.mysql.cj.jdbc.JdbcConnection", "getId"))
+    return DriverConnections.findSessionId(connection)
         .filter(greeted -> greeted.intValue() == (int) sessionId)
         .isPresent();
   }

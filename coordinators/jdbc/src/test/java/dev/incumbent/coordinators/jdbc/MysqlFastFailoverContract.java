@@ -18,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
@@ -138,6 +140,31 @@ abstract class MysqlFastFailoverContract {
             .formatted(lock.replace("'", "''"));
     Await.until("the standby probes the lock", () -> Stores.query(url(), probes).size() > 2);
     Stores.execute(url(), "SET GLOBAL general_log = 0");
+  }
+
+  /** After a failover, the id would be that of another server's session. */
+  @Test
+  final void sendsNoKillToAbortAConnectionThatIsInUse() throws Exception {
+    String kills = "SHOW GLOBAL STATUS WHERE Variable_name = 'Com_kill' AND Value = '%s'";
+    String before;
+    try (Connection admin = DriverManager.getConnection(url());
+        ResultSet row =
+            admin.createStatement().executeQuery("SHOW GLOBAL STATUS LIKE 'Com_kill'")) {
+      row.next();
+      before = row.getString(2);
+    }
+    Connection used = closing(DriverManager.getConnection(url()));
+    FutureTask<Boolean> call =
+        new FutureTask<>(() -> used.createStatement().execute("DO SLEEP(99)"));
+    new Thread(call).start();
+    String running = "SELECT id FROM information_schema.processlist WHERE info = 'DO SLEEP(99)'";
+    Await.until(() -> !Stores.query(url(), running).isEmpty());
+
+    ConnectionPool.endUsed(used, true);
+
+    Await.until(call::isDone);
+    assertThat(used.isClosed()).isTrue();
+    assertThat(Stores.query(url(), kills.formatted(before))).hasSize(1);
   }
 
   /** The session that holds the lock, or {@code null}. */

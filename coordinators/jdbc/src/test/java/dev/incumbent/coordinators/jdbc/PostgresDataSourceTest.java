@@ -85,6 +85,25 @@ final class PostgresDataSourceTest extends DataSourceContract {
   }
 
   @Test
+  void renewsAPoolThatIsFullOfConnectionsToAStandby() throws Exception {
+    PostgresServer standby = server.standby("demoted");
+    try (TcpProxy name = new TcpProxy(standby.port());
+        HikariDataSource pool = new HikariDataSource()) {
+      pool.setJdbcUrl(server.url(name.port()));
+      JdbcAddress address = JdbcAddress.of(pool, Optional.empty());
+      Await.until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 10);
+      name.leadTo(server.port());
+
+      assertThatThrownBy(() -> address.connect(Stores.PATIENT)).hasMessageContaining("standby");
+
+      String sessions = "SELECT 1 FROM pg_stat_activity WHERE backend_type = 'client backend'";
+      Await.until(() -> Stores.query(standby.url(), sessions).size() == 1);
+    } finally {
+      standby.stop();
+    }
+  }
+
+  @Test
   void goesOnWhenAnAdministratorHasEndedItsConnections() throws Exception {
     try (HikariDataSource pool = pool(server.url());
         Coordinator coordinator = connect(pool, "a")) {

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.error.Failure;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -7,10 +8,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection borrowed from a pool. {@link #close} returns it with no open transaction and its
- * original autocommit mode, or aborts it so that the pool discards it.
+ * original autocommit mode, or has the pool replace it.
  *
  * <p>A data source may hand out the connection of the caller's current transaction, as Spring's
  * {@code TransactionAwareDataSourceProxy} does. If the caller has written in that transaction, it
@@ -24,7 +26,8 @@ final class BorrowedConnection implements AutoCloseable {
 
   private List<String> undo = List.of();
   private boolean ended;
-  private Runnable afterClose = () -> {};
+  private volatile boolean isTainted;
+  private @Nullable WatchedConnection watched;
 
   private BorrowedConnection(Connection connection, boolean autocommitBefore) {
     this.connection = connection;
@@ -70,7 +73,7 @@ final class BorrowedConnection implements AutoCloseable {
     watched.enter();
     try {
       BorrowedConnection borrowed = of(watched.connection(), dialects, autocommit);
-      borrowed.afterClose = release;
+      borrowed.watched = watched;
       release = borrowed::close;
       FenceDialect unused = dialects.of(borrowed.connection);
       watched.identify();
@@ -85,6 +88,23 @@ final class BorrowedConnection implements AutoCloseable {
     return connection;
   }
 
+  /** The primary that the connection has named; empty if there is none. */
+  String server() {
+    return watched == null ? "" : watched.server();
+  }
+
+  /** See {@link WatchedConnection#noteFailure}. */
+  void noteFailure(Throwable failure) {
+    if (watched != null) {
+      watched.noteFailure(failure);
+    }
+  }
+
+  /** Keeps the connection from its next user, whom a late cancellation could hit. */
+  void discardAtClose() {
+    isTainted = true;
+  }
+
   /** Spares {@link #close} a rollback: the transaction was committed, and no other begun. */
   void hasCommitted() {
     ended = true;
@@ -97,6 +117,7 @@ final class BorrowedConnection implements AutoCloseable {
 
   @Override
   public void close() {
+    boolean isClean = false;
     try {
       if (!ended && !connection.getAutoCommit()) {
         UnnamedStatements.rollback(connection);
@@ -107,10 +128,11 @@ final class BorrowedConnection implements AutoCloseable {
       if (connection.getAutoCommit() != autocommitBefore) {
         connection.setAutoCommit(autocommitBefore);
       }
+      isClean = true;
     } catch (SQLException e) {
-      breakOff(e);
+      LOG.log(Level.DEBUG, "Discarding a connection instead of returning it to the pool", e);
     } finally {
-      closeQuietly();
+      release(isClean);
     }
   }
 
@@ -137,22 +159,19 @@ final class BorrowedConnection implements AutoCloseable {
   }
 
   /** A connection that cannot roll back must not reach its next user with a transaction open. */
-  private void breakOff(SQLException reason) {
-    LOG.log(Level.DEBUG, "Aborting a connection instead of returning it to the pool", reason);
+  private void release(boolean isClean) {
     try {
-      connection.abort(Runnable::run);
-    } catch (SQLException e) {
-      LOG.log(Level.DEBUG, "A broken connection could not be aborted", e);
-    }
-  }
-
-  private void closeQuietly() {
-    try {
-      connection.close();
+      if (isClean && !isTainted && !connection.isClosed()) {
+        connection.close();
+      } else {
+        DriverConnections.discard(connection);
+      }
     } catch (SQLException e) {
       LOG.log(Level.DEBUG, "A connection could not be closed", e);
     } finally {
-      afterClose.run();
+      if (watched != null) {
+        watched.exit();
+      }
     }
   }
 }

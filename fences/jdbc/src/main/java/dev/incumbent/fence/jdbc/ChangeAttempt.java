@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.fence.jdbc.FenceChange.RowDecision;
 import dev.incumbent.fence.jdbc.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.FenceDialect.RaiseOutcome;
@@ -10,6 +11,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
@@ -36,7 +38,8 @@ final class ChangeAttempt implements Callable<RowDecision> {
   private volatile boolean mayHaveRaised;
   private volatile OptionalInt raisingSession = OptionalInt.empty();
   private volatile @Nullable Statement underWay;
-  private volatile @Nullable Connection inUse;
+  private volatile String server = "";
+  private @Nullable BorrowedConnection inUse;
 
   ChangeAttempt(JdbcFenceConfig config, FenceDatabase database, FenceChange change) {
     this.config = config;
@@ -53,28 +56,57 @@ final class ChangeAttempt implements Callable<RowDecision> {
   public RowDecision call() throws SQLException, InterruptedException {
     while (true) {
       try (BorrowedConnection borrowed = database.borrowForChange()) {
-        inUse = borrowed.connection();
-        FenceDialect dialect = database.dialects().of(borrowed.connection());
-        database.survey().runOnce(borrowed.connection());
-        if (raiseIfFree(borrowed.connection(), dialect)) {
-          return RowDecision.CHANGE;
-        }
-        ClaimStart start = dialect.startClaim(borrowed.connection(), config.scope());
-        borrowed.undoWith(start.undo());
-        if (start.row().isEmpty() && makeRow(borrowed.connection(), dialect.table())) {
-          start = dialect.startClaim(borrowed.connection(), config.scope());
-        }
-        return change(borrowed.connection(), dialect, start);
+        return use(borrowed);
       } catch (SQLException e) {
         requireWorthRetrying(e);
         LOG.log(Level.DEBUG, "Retrying the update of a fence row", e);
-      } finally {
-        inUse = null;
       }
       if (cancelled.await(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
         throw new CancellationException();
       }
     }
+  }
+
+  private RowDecision use(BorrowedConnection borrowed) throws SQLException {
+    Connection connection = borrowed.connection();
+    server = borrowed.server();
+    setInUse(borrowed);
+    try {
+      FenceDialect dialect = database.dialects().of(connection);
+      database.survey().runOnce(connection);
+      if (raiseIfFree(connection, dialect)) {
+        return RowDecision.CHANGE;
+      }
+      ClaimStart start = dialect.startClaim(connection, config.scope());
+      borrowed.undoWith(start.undo());
+      if (start.row().isEmpty() && makeRow(connection, dialect.table())) {
+        start = dialect.startClaim(connection, config.scope());
+      }
+      return change(connection, dialect, start);
+    } catch (SQLException e) {
+      borrowed.noteFailure(e);
+      throw e;
+    } finally {
+      setInUse(null);
+    }
+  }
+
+  private synchronized void setInUse(@Nullable BorrowedConnection borrowed) {
+    inUse = borrowed;
+  }
+
+  /** The connection in use, for another thread. One to a server is then not used again. */
+  private synchronized Optional<Connection> seize() {
+    if (inUse != null
+        && database.dialects().known().filter(FenceDialect::canFailOver).isPresent()) {
+      inUse.discardAtClose();
+    }
+    return Optional.ofNullable(inUse).map(BorrowedConnection::connection);
+  }
+
+  /** The server on which {@link #raisingSession} is valid. */
+  String server() {
+    return server;
   }
 
   /** The database session that is raising the row, or waiting for its lock, if one is. */
@@ -91,29 +123,15 @@ final class ChangeAttempt implements Callable<RowDecision> {
   void cancel() {
     cancelled.countDown();
     Statement statement = underWay;
-    Connection connection = inUse;
-    if (statement != null
-        && connection != null
-        && !database.failover().closeIfReplaced(connection)) {
-      try {
-        statement.cancel();
-      } catch (SQLException e) {
-        LOG.log(Level.DEBUG, "The change of a fence row could not be cancelled", e);
-      }
+    if (statement != null) {
+      seize().ifPresent(it -> database.failover().cancel(it, config.claims(), List.of(statement)));
     }
   }
 
   /** Gives the connection up without waiting for the database. */
   void abort() {
     cancelled.countDown();
-    Connection connection = inUse;
-    if (connection != null && !database.failover().closeIfReplaced(connection)) {
-      try {
-        connection.abort(Runnable::run);
-      } catch (SQLException e) {
-        LOG.log(Level.DEBUG, "The connection of a fence's change could not be aborted", e);
-      }
-    }
+    seize().ifPresent(DriverConnections::abort);
   }
 
   /** The claim that follows makes the row as durable as itself. */

@@ -13,6 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -48,13 +49,19 @@ final class ChangeRun {
   void run() throws InterruptedException {
     Duration budget = change.remaining();
     change.requireTime(budget);
-    Future<RowDecision> changing = threads.submit(attempt);
+    FutureTask<RowDecision> changing = new FutureTask<>(attempt);
+    if (!FenceDatabase.tryExecute(threads, changing)) {
+      throw failure(
+              FailureCode.UNAVAILABLE,
+              "could not be " + change.verb() + ", because no thread could be started")
+          .toException();
+    }
     try {
       await(changing, System.nanoTime() + budget.toNanos());
     } catch (ExecutionException e) {
       throw refusal(e);
     } catch (InterruptedException e) {
-      threads.execute(() -> abandon(changing));
+      inBackground(() -> abandon(changing));
       throw e;
     } finally {
       eviction.stop();
@@ -70,8 +77,7 @@ final class ChangeRun {
         return;
       } catch (TimeoutException e) {
         if (!evicting) {
-          threads.execute(eviction);
-          evicting = true;
+          evicting = FenceDatabase.tryExecute(threads, eviction);
         }
       }
     }
@@ -85,13 +91,19 @@ final class ChangeRun {
   /** Returns only if it succeeded in the last moment. */
   private void giveUp(Future<RowDecision> changing)
       throws InterruptedException, ExecutionException {
-    threads.execute(() -> abandon(changing));
+    inBackground(() -> abandon(changing));
     try {
       changing.get(CANCEL_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       // Some drivers wait for the blocked thread.
-      threads.execute(attempt::abort);
+      inBackground(attempt::abort);
       throw outOfTime("no response");
+    }
+  }
+
+  private void inBackground(Runnable ending) {
+    if (!FenceDatabase.tryExecute(threads, ending)) {
+      attempt.abort();
     }
   }
 

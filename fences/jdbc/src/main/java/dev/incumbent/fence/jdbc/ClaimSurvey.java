@@ -123,8 +123,9 @@ final class ClaimSurvey {
     if (mayDropIdleLimit()
         && System.nanoTime() - nextRefreshNanos >= 0
         && !claimer.equals(writes.getMetaData().getUserName())
-        && refreshing.compareAndSet(false, true)) {
-      threads.execute(this::refreshReach);
+        && refreshing.compareAndSet(false, true)
+        && !FenceDatabase.tryExecute(threads, this::refreshReach)) {
+      refreshing.set(false);
     }
     return evictableCondition();
   }

@@ -1,11 +1,11 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
@@ -549,11 +549,6 @@ final class ConnectionTransaction {
   /** A pool's wrapper may ignore an abort, and leave its transaction for JTA to commit. */
   private void closeTarget() {
     gone = true;
-    try (target;
-        Connection physical = DriverSockets.physical(target)) {
-      DriverSockets.close(physical);
-    } catch (SQLException | IOException | IllegalAccessException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "A lost connection could not be closed", e);
-    }
+    DriverConnections.discard(target);
   }
 }

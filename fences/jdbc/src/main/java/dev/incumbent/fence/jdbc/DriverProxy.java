@@ -51,6 +51,18 @@ final class DriverProxy {
                     : calls.invoke(proxy, method, args)));
   }
 
+  /** Like {@link #pass}, but unwraps to a pool's connection itself, so that it can be evicted. */
+  static @Nullable Object passToPool(
+      Connection target, Method method, @Nullable Object @Nullable [] args) throws Throwable {
+    boolean isTarget =
+        method.getName().equals("unwrap")
+            && args != null
+            && args[0] instanceof Class<?> type
+            && !type.isInterface()
+            && type.isInstance(target);
+    return isTarget ? target : pass(target, method, args);
+  }
+
   /** Calls the driver, and throws what it throws. */
   static @Nullable Object pass(Object target, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {

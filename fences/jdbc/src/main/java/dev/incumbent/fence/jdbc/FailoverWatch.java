@@ -1,72 +1,89 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.fence.jdbc.ServerIdentities.ServerIdentity;
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import static dev.incumbent.fence.jdbc.FenceDatabase.tryExecute;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Frees work that waits for a primary that has vanished without closing its connections (L-7).
- * While a call is overdue, it asks on another connection which server is the primary now. A probe
- * that fails, hangs, or reaches a standby or an earlier primary through a pool proves nothing.
+ * Frees work from a primary that has vanished or was demoted (L-7). While a call is overdue, or
+ * after a read-only error, it probes for the current primary. See {@code
+ * docs/internals/jdbc-fence.md}.
  *
- * <p>Threads: thread-safe. Its loop runs only while there are calls, and never calls a driver.
+ * <p>Threads: thread-safe. Its loop runs only while there is something to watch, and never calls a
+ * driver.
  */
 final class FailoverWatch {
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
-  private static final int PROBE_SECONDS = 5;
+  private static final long REPORT_SECONDS = 30;
 
-  /** Half of the time that a cancellation is given. */
-  private static final long CANCEL_PROBE_MILLIS = 500;
+  /** For how long after a read-only error the watch looks for a writable server. */
+  private static final long SEARCH_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** A login cannot be aborted, so probes can pile up. Each delays the next by another second. */
   private static final int MAX_PROBES = 32;
 
-  /** Something that waits for the database. */
-  interface Waiter {
-    boolean isOverdue(long nowNanos);
+  /** Something that waits for the database. As it is, a caller that waits for a connection. */
+  static class Waiter {
+    volatile long sinceNanos = System.nanoTime();
 
-    default boolean isAbandoned(long nowNanos) {
+    /** When a probe last found no reason to doubt its server. */
+    volatile long verifiedNanos = sinceNanos;
+
+    volatile @Nullable GrantId grant = CurrentLeadership.find().map(Leadership::grant).orElse(null);
+
+    final boolean isOverdue(long nowNanos) {
+      return nowNanos - sinceNanos >= PATIENCE_NANOS;
+    }
+
+    boolean isAbandoned(long nowNanos) {
       return false;
     }
 
-    default void abortIfAbandoned() {}
+    void abortIfAbandoned() {}
 
-    default void abortIfReplaced(long askedNanos) {}
+    /** A probe that started at the given time has found the latest primary. */
+    void judge(long askedNanos) {}
+
+    String describeDoubt() {
+      return "its pool has provided no connection. Check the database, and set the pool's"
+          + " validation and login timeouts";
+    }
   }
 
-  private final JdbcFenceConfig config;
+  /** A read-only error on a connection to a server. */
+  private record Refusal(String server, long takenNanos, long nanos) {}
+
   private final ServerIdentities servers;
+  private final PrimaryProbe primary;
   private final Executor threads;
   private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<@Nullable Refusal> refusal = new AtomicReference<>();
   private final AtomicBoolean running = new AtomicBoolean();
   private final AtomicInteger probes = new AtomicInteger();
-
-  /** The last primary to which a probe has opened a connection. */
-  private volatile String confirmed = "";
-
-  private CompletableFuture<Void> cancelProbe = CompletableFuture.completedFuture(null);
+  private volatile long nextProbeNanos = System.nanoTime();
 
   FailoverWatch(JdbcFenceConfig config, DialectSource dialects, Executor threads) {
-    this.config = config;
     this.threads = threads;
     this.servers = new ServerIdentities(dialects);
+    this.primary = new PrimaryProbe(config, servers);
     HikariPools.limitLogins(config.writes());
     HikariPools.limitLogins(config.claims());
   }
@@ -77,8 +94,7 @@ final class FailoverWatch {
 
   /** Takes a connection. A pool that is full of dead ones makes this call overdue too. */
   Connection connect(DataSource source) throws SQLException {
-    long startNanos = System.nanoTime();
-    Waiter waiter = nowNanos -> nowNanos - startNanos >= PATIENCE_NANOS;
+    Waiter waiter = new Waiter();
     add(waiter);
     try {
       return source.getConnection();
@@ -98,132 +114,94 @@ final class FailoverWatch {
     waiters.remove(waiter);
   }
 
+  /** Returns true if the pool has just been renewed, and this connection was left over. */
+  boolean noteReadOnlyError(String server, long takenNanos) {
+    if (primary.hasJustRenewed() && !servers.isLatest(server)) {
+      return true;
+    }
+    refusal.set(new Refusal(server, takenNanos, System.nanoTime()));
+    start();
+    return false;
+  }
+
+  /** See {@link PrimaryProbe#cancel}. */
+  void cancel(Connection connection, DataSource source, List<Statement> statements) {
+    primary.cancel(connection, source, statements);
+  }
+
+  /** Describes a waiting call of the leadership that can be neither verified nor freed. */
+  Optional<String> findProblem(GrantId grant) {
+    // The loop is missing if no thread could be started for it.
+    start();
+    long limitNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(REPORT_SECONDS);
+    return waiters.stream()
+        .filter(it -> grant.equals(it.grant))
+        .filter(it -> it.sinceNanos - limitNanos < 0 && it.verifiedNanos - limitNanos < 0)
+        .findAny()
+        .map(
+            it ->
+                "A database call has waited for more than %d s, and %s."
+                    .formatted(REPORT_SECONDS, it.describeDoubt()));
+  }
+
+  private boolean hasWork() {
+    return !waiters.isEmpty() || refusal.get() != null;
+  }
+
   private void start() {
-    if (!running.get() && !waiters.isEmpty() && running.compareAndSet(false, true)) {
-      threads.execute(this::loop);
+    if (!running.get()
+        && hasWork()
+        && running.compareAndSet(false, true)
+        && !tryExecute(threads, this::loop)) {
+      running.set(false);
     }
   }
 
+  /** Whatever gets no thread is tried again in the next round. */
   private void loop() {
     try {
-      int secondsToProbe = 0;
       do {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
         long now = System.nanoTime();
         waiters.stream()
             .filter(it -> it.isAbandoned(now))
-            .forEach(it -> threads.execute(it::abortIfAbandoned));
-        if (--secondsToProbe <= 0
+            .forEach(it -> tryExecute(threads, it::abortIfAbandoned));
+        refusal.updateAndGet(it -> it == null || now - it.nanos() > SEARCH_NANOS ? null : it);
+        if (now - nextProbeNanos >= 0
             && probes.get() < MAX_PROBES
-            && waiters.stream().anyMatch(it -> it.isOverdue(now))) {
-          int unanswered = probes.getAndIncrement();
-          secondsToProbe = PROBE_SECONDS + unanswered;
-          threads.execute(() -> probe(unanswered > 0));
+            && (refusal.get() != null || waiters.stream().anyMatch(it -> it.isOverdue(now)))) {
+          int seconds = PrimaryProbe.SECONDS + probes.getAndIncrement();
+          nextProbeNanos = now + TimeUnit.SECONDS.toNanos(seconds);
+          if (!tryExecute(threads, this::probe)) {
+            probes.decrementAndGet();
+          }
         }
-      } while (!waiters.isEmpty());
+      } while (hasWork());
     } finally {
       running.set(false);
       start();
     }
   }
 
-  /**
-   * Closes the socket of a connection to a replaced primary. MySQL's and MariaDB's drivers cancel
-   * and abort by sending {@code KILL} to the address, where the id may now be another session's.
-   *
-   * @return true if the connection must be neither cancelled nor aborted
-   */
-  boolean closeIfReplaced(Connection connection) {
-    try {
-      Connection physical = DriverSockets.physical(connection);
-      Optional<ServerIdentity> own = servers.findLast(physical);
-      if (own.isEmpty() || !DriverSockets.cancelsById(physical)) {
-        return false;
-      }
-      if (!servers.isReplaced(own.get().primary())) {
-        awaitProbe();
-      }
-      if (!servers.isReplaced(own.get().primary())) {
-        return false;
-      }
-      DriverSockets.close(physical);
-      return true;
-    } catch (SQLException | IOException | IllegalAccessException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "Could not close a connection to a replaced primary", e);
-      return false;
-    }
-  }
-
-  /** Concurrent cancellations share one probe, and its deadline. */
-  private void awaitProbe() {
-    CompletableFuture<Void> shared;
-    synchronized (this) {
-      if (cancelProbe.isDone() && probes.get() < MAX_PROBES) {
-        probes.incrementAndGet();
-        cancelProbe = CompletableFuture.runAsync(() -> probe(true), threads);
-      }
-      shared = cancelProbe;
-    }
-    boolean interrupted = Thread.interrupted();
-    try {
-      shared.get(CANCEL_PROBE_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException | ExecutionException e) {
-      shared.complete(null);
-    } catch (InterruptedException e) {
-      interrupted = true;
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void probe(boolean bypassPool) {
+  private void probe() {
     long askedNanos = System.nanoTime();
+    Refusal refused = refusal.get();
     try {
-      if (!servers.isLatest(findPrimary(bypassPool))) {
+      String found = primary.find();
+      if (!servers.isLatest(found)) {
         return;
       }
       waiters.stream()
           .filter(it -> it.isOverdue(askedNanos))
-          .forEach(it -> threads.execute(() -> it.abortIfReplaced(askedNanos)));
-      if (servers.takeChange()) {
-        HikariPools.renew(config.writes());
-        HikariPools.renew(config.claims());
+          .forEach(it -> tryExecute(threads, () -> it.judge(askedNanos)));
+      servers.findRecentChange().ifPresent(primary::renewPools);
+      // If the server is the same, only the transaction was read-only.
+      if (refused != null
+          && (found.equals(refused.server()) || primary.renewPools(refused.takenNanos()))) {
+        refusal.compareAndSet(refused, null);
       }
     } finally {
       probes.decrementAndGet();
-    }
-  }
-
-  /** A pooled connection may be older than the failover, so a new one checks its answer. */
-  private String findPrimary(boolean bypassPool) {
-    String pooled = bypassPool ? "" : ask(false);
-    boolean mustConfirm =
-        !pooled.isEmpty() && !pooled.equals(confirmed) && HikariPools.isPool(config.claims());
-    String direct = bypassPool || mustConfirm ? ask(true) : "";
-    String primary = direct.isEmpty() ? pooled : direct;
-    servers.notePrimary(primary);
-    return primary;
-  }
-
-  /** Returns the primary that a connection leads to; empty if that is unknown. */
-  private String ask(boolean bypassPool) {
-    long startNanos = System.nanoTime();
-    DataSource source = config.claims();
-    try (Connection connection =
-        bypassPool ? HikariPools.connectDirectly(source) : source.getConnection()) {
-      boolean isNew =
-          (bypassPool && HikariPools.isPool(source))
-              || (DriverSockets.isUnpooled(connection) && servers.findLast(connection).isEmpty());
-      String primary = servers.probe(connection, PROBE_SECONDS * 1_000);
-      if (isNew && !primary.isEmpty()) {
-        servers.noteNewConnection(primary, startNanos);
-        confirmed = primary;
-      }
-      return primary;
-    } catch (SQLException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
-      return "";
     }
   }
 }

@@ -1,11 +1,19 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: thread-safe.
  */
 final class FenceDatabase {
+  private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
+
+  private final AtomicBoolean inspected = new AtomicBoolean();
   private final JdbcFenceConfig config;
   private final DialectSource dialects;
   private final FailoverWatch failover;
@@ -33,6 +44,16 @@ final class FenceDatabase {
     this.dialects = new DialectSource(config.schema());
     this.survey = new ClaimSurvey(config, dialects, threads);
     this.failover = new FailoverWatch(config, dialects, threads);
+  }
+
+  /** Returns false if no thread could be started, which may be possible again soon. */
+  static boolean tryExecute(Executor threads, Runnable task) {
+    try {
+      threads.execute(task);
+      return true;
+    } catch (OutOfMemoryError | RejectedExecutionException e) {
+      return false;
+    }
   }
 
   DialectSource dialects() {
@@ -67,7 +88,39 @@ final class FenceDatabase {
   }
 
   private BorrowedConnection borrow(Connection taken) throws SQLException {
-    return BorrowedConnection.of(failover.watch(taken), dialects, true);
+    BorrowedConnection borrowed = BorrowedConnection.of(failover.watch(taken), dialects, true);
+    if (dialects.of(taken).canFailOver() && !inspected.getAndSet(true)) {
+      warnOfStack(taken);
+    }
+    return borrowed;
+  }
+
+  /** Names what would keep work waiting for a vanished primary (L-7). */
+  private void warnOfStack(Connection connection) {
+    try {
+      if (connection.getNetworkTimeout() > 0) {
+        return;
+      }
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "The connection's socket timeout is unknown", e);
+    }
+    String effect = "Work may wait forever for a database server that has vanished, because ";
+    if (!DriverConnections.hasSocket(connection)) {
+      LOG.log(
+          Level.WARNING,
+          effect + "the fence cannot reach the driver's socket. Set the driver's socketTimeout.");
+    }
+    Stream.of(config.writes(), config.claims())
+        .flatMap(it -> ApplicationPool.of(it).findMissingTimeout().stream())
+        .distinct()
+        .forEach(
+            it ->
+                LOG.log(
+                    Level.WARNING,
+                    effect
+                        + "the pool validates connections without a timeout. Set its "
+                        + it
+                        + "."));
   }
 
   /** A connection on which to raise a row. */

@@ -152,7 +152,7 @@ sealed interface FenceDialect
 
   /** Asks which server this is. The query waits for no lock. */
   default ServerIdentity identify(Connection connection) throws SQLException {
-    return new ServerIdentity("", true);
+    return new ServerIdentity("", true, true);
   }
 
   /** The number by which this database knows the connection's session. */
@@ -250,8 +250,13 @@ sealed interface FenceDialect
    * @param row absent if the scope was never created
    * @param transaction the database's name for the transaction that holds the lock; empty where it
    *     is not needed
+   * @param server the primary that holds the lock, as {@link #identify} names it; empty if unknown
    */
-  record LockedFence(Optional<FenceRecord> row, String transaction) {}
+  record LockedFence(Optional<FenceRecord> row, String transaction, String server) {
+    LockedFence(Optional<FenceRecord> row, String transaction) {
+      this(row, transaction, "");
+    }
+  }
 
   /** Whether a statement that was to raise the fence row has. */
   enum RaiseOutcome {

@@ -65,6 +65,7 @@ final class FenceRowCheck {
       }
       throw e;
     }
+    watched.confirm(held.server());
     if (held.row().isEmpty()) {
       survey.requireClaimedTable(connection);
     }

@@ -72,6 +72,9 @@ final class FencedConnection {
       watched.enter();
       try {
         return calls.invoke(proxy, method, args);
+      } catch (SQLException | RuntimeException e) {
+        watched.noteFailure(e);
+        throw e;
       } finally {
         watched.exit();
       }

@@ -4,6 +4,7 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.fencing.internal.StatementObservers;
 import dev.incumbent.spi.Counters;
@@ -184,7 +185,8 @@ public final class FencedDataSource implements DataSource {
 
   private Connection fenced(Connection taken) throws SQLException {
     FailoverWatch failover = table.failover();
-    Connection tracked = LeaderConnections.register(taken, failover::closeIfReplaced);
+    Connection tracked =
+        LeaderConnections.register(taken, it -> failover.cancel(taken, application, it));
     return FencedConnection.around(failover.watch(tracked), rows, new AuditedStatements(audits));
   }
 
@@ -262,6 +264,11 @@ public final class FencedDataSource implements DataSource {
     @Override
     public void rehearse() throws Exception {
       table.rehearse();
+    }
+
+    @Override
+    public Optional<String> findProblem(GrantId grant) {
+      return table.findProblem(grant);
     }
 
     @Override

@@ -51,6 +51,9 @@ final class FencedTransaction {
         commit(watched, held);
         borrowed.hasCommitted();
         return result;
+      } catch (SQLException | RuntimeException e) {
+        watched.noteFailure(e);
+        throw e;
       } finally {
         watched.endTransaction();
       }

@@ -69,7 +69,10 @@ final class HolderEviction implements Runnable {
     try (BorrowedConnection borrowed = database.borrowForEviction()) {
       FenceDialect dialect = database.dialects().of(borrowed.connection());
       do {
-        look(borrowed.connection(), dialect);
+        // On another server, the waiting session's id would be that of an unrelated one.
+        if (!(dialect instanceof MysqlFenceDialect) || borrowed.server().equals(attempt.server())) {
+          look(borrowed.connection(), dialect);
+        }
       } while (!stopped.await(dialect.lookAgainMillis(), TimeUnit.MILLISECONDS));
     } catch (SQLException e) {
       giveUp(e);

@@ -5,6 +5,7 @@ import dev.incumbent.election.Names;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.internal.SqlFence;
 import java.sql.Connection;
@@ -341,6 +342,12 @@ public final class JdbcFence implements Fence {
     return new FencedTransaction(config, database, check, writer).run(work);
   }
 
+  /** Reports a call that may be waiting for a vanished primary, and cannot be freed (L-7). */
+  @Override
+  public Optional<String> findProblem(GrantId grant) {
+    return failover().findProblem(grant);
+  }
+
   FailoverWatch failover() {
     return database.failover();
   }
@@ -391,6 +398,9 @@ public final class JdbcFence implements Fence {
     watched.enter();
     try {
       check.hold(watched, writer, FenceDialect::hold, false);
+    } catch (SQLException e) {
+      watched.noteFailure(e);
+      throw e;
     } finally {
       watched.exit();
     }

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.LeadershipFrame;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +61,9 @@ public final class LeaderConnections {
   /**
    * Returns the connection as it is, unless one of the calling thread's leaderships is tracked.
    *
-   * @param closeIfReplaced see {@link FailoverWatch#closeIfReplaced}
+   * @param canceller cancels statements of the connection
    */
-  static Connection register(Connection connection, Predicate<Connection> closeIfReplaced)
+  static Connection register(Connection connection, Consumer<List<Statement>> canceller)
       throws SQLException {
     Connection tracked = connection;
     Set<LeaderConnections> seen = new HashSet<>();
@@ -71,17 +72,17 @@ public final class LeaderConnections {
       if (tracker != null
           && tracker.supervisorId != Thread.currentThread().getId()
           && seen.add(tracker)) {
-        tracked = tracker.add(tracked, closeIfReplaced);
+        tracked = tracker.add(tracked, canceller);
       }
     }
     return tracked;
   }
 
-  private Connection add(Connection connection, Predicate<Connection> closeIfReplaced)
+  private Connection add(Connection connection, Consumer<List<Statement>> canceller)
       throws SQLException {
     synchronized (open) {
       if (!aborted) {
-        TrackedConnection tracked = new TrackedConnection(connection, closeIfReplaced);
+        TrackedConnection tracked = new TrackedConnection(connection, canceller);
         open.add(tracked);
         return DriverProxy.before(Connection.class, connection, tracked);
       }
@@ -91,8 +92,8 @@ public final class LeaderConnections {
   }
 
   /**
-   * Cancels the statements that are running. Their connections stay usable, unless their primary
-   * has been replaced.
+   * Cancels the statements that are running. Their connections stay usable, unless their server
+   * cannot be reached or identified.
    */
   public void cancelStatements() {
     snapshot().forEach(TrackedConnection::startCancellation);
@@ -100,13 +101,16 @@ public final class LeaderConnections {
   }
 
   /**
-   * Cancels the running statements and closes the connections, which rolls their transactions back.
+   * Cancels the running statements and aborts the connections, which rolls their transactions back.
    * From now on, the workers of this leadership get no connection.
    */
   public void abort() {
     aborted = true;
     List<Thread> aborts = snapshot().stream().map(it -> start(it::abort)).toList();
     aborts.forEach(it -> await(it, 2 * CANCEL_MILLIS));
+    if (aborts.stream().anyMatch(it -> it.getState() == Thread.State.NEW)) {
+      snapshot().forEach(TrackedConnection::abort);
+    }
   }
 
   private List<TrackedConnection> snapshot() {
@@ -125,7 +129,11 @@ public final class LeaderConnections {
   private static Thread start(Runnable task) {
     Thread thread = new Thread(task, "incumbent-cancel");
     thread.setDaemon(true);
-    thread.start();
+    try {
+      thread.start();
+    } catch (OutOfMemoryError e) {
+      LOG.log(Level.DEBUG, "No thread could be started to cancel a statement", e);
+    }
     return thread;
   }
 
@@ -145,16 +153,16 @@ public final class LeaderConnections {
 
   private final class TrackedConnection implements InvocationHandler {
     private final Connection target;
-    private final Predicate<Connection> closeIfReplaced;
+    private final Consumer<List<Statement>> canceller;
     private final Set<Statement> statements =
         Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private boolean released;
-    private volatile boolean replaced;
+    private volatile boolean isAbandoned;
     private volatile @Nullable Thread cancellation;
 
-    TrackedConnection(Connection target, Predicate<Connection> closeIfReplaced) {
+    TrackedConnection(Connection target, Consumer<List<Statement>> canceller) {
       this.target = target;
-      this.closeIfReplaced = closeIfReplaced;
+      this.canceller = canceller;
     }
 
     @Override
@@ -170,20 +178,20 @@ public final class LeaderConnections {
           case "isClosed" -> true;
           case "isValid" -> false;
           case "abort" -> {
-            abort();
+            close();
             yield null;
           }
           default -> throw givenUp();
         };
       }
-      Object answer = DriverProxy.pass(target, method, args);
+      Object answer = DriverProxy.passToPool(target, method, args);
       if (answer instanceof Statement statement) {
         statements.add(statement);
       }
       return answer;
     }
 
-    /** Returns true to the one caller that has to close the driver's connection. */
+    /** Returns true to the first caller. */
     private synchronized boolean release() {
       synchronized (open) {
         open.remove(this);
@@ -196,10 +204,10 @@ public final class LeaderConnections {
     /** A cancellation that is still on its way must not hit the connection's next user. */
     private void close() throws SQLException {
       if (release()) {
-        try (target) {
-          if (!awaitCancellation()) {
-            target.abort(Runnable::run);
-          }
+        if (awaitCancellation() && !isAbandoned) {
+          target.close();
+        } else {
+          DriverConnections.discard(target);
         }
       }
     }
@@ -215,34 +223,21 @@ public final class LeaderConnections {
       return running == null || await(running, CANCEL_MILLIS);
     }
 
-    /** Does not ask whether a statement is closed: in some drivers that waits for its execution. */
     private void cancel() {
-      if (replaced || closeIfReplaced.test(target)) {
-        replaced = true;
-        return;
-      }
-      for (Statement statement : statements.toArray(new Statement[0])) {
-        try {
-          statement.cancel();
-        } catch (SQLException | RuntimeException e) {
-          LOG.log(Level.TRACE, "A statement is closed or cannot be cancelled", e);
-        }
-      }
+      canceller.accept(List.of(statements.toArray(new Statement[0])));
     }
 
     /** A server does not notice a closed socket while it runs a statement, so that ends first. */
     void abort() {
       startCancellation();
       awaitCancellation();
-      if (release()) {
-        try (target) {
-          if (!replaced) {
-            target.abort(Runnable::run);
-          }
-        } catch (SQLException | RuntimeException e) {
-          LOG.log(Level.DEBUG, "A connection of work that was given up did not close cleanly", e);
+      synchronized (this) {
+        if (released) {
+          return;
         }
+        isAbandoned = true;
       }
+      DriverConnections.abandon(target);
     }
   }
 }

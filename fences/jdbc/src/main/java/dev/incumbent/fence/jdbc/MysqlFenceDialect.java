@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.coordinators.jdbc.internal.MysqlSettings;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -121,7 +122,8 @@ final class MysqlFenceDialect implements FenceDialect {
   /** Both times are those of the statement's start, so their difference is constant. */
   private static final String IDENTITY =
       "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id,"
-          + " CAST(UNIX_TIMESTAMP() - VARIABLE_VALUE AS SIGNED)) FROM %s.global_status"
+          + " CAST(UNIX_TIMESTAMP() - VARIABLE_VALUE AS SIGNED)), CONNECTION_ID()"
+          + " FROM %s.global_status"
           + " WHERE VARIABLE_NAME = 'UPTIME' AND "
           + IS_WRITABLE;
 
@@ -228,15 +230,24 @@ final class MysqlFenceDialect implements FenceDialect {
   @Override
   public ServerIdentity identify(Connection connection) throws SQLException {
     String query = IDENTITY.formatted(isMariadb ? "information_schema" : "performance_schema");
-    try {
-      return new ServerIdentity(
-          String.join("", UnnamedStatements.column(connection, query)), false);
+    try (Statement statement = UnnamedStatements.create(connection);
+        ResultSet row = statement.executeQuery(query)) {
+      if (!row.next()) {
+        return new ServerIdentity("", false, true);
+      }
+      // A proxy that speaks the protocol greets with an id of its own.
+      int session = (int) row.getLong(2);
+      boolean isDirect =
+          DriverConnections.findSessionId(connection)
+              .map(it -> it.intValue() == session)
+              .orElse(true);
+      return new ServerIdentity(row.getString(1), false, isDirect);
     } catch (SQLException e) {
       if (SqlStates.isConnectionLost(e)) {
         throw e;
       }
       LOG.log(Level.DEBUG, "The database server did not identify itself", e);
-      return new ServerIdentity("", false);
+      return new ServerIdentity("", false, true);
     }
   }
 

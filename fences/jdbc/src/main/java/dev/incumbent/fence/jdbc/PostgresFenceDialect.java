@@ -26,6 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * {@code src/backend/access/heap/README.tuplock} for who waits for whom.
  */
 final class PostgresFenceDialect implements FenceDialect {
+  private static final String START_TIME =
+      "(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text";
+
   /**
    * Takes the condition under which the transaction needs no idle timeout. The timeout is set by
    * the statement that locks, so that no pause can come between the two. A smaller one that is
@@ -39,7 +42,7 @@ final class PostgresFenceDialect implements FenceDialect {
           + " current_setting('idle_in_transaction_session_timeout')::interval) * 1000)::bigint,"
           + " 0), ?)::text, true) END, pg_current_xact_id(), pg_backend_pid(),"
           + " set_config('incumbent.grant_id', ?, true), set_config('incumbent.scope', scope, true)"
-          + (", " + FenceQueue.SHARED)
+          + (", " + START_TIME + " AS server, " + FenceQueue.SHARED)
           + " FROM {table} WHERE scope = ? FOR SHARE";
 
   private static final String CLAIMER =
@@ -82,9 +85,7 @@ final class PostgresFenceDialect implements FenceDialect {
           + ", current_setting('transaction_read_only')::boolean FROM {table} WHERE scope = ?";
 
   private static final String IDENTITY =
-      "SELECT CASE WHEN pg_is_in_recovery() THEN '' ELSE"
-          + " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text END,"
-          + " pg_backend_pid()";
+      "SELECT CASE WHEN pg_is_in_recovery() THEN '' ELSE " + START_TIME + " END, pg_backend_pid()";
 
   private static final String HAS_NUMBER = "SELECT pg_current_xact_id_if_assigned() IS NOT NULL";
 
@@ -238,8 +239,8 @@ final class PostgresFenceDialect implements FenceDialect {
     try (Statement statement = UnnamedStatements.create(connection);
         ResultSet rows = statement.executeQuery(IDENTITY)) {
       rows.next();
-      return new ServerIdentity(
-          rows.getString(1), UnnamedStatements.isDirect(connection, rows.getInt(2)));
+      boolean direct = UnnamedStatements.isDirect(connection, rows.getInt(2));
+      return new ServerIdentity(rows.getString(1), direct, direct);
     }
   }
 
@@ -264,7 +265,8 @@ final class PostgresFenceDialect implements FenceDialect {
         if (!isDirect) {
           UnnamedStatements.nameNothing(connection);
         }
-        return new LockedFence(Optional.of(FenceTable.record(rows)), rows.getString(8));
+        return new LockedFence(
+            Optional.of(FenceTable.record(rows)), rows.getString(8), rows.getString("server"));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -27,9 +28,6 @@ final class ReservedConnection {
   private static final int VALIDATION_SECONDS = 1;
   private static final int FETCH_ATTEMPTS = 3;
 
-  /** HikariCP validates only a connection that has been idle for more than 500 ms. */
-  private static final long UNVALIDATED_MILLIS = 600;
-
   interface ConnectionSupplier {
     Connection getConnection() throws SQLException;
   }
@@ -52,7 +50,10 @@ final class ReservedConnection {
       throws SQLException {
     ReservedConnection reserved = new ReservedConnection(pool, threads);
     reserved.offer(pool.getConnection());
-    threads.execute(() -> reserved.renewUntilClosed(renewal));
+    if (!FenceDatabase.tryExecute(threads, () -> reserved.renewUntilClosed(renewal))) {
+      reserved.close();
+      throw new SQLException("no thread could be started to renew a reserved connection");
+    }
     return reserved;
   }
 
@@ -62,13 +63,15 @@ final class ReservedConnection {
     while (true) {
       Connection kept = takeIdleOrEnqueue(waiter);
       if (kept == null) {
-        threads.execute(() -> fetch(waiter));
+        if (!FenceDatabase.tryExecute(threads, () -> fetch(waiter))) {
+          fetch(waiter);
+        }
         return lend(await(waiter));
       }
       if (isValid(kept)) {
         return lend(kept);
       }
-      release(kept);
+      DriverConnections.discard(kept);
     }
   }
 
@@ -107,7 +110,7 @@ final class ReservedConnection {
   private void fetch(@Nullable CompletableFuture<Connection> waiter) {
     try {
       offer(takeLive());
-    } catch (SQLException | InterruptedException | RuntimeException e) {
+    } catch (SQLException | RuntimeException e) {
       LOG.log(Level.DEBUG, "The pool did not provide a connection for claims", e);
       if (waiter != null && dequeue(waiter)) {
         waiter.completeExceptionally(e);
@@ -115,15 +118,14 @@ final class ReservedConnection {
     }
   }
 
-  /** The pool may hand out the dead connection that was just returned to it. */
-  private Connection takeLive() throws SQLException, InterruptedException {
+  /** A pool need not validate what it lends. */
+  private Connection takeLive() throws SQLException {
     for (int attempt = 1; ; attempt++) {
       Connection connection = pool.getConnection();
       if (attempt == FETCH_ATTEMPTS || isValid(connection)) {
         return connection;
       }
-      release(connection);
-      Thread.sleep(UNVALIDATED_MILLIS);
+      DriverConnections.discard(connection);
     }
   }
 
@@ -157,7 +159,7 @@ final class ReservedConnection {
         (proxy, method, args) -> {
           boolean closes = method.getName().equals("close");
           if (!closes && !method.getName().equals("abort")) {
-            return DriverProxy.pass(connection, method, args);
+            return DriverProxy.passToPool(connection, method, args);
           }
           if (returned.compareAndSet(false, true)) {
             takeBack(connection, closes);
@@ -167,15 +169,12 @@ final class ReservedConnection {
   }
 
   private void takeBack(Connection connection, boolean isUsable) throws SQLException {
-    if (isUsable && !connection.isClosed()) {
+    if (isUsable && !DriverConnections.physical(connection).isClosed()) {
       offer(connection);
       return;
     }
-    try (connection) {
-      connection.abort(Runnable::run);
-    } finally {
-      threads.execute(() -> fetch(null));
-    }
+    DriverConnections.discard(connection);
+    boolean unused = FenceDatabase.tryExecute(threads, () -> fetch(null));
   }
 
   private void renewUntilClosed(Duration renewal) {
@@ -185,8 +184,8 @@ final class ReservedConnection {
         Connection kept = takeIdleOrEnqueue(null);
         if (kept != null && isValid(kept)) {
           offer(kept);
-        } else {
-          release(kept);
+        } else if (kept != null) {
+          DriverConnections.discard(kept);
         }
         fetch(null);
       }

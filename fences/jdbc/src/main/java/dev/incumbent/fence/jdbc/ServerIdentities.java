@@ -1,5 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -28,10 +30,11 @@ final class ServerIdentities {
   /**
    * @param primary differs between servers and between their starts; empty for a standby
    * @param isFixed whether the connection can never lead to another server
+   * @param isDirect whether it cannot do so without an error, as it can behind a pooler
    */
-  record ServerIdentity(String primary, boolean isFixed, long nanos) {
-    ServerIdentity(String primary, boolean isFixed) {
-      this(primary, isFixed, System.nanoTime());
+  record ServerIdentity(String primary, boolean isFixed, boolean isDirect, long nanos) {
+    ServerIdentity(String primary, boolean isFixed, boolean isDirect) {
+      this(primary, isFixed, isDirect, System.nanoTime());
     }
   }
 
@@ -43,7 +46,6 @@ final class ServerIdentities {
   private final List<String> primaries = new ArrayList<>();
 
   private long changeNanos;
-  private boolean hasChanged;
 
   ServerIdentities(DialectSource dialects) {
     this.dialects = dialects;
@@ -54,14 +56,27 @@ final class ServerIdentities {
     return dialects.known().filter(FenceDialect::canFailOver).isPresent();
   }
 
-  /** The primary of a pool's connection, which is remembered by the driver's connection. */
-  String find(Connection connection, Connection physical) throws SQLException {
+  boolean cancelsById() {
+    return dialects.known().filter(MysqlFenceDialect.class::isInstance).isPresent();
+  }
+
+  /** The server of a pool's connection, which is remembered by the driver's connection. */
+  ServerIdentity find(Connection connection, Connection physical) throws SQLException {
     ServerIdentity known = answers.get(physical);
-    if (known == null || !(known.isFixed() || System.nanoTime() - known.nanos() < REUSE_NANOS)) {
-      known = dialects.of(connection).identify(connection);
-      answers.put(physical, known);
-    }
-    return known.primary();
+    return known != null && (known.isFixed() || System.nanoTime() - known.nanos() < REUSE_NANOS)
+        ? known
+        : ask(connection, physical);
+  }
+
+  ServerIdentity ask(Connection connection, Connection physical) throws SQLException {
+    ServerIdentity identity = dialects.of(connection).identify(connection);
+    answers.put(physical, identity);
+    return identity;
+  }
+
+  /** After a lost connection, a driver may connect to another server by itself. */
+  void forget(Connection physical) {
+    answers.remove(physical);
   }
 
   /** The last answer on a driver's connection, if that was a primary's. Does not block. */
@@ -69,14 +84,13 @@ final class ServerIdentities {
     return Optional.ofNullable(answers.get(physical)).filter(it -> !it.primary().isEmpty());
   }
 
-  /** Always asks the server. */
-  String probe(Connection connection, int timeoutMillis) throws SQLException {
+  /** Asks within a time limit. Returns the empty text unless the server accepts writes. */
+  String probe(Connection connection) throws SQLException {
     int before = connection.getNetworkTimeout();
-    connection.setNetworkTimeout(Runnable::run, timeoutMillis);
+    connection.setNetworkTimeout(Runnable::run, PrimaryProbe.SECONDS * 1_000);
     try {
-      ServerIdentity identity = dialects.of(connection).identify(connection);
-      answers.put(DriverSockets.physical(connection), identity);
-      return identity.primary();
+      String primary = ask(connection, DriverConnections.physical(connection)).primary();
+      return ApplicationPool.isReadOnlyByDefault(connection) ? "" : primary;
     } finally {
       if (!connection.getAutoCommit()) {
         UnnamedStatements.rollback(connection);
@@ -94,14 +108,12 @@ final class ServerIdentities {
 
   /** Notes where a connection led that was opened after the given time. */
   synchronized void noteNewConnection(String primary, long openedNanos) {
-    notePrimary(primary);
     if (primaries.indexOf(primary) > 0 && openedNanos - changeNanos > 0) {
       makeLatest(primary);
     }
   }
 
   private void makeLatest(String primary) {
-    hasChanged = !primaries.isEmpty();
     changeNanos = System.nanoTime();
     primaries.remove(primary);
     primaries.add(0, primary);
@@ -124,10 +136,8 @@ final class ServerIdentities {
     return primaries.size() > 1 && takenNanos - changeNanos < (isPooled ? RECENT_NANOS : 0);
   }
 
-  /** Returns true once after each recent change of the primary. */
-  synchronized boolean takeChange() {
-    boolean changed = hasChanged && mayPredateChange(System.nanoTime(), true);
-    hasChanged = false;
-    return changed;
+  /** When the primary changed, if a pool may still have connections to the one before. */
+  synchronized Optional<Long> findRecentChange() {
+    return mayPredateChange(System.nanoTime(), true) ? Optional.of(changeNanos) : Optional.empty();
   }
 }

@@ -87,6 +87,11 @@ final class SqlStates {
     return state(e).startsWith(WARNING_CLASS);
   }
 
+  /** The server or the transaction is read-only. MySQL's codes for the server have no state. */
+  static boolean isReadOnly(SQLException e) {
+    return state(e).equals("25006") || e.getErrorCode() == 1290 || e.getErrorCode() == 1836;
+  }
+
   static boolean isRetryable(SQLException e) {
     return RETRYABLE.contains(state(e));
   }

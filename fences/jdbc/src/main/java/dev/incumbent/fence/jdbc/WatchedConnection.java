@@ -1,11 +1,14 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.fence.jdbc.ServerIdentities.ServerIdentity;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: thread-safe. The monitor keeps the connection out of its pool during an abort.
  */
-final class WatchedConnection implements FailoverWatch.Waiter {
+final class WatchedConnection extends FailoverWatch.Waiter {
   private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
+
+  private static final int MAX_CAUSES = 4;
 
   private final Connection connection;
   private final FailoverWatch watch;
@@ -25,7 +30,6 @@ final class WatchedConnection implements FailoverWatch.Waiter {
   private final long takenNanos = System.nanoTime();
 
   private int depth;
-  private volatile long sinceNanos;
   private volatile long lastValidNanos;
   private volatile boolean aborted;
   private volatile boolean hasWork;
@@ -35,6 +39,11 @@ final class WatchedConnection implements FailoverWatch.Waiter {
 
   /** Null before the first statement; empty for a standby. */
   private volatile @Nullable String server;
+
+  /** False while a pooler may have sent the application's statement to another server. */
+  private volatile boolean isCertain;
+
+  private volatile boolean isDirect;
 
   WatchedConnection(Connection connection, FailoverWatch watch, ServerIdentities servers) {
     this.connection = connection;
@@ -67,6 +76,7 @@ final class WatchedConnection implements FailoverWatch.Waiter {
       enter();
       lastValidNanos = System.nanoTime();
       writer = owner;
+      grant = owner.grant();
     }
   }
 
@@ -80,6 +90,27 @@ final class WatchedConnection implements FailoverWatch.Waiter {
   /** Learns the server, before a statement on the fence's table. */
   void identify() throws SQLException {
     servers.notePrimary(ask());
+    // Until the fence's statement has returned, no work of the application can be lost.
+    isCertain = true;
+  }
+
+  /**
+   * Learns the server to which the fence's statement has bound the transaction. Behind a pooler, it
+   * need not be the one that answered before.
+   *
+   * @param named by that statement; empty if it names none
+   */
+  void confirm(String named) throws SQLException {
+    Connection driver = physical;
+    if (!isDirect && driver != null) {
+      String found = named.isEmpty() ? servers.ask(connection, driver).primary() : named;
+      learn(found);
+      servers.notePrimary(found);
+    }
+  }
+
+  String server() {
+    return Objects.requireNonNullElse(server, "");
   }
 
   /** A statement is sent without asking for the server, so a later call may wait for its work. */
@@ -89,9 +120,17 @@ final class WatchedConnection implements FailoverWatch.Waiter {
 
   /** Learns the server once, before the first unfenced statement that a query may precede. */
   void identifyBefore(String sql) throws SQLException {
-    if (physical == null) {
-      server = SqlCommands.mayFollowQuery(sql) ? ask() : "";
+    CurrentLeadership.find().ifPresent(it -> grant = it.grant());
+    if (physical == null && (SqlCommands.mayFollowQuery(sql) || isOutsideTransaction(sql))) {
+      var unused = ask();
     }
+    hasWork = true;
+    isCertain = isDirect;
+  }
+
+  /** On MySQL, a query before {@code BEGIN} would use up the settings for the next transaction. */
+  private boolean isOutsideTransaction(String sql) throws SQLException {
+    return !hasWork && !SqlCommands.onlyBeginsTransaction(sql) && connection.getAutoCommit();
   }
 
   private String ask() throws SQLException {
@@ -100,19 +139,40 @@ final class WatchedConnection implements FailoverWatch.Waiter {
     }
     // At a fence's first use, the kind of database was not known yet in enter().
     watch.add(this);
-    Connection driver = DriverSockets.physical(connection);
+    Connection driver = driver();
     physical = driver;
     isAsking = true;
     try {
-      String found = servers.find(connection, driver);
-      synchronized (this) {
-        // A probe that started earlier may have seen an older primary than this one.
-        sinceNanos = System.nanoTime();
-        server = found;
-      }
-      return found;
+      ServerIdentity found = servers.find(connection, driver);
+      isDirect = found.isDirect();
+      learn(found.primary());
+      return found.primary();
     } finally {
       isAsking = false;
+    }
+  }
+
+  private synchronized void learn(String found) {
+    // A probe that started earlier may have seen an older primary than this one.
+    sinceNanos = System.nanoTime();
+    server = found;
+  }
+
+  /** Reacts to an error that shows the connection to be dead, or its server to be read-only. */
+  void noteFailure(Throwable failure) {
+    Throwable cause = failure;
+    for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
+      if (cause instanceof SQLException e && servers.canFailOver()) {
+        if (SqlStates.isConnectionLost(e)) {
+          servers.forget(driver());
+          // Some pools do not look at errors, and would lend it again.
+          boolean unused = ApplicationPool.evict(connection);
+        } else if (SqlStates.isReadOnly(e)
+            && watch.noteReadOnlyError(server(), takenNanos)
+            && !ApplicationPool.evict(connection)) {
+          boolean unused = DriverConnections.abort(connection);
+        }
+      }
     }
   }
 
@@ -120,60 +180,65 @@ final class WatchedConnection implements FailoverWatch.Waiter {
     return aborted;
   }
 
-  @Override
-  public boolean isOverdue(long nowNanos) {
-    return nowNanos - sinceNanos >= FailoverWatch.PATIENCE_NANOS;
-  }
-
   /** Such a transaction cannot commit any more, and its candidate waits for it (S-5). */
   @Override
-  public boolean isAbandoned(long nowNanos) {
+  boolean isAbandoned(long nowNanos) {
     FencedWriter owner = writer;
     if (owner == null || owner.remaining().get().toMillis() > 0) {
       lastValidNanos = nowNanos;
     }
-    return nowNanos - lastValidNanos >= FailoverWatch.PATIENCE_NANOS;
+    return !aborted && nowNanos - lastValidNanos >= FailoverWatch.PATIENCE_NANOS;
   }
 
   @Override
-  public synchronized void abortIfAbandoned() {
+  synchronized void abortIfAbandoned() {
     if (isAbandoned(System.nanoTime())) {
       abort("its transaction is still open although its leadership has ended");
     }
   }
 
   @Override
-  public synchronized void abortIfReplaced(long askedNanos) {
-    try {
-      if (isOverdue(askedNanos) && isReplaced()) {
-        abort("another server has replaced its primary");
-      }
-    } catch (SQLException e) {
-      LOG.log(Level.DEBUG, "A waiting connection could not be examined", e);
+  synchronized void judge(long askedNanos) {
+    if (depth == 0 || aborted || !isOverdue(askedNanos)) {
+      return;
     }
+    if (isReplaced()) {
+      abort("another server has replaced its primary");
+    } else if (servers.isLatest(server())
+        || !(servers.isReplaced(server()) || servers.mayPredateChange(takenNanos, true))) {
+      verifiedNanos = askedNanos;
+    }
+  }
+
+  @Override
+  String describeDoubt() {
+    return aborted
+        ? "the fence cannot abort it. Restart this replica, and set the driver's socket timeout"
+        : "the fence cannot tell whether its server is still the primary. If the database has"
+            + " failed over, restart this replica, and set the driver's socket timeout";
   }
 
   /**
    * A connection that was dead before its first use can never name its server. It counts as
    * replaced only while it runs nothing of the application, and so waits for no lock.
    */
-  private boolean isReplaced() throws SQLException {
+  private boolean isReplaced() {
     String own = server;
     if (own != null) {
-      return servers.isReplaced(own);
+      return isCertain && servers.isReplaced(own);
     }
     boolean mayBeWorking = hasWork && !isAsking;
     Optional<ServerIdentity> last = servers.findLast(driver());
     if (last.isPresent()) {
-      return servers.isReplaced(last.get().primary()) && (last.get().isFixed() || !mayBeWorking);
+      return servers.isReplaced(last.get().primary()) && (last.get().isDirect() || !mayBeWorking);
     }
     return !mayBeWorking
-        && servers.mayPredateChange(takenNanos, !DriverSockets.isUnpooled(connection));
+        && servers.mayPredateChange(takenNanos, !DriverConnections.isUnpooled(connection));
   }
 
-  private Connection driver() throws SQLException {
+  private Connection driver() {
     Connection known = physical;
-    return known == null ? DriverSockets.physical(connection) : known;
+    return known == null ? DriverConnections.physical(connection) : known;
   }
 
   private void abort(String reason) {
@@ -181,14 +246,11 @@ final class WatchedConnection implements FailoverWatch.Waiter {
       return;
     }
     aborted = true;
-    watch.remove(this);
     FencedWriter owner = writer;
     String whose = owner == null ? "" : " of " + owner.space() + ", token " + owner.token();
     LOG.log(Level.WARNING, "Aborting a database connection" + whose + ", because " + reason + ".");
-    try {
-      DriverSockets.close(driver());
-    } catch (SQLException | IOException | IllegalAccessException | RuntimeException e) {
-      LOG.log(Level.WARNING, "The connection cannot be aborted. Set a socket timeout.", e);
+    if (!DriverConnections.abort(connection, driver())) {
+      LOG.log(Level.WARNING, "The connection cannot be aborted. Set the driver's socket timeout.");
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.testing.Await;
@@ -23,7 +25,7 @@ final class LeaderConnectionsTest {
     try (Connection driver = DriverManager.getConnection("jdbc:h2:mem:")) {
       Connection deaf = withBlockingCancel(Connection.class, driver);
       Callable<Statement> work =
-          () -> LeaderConnections.register(deaf, it -> false).createStatement();
+          () -> LeaderConnections.register(deaf, it -> it.forEach(this::cancel)).createStatement();
       FutureTask<Statement> worker =
           new FutureTask<>(() -> CurrentLeadership.call(leadership, work));
       new Thread(worker).start();
@@ -36,6 +38,10 @@ final class LeaderConnectionsTest {
     } finally {
       answered.countDown();
     }
+  }
+
+  private void cancel(Statement statement) {
+    assertThatNoException().isThrownBy(statement::cancel);
   }
 
   private <T> T withBlockingCancel(Class<T> kind, T target) {

@@ -1,0 +1,161 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.fence.jdbc.ServerIdentities.ServerIdentity;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+
+/**
+ * What {@link FailoverWatch} does on connections of its own: finding the primary, renewing pools,
+ * and cancelling statements.
+ *
+ * <p>Threads: thread-safe. Its methods can block for as long as a login does.
+ */
+final class PrimaryProbe {
+  static final int SECONDS = 5;
+
+  private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
+  private static final long JUST_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final int MAX_DISCARDS = 32;
+  private static final Optional<String> NO_PRIMARY = Optional.of("");
+
+  private final JdbcFenceConfig config;
+  private final ServerIdentities servers;
+  private volatile long renewedNanos = System.nanoTime() - JUST_NANOS;
+
+  PrimaryProbe(JdbcFenceConfig config, ServerIdentities servers) {
+    this.config = config;
+    this.servers = servers;
+  }
+
+  /** Returns the writable server that the data source leads to; empty if none is known. */
+  String find() {
+    DataSource source = config.claims();
+    ApplicationPool pool = ApplicationPool.of(source);
+    long startNanos = System.nanoTime();
+    try (Connection direct = pool.connectDirectly()) {
+      return note(servers.probe(direct), true, startNanos);
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.TRACE, "Asking a connection of the data source instead of a new one", e);
+    }
+    Optional<String> found = askOrDiscard(source, false);
+    if (found.equals(NO_PRIMARY) && !pool.isKnown()) {
+      // The only way to get a new connection from such a pool.
+      boolean unused = pool.renew(System.nanoTime(), () -> drain(source));
+    }
+    return found.orElse("");
+  }
+
+  private String note(String primary, boolean isNew, long startNanos) {
+    servers.notePrimary(primary);
+    if (isNew) {
+      servers.noteNewConnection(primary, startNanos);
+    }
+    return primary;
+  }
+
+  /**
+   * Asks one connection of a data source, and discards it if it fails.
+   *
+   * @param onlyLatest also discards it unless it leads to the latest primary
+   * @return the primary; {@link #NO_PRIMARY} if another connection may do better; else empty
+   */
+  private Optional<String> askOrDiscard(DataSource source, boolean onlyLatest) {
+    long startNanos = System.nanoTime();
+    Connection connection;
+    try {
+      connection = source.getConnection();
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
+      return Optional.empty();
+    }
+    try {
+      boolean isUnpooled = DriverConnections.isUnpooled(connection);
+      boolean isNew = isUnpooled && servers.findLast(connection).isEmpty();
+      String found = note(servers.probe(connection), isNew, startNanos);
+      if (isUnpooled || !onlyLatest || servers.isLatest(found)) {
+        connection.close();
+        return isUnpooled && found.isEmpty() ? Optional.empty() : Optional.of(found);
+      }
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
+    }
+    DriverConnections.discard(connection);
+    return NO_PRIMARY;
+  }
+
+  /** Renews a pool that has no method for it. */
+  private void drain(DataSource source) {
+    int discarded = 0;
+    while (discarded < MAX_DISCARDS && askOrDiscard(source, true).equals(NO_PRIMARY)) {
+      discarded++;
+    }
+  }
+
+  /** Returns whether the pools have been renewed since the given time, now or earlier. */
+  boolean renewPools(long sinceNanos) {
+    boolean renewed = true;
+    for (DataSource source : List.of(config.writes(), config.claims())) {
+      ApplicationPool pool = ApplicationPool.of(source);
+      renewed &= pool.renew(sinceNanos, () -> drain(source));
+      renewedNanos = pool.findRenewal().orElse(renewedNanos);
+    }
+    return renewed;
+  }
+
+  boolean hasJustRenewed() {
+    return System.nanoTime() - renewedNanos < JUST_NANOS;
+  }
+
+  /**
+   * Cancels the statements of a connection that another thread uses. MySQL's and MariaDB's drivers
+   * would send {@code KILL} to whichever server has the address now. So this sends it on a
+   * connection that has just named the same server, and otherwise aborts the connection.
+   *
+   * @param source the connection's data source, whose user may cancel its statements
+   */
+  void cancel(Connection connection, DataSource source, List<Statement> statements) {
+    Optional<Long> session = DriverConnections.findSessionId(connection);
+    if (session.isEmpty() && !servers.cancelsById()) {
+      statements.forEach(PrimaryProbe::cancel);
+    } else if (!statements.isEmpty()
+        && !(session.isPresent() && kill(connection, session.get(), source))) {
+      boolean unused = DriverConnections.abort(connection);
+    }
+  }
+
+  /** Does not ask whether it is closed: in some drivers that waits for its execution. */
+  private static void cancel(Statement statement) {
+    try {
+      statement.cancel();
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.TRACE, "A statement is closed or cannot be cancelled", e);
+    }
+  }
+
+  private boolean kill(Connection connection, long session, DataSource source) {
+    Optional<ServerIdentity> own = servers.findLast(DriverConnections.physical(connection));
+    if (own.isEmpty()) {
+      return false;
+    }
+    ApplicationPool pool = ApplicationPool.of(source);
+    try (Connection other = pool.isKnown() ? pool.connectDirectly() : source.getConnection()) {
+      boolean isSame = servers.probe(other).equals(own.get().primary());
+      if (isSame) {
+        UnnamedStatements.execute(other, "KILL QUERY " + session);
+      }
+      return isSame;
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "A statement could not be cancelled", e);
+      return false;
+    }
+  }
+}
