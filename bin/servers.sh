@@ -24,7 +24,7 @@ has_program() {
   return 1
 }
 
-# from_conda VARIABLE PROGRAM PACKAGE [DIRECTORY]: exports the path of a server that Debian lacks, installed below
+# from_conda VARIABLE PROGRAM PACKAGES [DIRECTORY]: exports the path of a server that Debian lacks, installed below
 # target/servers.
 from_conda() {
   [ -z "$(printenv "$1")" ] || return 0
@@ -32,7 +32,8 @@ from_conda() {
   if [ ! -x "$prefix/bin/$2" ] && [ -z "${INCUMBENT_NO_INSTALL:-}" ] && command -v micromamba >/dev/null; then
     say "installing $3 with micromamba"
     mkdir -p "$root/target"
-    micromamba create -y -p "$prefix" -c conda-forge "$3" >"$root/target/setup.log" 2>&1 </dev/null ||
+    # shellcheck disable=SC2086 # a list of packages
+    micromamba create -y -p "$prefix" -c conda-forge $3 >"$root/target/setup.log" 2>&1 </dev/null ||
       tail -n 20 "$root/target/setup.log" >&2
   fi
   if [ ! -x "$prefix/bin/$2" ]; then
@@ -114,9 +115,14 @@ need_servers() {
       languages)
         need_servers postgresql mariadb
         need_node
-        for library in pip setuptools wheel psycopg psycopg2 asyncpg pymysql django gunicorn gevent fastapi uvicorn; do
+        for library in pip setuptools wheel psycopg psycopg2 asyncpg pymysql django gunicorn gevent fastapi uvicorn \
+          sqlalchemy celery redis; do
           from_debian "/usr/lib/python3/dist-packages/$library" "python3-$library"
         done
+        from_debian redis-server redis-server
+        from_debian '/usr/lib/uwsgi/plugins/python3*_plugin.so' uwsgi-core uwsgi-plugin-python3
+        from_conda INCUMBENT_TEST_NEWEST_PYTHON python3.14 \
+          'python=3.14 sqlalchemy=2 greenlet django psycopg pymysql' python-newest
         from_debian '/usr/lib/python3.*/ensurepip/__init__.py' python3-venv
         # Another Python on the PATH would not find Debian's libraries.
         export INCUMBENT_TEST_PYTHON="${INCUMBENT_TEST_PYTHON:-/usr/bin/python3}"

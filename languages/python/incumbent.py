@@ -1,27 +1,30 @@
+# Generated from src/incumbent by bundle.py. Copy this file, but do not edit it.
 """Leader election with fencing tokens, and scheduled jobs, through `incumbent agent`.
 
-This file needs only Python 3.10 or later, so you can copy it instead of installing the package.
-See docs/guides/other-languages.md.
+It needs only Python 3.10 or later. See docs/guides/other-languages.md.
 """
 
 from __future__ import annotations
 
 import asyncio
 import atexit
+import importlib
 import inspect
 import json
 import logging
 import math
 import os
 import signal
+import sys
 import threading
 import time
+import traceback
 import urllib.error
 import urllib.parse
 import urllib.request
 import uuid
-from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Awaitable, Callable, Iterable, Iterator
+from contextlib import ContextDecorator, closing, contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -29,22 +32,12 @@ from functools import partial
 from http.client import HTTPException
 from typing import Any, Literal, Protocol, TypeVar
 
-__version__ = "0.6.0"
-__all__ = ["Agent", "AgentError", "FakeLeadership", "FakeRun", "Leadership", "Run", "StoppedError"]
 
-_LOG = logging.getLogger("incumbent")
-_OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-_RETRY_SECONDS = 0.25
-_MIN_BACKOFF_SECONDS = 1.0
-_MAX_BACKOFF_SECONDS = 60.0
-_EXIT_SECONDS = 10.0
-_HUNG_SECONDS = 5.0
-_MAX_HUNG_ATTEMPTS = 3
-_CURRENT: ContextVar[_Supervisor | None] = ContextVar("incumbent", default=None)
+# _errors.py
+# The exceptions, and the text of an error for the history.
 
-_Json = dict[str, Any]
-_Service = TypeVar("_Service", bound="Callable[[Leadership], object]")
-_Job = TypeVar("_Job", bound="Callable[[Run], object]")
+_MAX_ERROR_LENGTH = 500
+_MAX_ERROR_PARTS = 4
 
 
 class AgentError(Exception):
@@ -55,204 +48,390 @@ class AgentError(Exception):
         self.status = status
         self.is_temporary = status in (0, 429) or status >= 500
 
+    def __reduce__(self) -> tuple[object, ...]:
+        return type(self), (self.status, *self.args), vars(self)
+
 
 class StoppedError(Exception):
     """The work must not continue. Let it propagate, so that your transaction rolls back."""
+
+
+def describe(error: BaseException) -> str:
+    """One line with the error and its causes. The root cause survives the limits on length."""
+    parts: list[str] = []
+    seen: set[int] = set()
+    link: BaseException | None = error
+    while link is not None and id(link) not in seen:
+        seen.add(id(link))
+        name, message = type(link).__name__, _first_line(link)
+        # Django and SQLAlchemy repeat the driver's message.
+        if not (message and parts and parts[-1].endswith(" " + message)):
+            parts.append(f"{name}: {message}" if message else name)
+        link = _cause(link)
+    del parts[_MAX_ERROR_PARTS - 1 : -1]
+    separator = "; caused by "
+    if len(text := separator.join(parts)) <= _MAX_ERROR_LENGTH:
+        return text
+    share = (_MAX_ERROR_LENGTH + len(separator)) // len(parts) - len(separator)
+    return separator.join(part[:share] for part in parts)
+
+
+def _first_line(error: BaseException) -> str:
+    """A driver's further lines quote statements and rows."""
+    with suppress(Exception):  # It can be empty, and its __str__ can fail.
+        return str(error).strip().splitlines()[0]
+    return ""
+
+
+def _cause(error: BaseException) -> BaseException | None:
+    if any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__):
+        return next(iter(getattr(error, "exceptions", ())), None)
+    return error.__cause__ if error.__suppress_context__ else error.__context__
+
+
+# _common.py
+# What the other modules share.
+
+LOG = logging.getLogger("incumbent")
+
+RETRY_SECONDS = 0.25
+# How long work may ignore a stop before it counts as hung.
+HUNG_SECONDS = 5.0
+
+Json = dict[str, Any]
+
+
+# _django.py
+# Replaces Django's stale database connections, which Django does only between requests.
+#
+# Nothing here imports Django or raises an error, so it never changes the outcome of the work.
+
+# Other work can occupy the thread of `sync_to_async`. Its queue keeps the order without us.
+_SYNC_THREAD_WAIT_SECONDS = 1.0
+_AWAITED_WORK: set[object] = set()
+
+
+def close_stale_connections(*, only_broken: bool = False) -> None:
+    """Closes this thread's connections that are broken, or older than CONN_MAX_AGE."""
+    if not _uses_django():
+        return
+    with _ignoring_errors():
+        for connection in sys.modules["django.db"].connections.all():
+            with _ignoring_errors():
+                # Closing would roll back the writes of whatever opened the block.
+                if connection.connection is None or connection.in_atomic_block:
+                    continue
+                if not only_broken:
+                    connection.close_if_unusable_or_obsolete()
+                if connection.connection is not None and not connection.is_usable():
+                    connection.close()
+
+
+def close_broken_shared_connections() -> None:
+    """For a plain function, which reaches the thread of `sync_to_async` through `asyncio.run`."""
+    if _uses_django():
+        with _ignoring_errors():
+            executor = sys.modules["asgiref.sync"].SyncToAsync.single_thread_executor
+            if executor._threads:
+                executor.submit(close_stale_connections, only_broken=True)
+
+
+@contextmanager
+def fresh_async_connections(loop: asyncio.AbstractEventLoop) -> Iterator[None]:
+    """Closes the stale connections of the thread that `sync_to_async` uses for this loop."""
+    work = object()
+    _close_on_sync_thread(loop)
+    _AWAITED_WORK.add(work)
+    try:
+        yield
+    finally:
+        _AWAITED_WORK.discard(work)
+        _close_on_sync_thread(loop)
+
+
+def _close_on_sync_thread(loop: asyncio.AbstractEventLoop) -> None:
+    if _uses_django() and not loop.is_closed():
+        with _ignoring_errors():
+            close = sys.modules["asgiref.sync"].sync_to_async(close_stale_connections)
+            # Other work shares these connections, and may have a server-side cursor open.
+            call = close(only_broken=bool(_AWAITED_WORK))
+            asyncio.run_coroutine_threadsafe(call, loop).result(_SYNC_THREAD_WAIT_SECONDS)
+
+
+def _uses_django() -> bool:
+    with suppress(KeyError, AttributeError):  # Another thread may still be importing it.
+        return "django.db" in sys.modules and bool(sys.modules["django.conf"].settings.configured)
+    return False
+
+
+@contextmanager
+def _ignoring_errors() -> Iterator[None]:
+    try:
+        yield
+    except Exception:  # noqa: BLE001 - the work reports a connection that is still broken
+        LOG.debug("incumbent: Django's stale connections were not closed", exc_info=True)
+
+
+# _hosts.py
+# The life cycle of the process: signals, its exit, uWSGI and multiprocessing.
+
+MISSING_MAIN_GUARD = (
+    "multiprocessing is importing the main script in a child process, which must not campaign. "
+    'Call the agent under `if __name__ == "__main__":`.'
+)
+
+
+def is_reimporting_main() -> bool:
+    """The start methods `spawn` and `forkserver` run the main script again, under this name."""
+    return any(
+        frame.f_code.co_name == "<module>" and frame.f_globals.get("__name__") == "__mp_main__"
+        for frame, _ in traceback.walk_stack(sys._getframe())
+    )
+
+
+def check_uwsgi() -> None:
+    """Raises RuntimeError if uWSGI would never let a background thread run."""
+    uwsgi: Any = sys.modules.get("uwsgi")
+    # A mule runs its own script, and gevent's threads are greenlets.
+    if not hasattr(uwsgi, "has_threads") or uwsgi.mule_id() or _has_green_threads():
+        return
+    if not uwsgi.has_threads:
+        raise RuntimeError(
+            "uWSGI has disabled Python's threads, so no service or job would run. "
+            "Start uWSGI with --enable-threads."
+        )
+    if uwsgi.masterpid() == os.getpid():
+        LOG.warning(
+            "incumbent: the work runs in uWSGI's master, which shares its connections with each "
+            "worker that it forks. Start uWSGI with --lazy-apps, or call start after the fork."
+        )
+
+
+def _has_green_threads() -> bool:
+    monkey = sys.modules.get("gevent.monkey")
+    return bool(monkey and monkey.is_module_patched("threading"))
+
+
+def at_exit(stop: Callable[[], None]) -> None:
+    """Calls `stop` when the interpreter exits, possibly twice.
+
+    Before `atexit`, Python shuts down all executors and waits for their threads. Work could then
+    use neither `asyncio.to_thread` nor a pool, and work in a pool would never be asked to stop.
+    A child of `multiprocessing` may not run `atexit` at all.
+    """
+
+    def stop_unless_the_program_continues() -> None:
+        if not any(map(_keeps_the_program_running, threading.enumerate())):
+            stop()
+
+    atexit.register(stop)
+    with suppress(ImportError, AttributeError, RuntimeError):
+        # These register their hooks on import, and the last hook runs first.
+        importlib.import_module("concurrent.futures.thread")
+        importlib.import_module("concurrent.futures.process")
+        threading._register_atexit(stop_unless_the_program_continues)  # type: ignore[attr-defined]
+
+
+def _keeps_the_program_running(thread: threading.Thread) -> bool:
+    """An executor's thread is not a daemon, but ends with the main thread if it is idle."""
+    if thread.daemon or thread is threading.main_thread():
+        return False
+    frame = sys._current_frames().get(thread.ident or 0)
+    place = frame and (frame.f_globals.get("__name__"), frame.f_code.co_name)
+    return place != ("concurrent.futures.thread", "_worker")
+
+
+@contextmanager
+def stop_on_signal(stop: Callable[[], None]) -> Iterator[None]:
+    """Calls `stop` at the first SIGTERM or SIGINT."""
+    pid = os.getpid()
+    previous: dict[int, Any] = {}
+
+    def restore() -> None:
+        for number, handler in previous.items():
+            signal.signal(number, handler or signal.SIG_DFL)
+
+    def handle(number: int, _: object) -> None:
+        restore()
+        stop()
+        if pid != os.getpid():  # A forked child inherits the handler.
+            signal.raise_signal(number)
+
+    if threading.current_thread() is threading.main_thread():
+        for number in signal.SIGTERM, signal.SIGINT:
+            previous[number] = signal.signal(number, handle)
+    try:
+        yield
+    finally:
+        restore()
+
+
+# _http.py
+# Calls to the agent.
+
+# The agent is never behind the environment's proxy.
+_OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+@dataclass(frozen=True)
+class Reply:
+    """The body of a reply, and the monotonic and wall time at which its request was sent."""
+
+    body: Json
+    sent: float
+    sent_wall: float
+
+
+class Http:
+    def __init__(self, url: str, token: str) -> None:
+        if urllib.parse.urlsplit(url).scheme not in ("http", "https"):
+            raise ValueError("The agent's URL is not an HTTP URL. Write it as http://HOST:PORT.")
+        self._url = url.rstrip("/") + "/v1"
+        self._headers = {"Content-Type": "application/json"}
+        if token := token.strip():
+            if not token.isprintable():
+                raise ValueError("The agent's token has a control character. Use a single line.")
+            self._headers["Authorization"] = "Bearer " + token
+
+    def call(self, path: str, body: object = None, timeout: float = 20) -> Reply:
+        data = None if body is None else json.dumps(body).encode()
+        request = urllib.request.Request(self._url + path, data, self._headers)
+        sent, sent_wall = time.monotonic(), time.time()
+        try:
+            try:
+                with _OPENER.open(request, timeout=timeout) as response:
+                    return Reply(json.load(response), sent, sent_wall)
+            except urllib.error.HTTPError as error:
+                with error:
+                    message = _message(error.read().decode())
+                if error.code == 401:
+                    message += " (as $INCUMBENT_AGENT_TOKEN, or with Agent(token=...))"
+                raise AgentError(error.code, message) from None
+        except (OSError, HTTPException, ValueError) as error:
+            raise AgentError(0, f"no reply from the agent: {error}") from error
+
+
+def _message(body: str) -> str:
+    with suppress(ValueError, LookupError, TypeError):  # A proxy may have replied.
+        return str(json.loads(body)["error"]["message"])
+    return body.strip()
+
+
+# _sql.py
+# Sends the agent's statements through the application's database library.
+
+_SQLALCHEMY_TRANSACTIONS = {
+    "Connection",
+    "Session",
+    "scoped_session",
+    "AsyncConnection",
+    "AsyncSession",
+    "async_scoped_session",
+}
+_SQLALCHEMY_FACTORIES = {"Engine", "AsyncEngine", "sessionmaker", "async_sessionmaker"}
 
 
 class _Cursor(Protocol):
     def execute(self, statement: Any, /) -> Any: ...
 
 
-_Executor = _Cursor | Callable[[str], Any]
+class _Connection(Protocol):
+    def cursor(self) -> Any: ...
 
 
-class Agent:
-    """The agent at `url`, and the services and jobs that this process runs through it.
+Executor = _Cursor | _Connection | Callable[[str], Any]
 
-    `url` defaults to $INCUMBENT_AGENT, or else http://127.0.0.1:7460. `token` is the content of
-    the agent's --token-file, by default $INCUMBENT_AGENT_TOKEN. An `async def` function is
-    cancelled `cancel_after` seconds after it was asked to stop, or when its lease ends.
-    """
 
-    def __init__(self, url: str | None = None, token: str = "", *, cancel_after: float = 5) -> None:
-        self._http = _Http(
-            url or os.environ.get("INCUMBENT_AGENT") or "http://127.0.0.1:7460",
-            token or os.environ.get("INCUMBENT_AGENT_TOKEN", ""),
-        )
-        self._cancel_after = cancel_after
-        self._tasks: list[_Task] = []
-        self._supervisor: _Supervisor | None = None
+def execute(cursor: Any, statements: Iterable[str], sql: Json) -> None:
+    """After a failure, the abort in `sql` keeps a caller that ignores the error from committing."""
+    try:
+        _send(cursor, statements)
+    except Exception:
+        abort = sql.get("abort", [])
+        try:
+            _send(cursor, abort[:1])
+            rest = abort[1:]
+        except Exception:  # noqa: BLE001 - MySQL cannot prepare that statement
+            rest = sql.get("abortPrepared", [])
+        with suppress(Exception):
+            _send(cursor, rest)
+        raise
 
-    def service(
-        self,
-        election: str,
-        *,
-        name: str | None = None,
-        metadata: str = "",
-        priority: int = 0,
-        prefer_after: float | None = None,
-        prefer_interval: float | None = None,
-        fences: list[str] | None = None,
-        all_effects_fenced: bool = False,
-    ) -> Callable[[_Service], _Service]:
-        """Registers a function that runs whenever this process leads the election.
 
-        If it raises, the error is reported, and the process campaigns again after a backoff.
+async def aexecute(cursor: Any, statements: Iterable[str], sql: Json) -> None:
+    try:
+        await _asend(cursor, statements)
+    except Exception:
+        abort = sql.get("abort", [])
+        try:
+            await _asend(cursor, abort[:1])
+            rest = abort[1:]
+        except Exception:  # noqa: BLE001
+            rest = sql.get("abortPrepared", [])
+        with suppress(Exception):
+            await _asend(cursor, rest)
+        raise
 
-        With `prefer_after`, it takes over from a leader of lower priority once it has campaigned
-        for that many seconds, and has seen that leader for `prefer_interval` (by default 300).
-        """
-        campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
-        campaign.update(_preference(prefer_after, prefer_interval))
-        return self._decorator(f"service {election}", campaign)
 
-    def job(
-        self,
-        job: str,
-        *,
-        cron: str | None = None,
-        zone: str | None = None,
-        adjust_for_dst: bool = False,
-        transactional: bool = False,
-        all_effects_fenced: bool = False,
-        database: str | None = None,
-        catch_up: int | None = None,
-        max_attempts: int | None = None,
-        backoff: float | None = None,
-        timeout: float | None = None,
-        skip_after: float | None = None,
-        on_unknown_outcome: Literal["run-again", "skip"] | None = None,
-        name: str | None = None,
-    ) -> Callable[[_Job], _Job]:
-        """Registers a function that one process runs for each scheduled time.
+def _send(cursor: Any, statements: Iterable[str]) -> None:
+    # One call each: that is how the database detects autocommit.
+    for statement in statements:
+        if inspect.isawaitable(result := _submit(cursor, statement)):
+            if inspect.iscoroutine(result):
+                result.close()
+            raise TypeError("The cursor is asynchronous. Await afence or acomplete instead.")
 
-        Durations are in seconds. Returning means success, so raise if you stop early. A
-        transactional job succeeds only by committing after `Run.complete`.
-        """
-        definition: _Json = {
-            "job": job,
-            "cron": cron,
-            "zone": zone,
-            "adjustForDst": adjust_for_dst,
-            "transactional": transactional,
-            "allEffectsFenced": all_effects_fenced,
-            "database": database,
-            "catchUp": catch_up,
-            "maxAttempts": max_attempts,
-            "onUnknownOutcome": on_unknown_outcome,
-            "name": name,
-        }
-        for key, seconds in ("backoff", backoff), ("timeout", timeout), ("skipAfter", skip_after):
-            definition[key + "Millis"] = None if seconds is None else round(seconds * 1000)
-        return self._decorator(f"job {job}", definition)
 
-    def run(self) -> None:
-        """Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end.
+async def _asend(cursor: Any, statements: Iterable[str]) -> None:
+    for statement in statements:
+        if not inspect.isawaitable(result := _submit(cursor, statement)):
+            raise TypeError("The cursor is synchronous. Call fence or complete instead.")
+        await result
 
-        Raises AgentError if the agent rejects one. A second signal has its usual effect.
-        """
-        supervisor = self._supervise(None, ends_on_rejection=True)
-        with _stop_on_signal(supervisor):
-            supervisor.start()
-            supervisor.join(None)
-        if supervisor.rejection:
-            raise supervisor.rejection
 
-    def start(self) -> None:
-        """Runs the services and jobs in the background, until `stop` or the interpreter's exit.
+def _submit(target: Any, statement: str) -> Any:
+    """Recognizes a library without importing it. The result of an asynchronous one is awaitable."""
+    bases = type(target).__mro__
+    sqlalchemy = {base.__name__ for base in bases if base.__module__.startswith("sqlalchemy.")}
+    if sqlalchemy & _SQLALCHEMY_TRANSACTIONS:
+        return target.execute(sys.modules["sqlalchemy"].text(statement.replace(":", r"\:")))
+    if sqlalchemy & _SQLALCHEMY_FACTORIES or isinstance(target, type):
+        raise _unsupported(target)
+    if hasattr(target, "execute"):
+        return target.execute(statement)
+    if callable(target):
+        result = target(statement)
+        # `transaction.atomic()` and `engine.begin()` are decorators too, and execute nothing.
+        if inspect.isfunction(result) or isinstance(result, ContextDecorator):
+            raise _unsupported(target)
+        return result
+    if callable(getattr(target, "cursor", None)) and hasattr(cursor := target.cursor(), "execute"):
+        with closing(cursor):
+            return cursor.execute(statement)
+    raise _unsupported(target)
 
-        `async def` functions use the caller's event loop, if there is one. Rejections are logged
-        and retried. A forked child runs nothing until it calls `start` itself.
-        """
-        if not (self._supervisor and self._supervisor.is_running()):
-            self._supervise(_running_loop(), ends_on_rejection=False).start()
 
-    def stop(self, timeout: float | None = None) -> bool:
-        """Asks all work to stop, and returns whether it has ended within `timeout` seconds.
+def _unsupported(target: object) -> TypeError:
+    """Names only the type, because a connection's text can contain a password."""
+    if isinstance(target, type):
+        what = f"The class {target.__name__}"
+    else:
+        what = f"An object of type {type(target).__name__}"
+    return TypeError(
+        f"{what} cannot execute SQL in your transaction. Pass the transaction's connection, "
+        "cursor or SQLAlchemy session, or a function that executes one statement in it."
+    )
 
-        Work that is still running keeps its leadership. It does not wait for attempts that were
-        left behind, or if the work itself calls it.
-        """
-        if not (supervisor := self._supervisor):
-            return True
-        supervisor.request_stop()
-        return supervisor.join(timeout)
 
-    async def astop(self, timeout: float | None = None) -> bool:
-        """Like `stop`, without blocking the event loop."""
-        return self.stop(0) or await asyncio.to_thread(self.stop, timeout)
+# _leadership.py
+# What a service or a job receives: its grant, its lease and its fence.
 
-    async def __aenter__(self) -> None:
-        self.start()
-
-    async def __aexit__(self, *_: object) -> None:
-        await self.astop()
-
-    @contextmanager
-    def lead(
-        self,
-        election: str,
-        *,
-        name: str | None = None,
-        metadata: str = "",
-        priority: int = 0,
-        prefer_after: float | None = None,
-        prefer_interval: float | None = None,
-        fences: list[str] | None = None,
-        all_effects_fenced: bool = False,
-    ) -> Iterator[Leadership]:
-        """Waits to be elected, once. Leaving the block confirms that all work has stopped.
-
-        Outages are logged and retried. Raises AgentError if the campaign is rejected.
-        """
-        campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
-        campaign.update(_preference(prefer_after, prefer_interval))
-        while True:
-            candidacy = _Candidacy(self._http, campaign)
-            try:
-                if (leadership := candidacy.await_grant()) and not leadership.should_stop():
-                    try:
-                        yield leadership
-                    except Exception as error:
-                        candidacy.outcome = _failure(leadership, error)
-                        raise
-                    return
-            finally:
-                candidacy.leave()
-            time.sleep(_RETRY_SECONDS)
-
-    def leader(self, election: str, while_token: int | None = None) -> dict[str, Any] | None:
-        """The leader, if any. Waits up to 10 s while its token is `while_token` (0: none)."""
-        query = "" if while_token is None else f"?while={while_token}&waitMillis=10000"
-        reply = self._http.call("/elections/" + urllib.parse.quote(election, safe="") + query)
-        leader: _Json | None = reply.body["leader"]
-        return leader
-
-    def _decorator(self, label: str, request: _Json) -> Callable[[Any], Any]:
-        json.dumps(request)  # Raises TypeError here instead of in the background.
-
-        def register(work: Callable[[Any], object]) -> object:
-            if self._supervisor and self._supervisor.is_running():
-                raise RuntimeError(f"The agent has started. Register the {label} before that.")
-            if inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
-                raise TypeError(f"The {label} is a generator, so it would not run. Remove `yield`.")
-            if any(task.label == label for task in self._tasks):
-                raise ValueError(f"The {label} is already registered. Use another name.")
-            self._tasks.append(_Task(label, request, work, self._cancel_after))
-            return work
-
-        return register
-
-    def _supervise(
-        self, loop: asyncio.AbstractEventLoop | None, ends_on_rejection: bool
-    ) -> _Supervisor:
-        if self._supervisor and self._supervisor.is_running():
-            raise RuntimeError("The agent has already started. Call either start or run.")
-        if not self._tasks:
-            raise RuntimeError("No service or job is registered. Import their modules first.")
-        self._supervisor = _Supervisor(self._http, self._tasks, loop, ends_on_rejection)
-        return self._supervisor
+BLOCKED = (
+    "This process sent no heartbeat in time, probably because a call held the GIL or blocked "
+    "gevent's event loop, or because the process was paused. Move such calls to a child process, "
+    "or raise the agent's --ttl."
+)
+NOT_RENEWED = "The agent could not renew it. Check the agent's log and its coordinator."
 
 
 class Leadership:
@@ -261,13 +440,16 @@ class Leadership:
     Thread-safe. In a forked child it is never valid, but `token` and `grant` can be read.
     """
 
-    def __init__(self, reply: _Reply) -> None:
+    def __init__(self, reply: Reply) -> None:
         self.token: int = reply.body["token"]
         self.grant: str = reply.body["grant"]
-        self._sql: _Json = reply.body.get("sql", {})
+        self._sql: Json = reply.body.get("sql", {})
         self._reply = reply
         self._pid = os.getpid()
         self._lost = False
+        self._loss_cause: str | None = None  # None if the lease was given up on purpose.
+        self._expiry_cause = BLOCKED  # The likely cause if the lease runs out now.
+        self._longest_millis = 0
         self._lock = threading.RLock()
         self._stop = threading.Event()
         self._waiters: dict[asyncio.Event, asyncio.AbstractEventLoop] = {}
@@ -284,7 +466,7 @@ class Leadership:
             # The monotonic clock may stand still while the machine is suspended.
             suspended = wall - elapsed > reply.body["maxWallGainMillis"] / 1000
             if left <= 0 or suspended:
-                self._lose()
+                self._lose(self._expiry_cause)
             return 0 if self._lost else left
 
     def should_stop(self, wait: float = 0) -> bool:
@@ -318,25 +500,25 @@ class Leadership:
         if self.should_stop():
             raise StoppedError(f"The work under token {self.token} must stop.")
 
-    def fence(self, cursor: _Executor, name: str | None = None) -> None:
+    def fence(self, cursor: Executor, name: str | None = None) -> None:
         """Fences the open transaction, so that it cannot commit after a successor has started.
 
-        `cursor` has an `execute` method, or is a function that executes a statement. `name`
-        selects one of several fences. Raises StoppedError if the lease has ended, and the driver's
-        error for a stale grant or in autocommit mode. The transaction can then only roll back.
+        `cursor` is a cursor, a driver's or Django's connection, a SQLAlchemy connection or session,
+        or a function that executes a statement. `name` selects one of several fences.
+
+        Raises StoppedError if the lease has ended, and the driver's error for a stale grant or in
+        autocommit mode. The transaction can then only roll back. Raises TypeError for any other
+        kind of `cursor`.
         """
-        _execute(cursor, self._statements("fence", name), self._abort(name))
+        execute(cursor, self._statements("fence", name), self._find_sql(name))
 
-    async def afence(self, cursor: _Executor, name: str | None = None) -> None:
+    async def afence(self, cursor: Executor, name: str | None = None) -> None:
         """Like `fence`, for an asynchronous driver."""
-        await _aexecute(cursor, self._statements("fence", name), self._abort(name))
+        await aexecute(cursor, self._statements("fence", name), self._find_sql(name))
 
-    def _find_sql(self, name: str | None) -> _Json:
+    def _find_sql(self, name: str | None) -> Json:
         found = [sql for key, sql in self._sql.items() if name in (None, key)]
         return found[0] if len(found) == 1 else {}
-
-    def _abort(self, name: str | None) -> Iterator[str]:
-        return iter(self._find_sql(name).get("abort", []))
 
     def _statements(self, kind: str, name: str | None) -> Iterator[str]:
         self._require_valid()
@@ -356,10 +538,14 @@ class Leadership:
         if self.remaining() == 0:
             raise StoppedError(f"The lease of token {self.token} has ended.")
 
-    def _renew(self, reply: _Reply) -> None:
+    def _renew(self, reply: Reply) -> None:
         with self._lock:
             if self.remaining() > 0:
                 self._reply = reply
+                # While the agent cannot renew its own lease, each reply is valid for less time.
+                self._longest_millis = max(self._longest_millis, reply.body["validMillis"])
+                is_short = reply.body["validMillis"] <= self._longest_millis / 4
+                self._expiry_cause = NOT_RENEWED if is_short else BLOCKED
             if reply.body["state"] != "leading":
                 self._request_stop()
 
@@ -369,7 +555,15 @@ class Leadership:
             with suppress(RuntimeError):  # The loop is closed.
                 loop.call_soon_threadsafe(event.set)
 
-    def _lose(self) -> None:
+    def _suspect(self, cause: str) -> None:
+        """Notes why a heartbeat has failed."""
+        with self._lock:
+            if self.remaining() > 0:
+                self._expiry_cause = cause
+
+    def _lose(self, cause: str | None = None) -> None:
+        if not self._lost:
+            self._loss_cause = cause
         self._lost = True
         self._request_stop()
 
@@ -377,7 +571,7 @@ class Leadership:
 class Run(Leadership):
     """One attempt of a job. All attempts of a run have the same `idempotency_key`."""
 
-    def __init__(self, reply: _Reply) -> None:
+    def __init__(self, reply: Reply) -> None:
         super().__init__(reply)
         run = reply.body["run"]
         self.job: str = run["job"]
@@ -387,13 +581,13 @@ class Run(Leadership):
         self.manual: bool = run["manual"]
         self._lacks_completion = bool(self._find_sql(None).get("complete"))
 
-    def complete(self, cursor: _Executor) -> None:
+    def complete(self, cursor: Executor) -> None:
         """Records a transactional job's success in the fenced transaction. Commit afterwards."""
-        _execute(cursor, self._completion(), self._abort(None))
+        execute(cursor, self._completion(), self._find_sql(None))
 
-    async def acomplete(self, cursor: _Executor) -> None:
+    async def acomplete(self, cursor: Executor) -> None:
         """Like `complete`, for an asynchronous driver."""
-        await _aexecute(cursor, self._completion(), self._abort(None))
+        await aexecute(cursor, self._completion(), self._find_sql(None))
 
     def _completion(self) -> Iterator[str]:
         if (reason := self._reply.body.get("reason")) in ("cancelled", "timeout"):
@@ -401,6 +595,254 @@ class Run(Leadership):
         yield from self._statements("complete", None)
         self._lacks_completion = False
 
+
+# _asyncio.py
+# Runs `async def` functions on an event loop, for the supervisor's threads.
+
+async def drive(
+    work: Awaitable[object],
+    leadership: Leadership,
+    cancel_after: float,
+    may_finish: Callable[[], bool],
+) -> BaseException | None:
+    """Awaits the work. Its error is returned, because a SystemExit would stop the event loop.
+
+    After a stop, `cancel_after` counts from when `may_finish` is false.
+    """
+    task = asyncio.current_task()
+
+    async def cancel_when_due() -> None:
+        await leadership.ashould_stop(math.inf)
+        while may_finish() and (left := leadership.remaining()) > 0:
+            await asyncio.sleep(min(left, RETRY_SECONDS))
+        end = time.monotonic() + cancel_after
+        while (left := min(leadership.remaining(), end - time.monotonic())) > 0:
+            await asyncio.sleep(min(left, RETRY_SECONDS))
+        if task:
+            task.cancel()
+
+    watcher = asyncio.create_task(cancel_when_due())
+    try:
+        leadership._require_valid()  # The event loop may have been busy.
+        await work
+        return None
+    except asyncio.CancelledError:
+        return StoppedError("The task was cancelled.")
+    except (Exception, SystemExit) as error:  # noqa: BLE001
+        return error
+    finally:
+        watcher.cancel()
+        if inspect.iscoroutine(work):
+            work.close()
+
+
+def running_loop() -> asyncio.AbstractEventLoop | None:
+    with suppress(RuntimeError):
+        return asyncio.get_running_loop()
+    return None
+
+
+def start_loop() -> asyncio.AbstractEventLoop:
+    loop = asyncio.new_event_loop()
+
+    def run() -> None:
+        loop.run_forever()
+        loop.close()
+
+    threading.Thread(target=run, name="incumbent", daemon=True).start()
+    return loop
+
+
+# _candidacy.py
+# The agent's protocol: registration, heartbeats and the confirmation of a stop.
+
+_LOSS_CAUSES = {
+    "no-heartbeat": BLOCKED,
+    "lease-lost": NOT_RENEWED,
+    "shutdown": "The agent has shut down. Stop it after the application, or raise its --grace.",
+}
+
+
+class Candidacy:
+    """One registration. A thread polls it, so that its owner's wait can be cancelled.
+
+    Under gevent, both continue in a forked child. There they end without calling the agent.
+    """
+
+    def __init__(
+        self, http: Http, request: Json, on_hung: Callable[[Candidacy], None] | None = None
+    ) -> None:
+        # What to report about the newest grant. A worker may not even have seen it.
+        self.outcome: Json = {"declined": True} if "job" in request else {}
+        self._http = http
+        self._request = request | {"requestId": uuid.uuid4().hex}
+        self._pid = os.getpid()
+        self._changed = threading.Condition()
+        self._path = ""
+        self._token = 0
+        self._held: Leadership | None = None
+        self._rejection: AgentError | None = None
+        self._problem: str | None = None
+        self._on_hung = on_hung
+        self._cancelled = self._ended = self._is_old_agent = False
+        threading.Thread(target=self._poll, name="incumbent", daemon=True).start()
+
+    def await_grant(self) -> Leadership | None:
+        """Returns None once the candidacy has ended or was cancelled."""
+        with self._changed:
+            self._changed.wait_for(lambda: self._held or self._cancelled or not self._is_open())
+            if self._rejection:
+                raise self._rejection
+            return self._held if self._is_open() and not self._cancelled else None
+
+    def cancel(self) -> None:
+        """Asks the work to stop. The heartbeats continue until `leave`."""
+        with self._changed:
+            self._cancelled = True
+            if self._held:
+                self._held._request_stop()
+            self._changed.notify_all()
+
+    def confirm(self, run: Run) -> bool:
+        """Reports a run's end, and returns whether the candidacy continues."""
+        self.outcome["token"] = run.token
+        if self._cancelled or (left := run.remaining()) == 0:
+            return False
+        end = time.monotonic() + left
+        with self._changed:
+            self._held = None
+            run._lose()
+        while self._pid == os.getpid():
+            try:
+                self._http.call(self._path + "/stopped", self.outcome, timeout=2)
+                self.outcome = {"declined": True}
+                return True
+            except AgentError as error:
+                if not error.is_temporary or time.monotonic() > end:
+                    break
+                time.sleep(RETRY_SECONDS)
+        return False
+
+    def leave(self) -> None:
+        """Confirms that no work runs. If this fails, the successor waits for the lease instead."""
+        if self._pid != os.getpid():
+            return
+        self.end()
+        body = {"stopped": True} | ({} if self._is_old_agent else self.outcome)
+        for _ in range(2):
+            if self._path and self._pid == os.getpid():
+                with suppress(AgentError):
+                    self._http.call(self._path + "/leave", body, timeout=2)
+                    return
+
+    def end(self, cause: str | None = None) -> None:
+        """Ends the lease and the heartbeats. With a `cause`, the lease counts as lost."""
+        with self._changed:
+            self._ended = True
+            if self._held and self._held.remaining() > 0:  # Else it ran out first.
+                self._held._lose(cause)
+            self._changed.notify_all()
+
+    def log_lost_lease(self, label: str, leadership: Leadership) -> None:
+        """Logs once that the lease ended under running work, if it did."""
+        if self._pid != os.getpid() or leadership.remaining() > 0:
+            return
+        with self._changed:
+            cause, leadership._loss_cause = leadership._loss_cause, None
+        if cause:
+            effect = "the run may be repeated" if isinstance(leadership, Run) else "it must stop"
+            LOG.warning("incumbent: the %s lost its lease, so %s. %s", label, effect, cause)
+
+    def _is_open(self) -> bool:
+        return self._pid == os.getpid() and not self._ended
+
+    def _poll(self) -> None:
+        state = ""
+        try:
+            while self._is_open():
+                with self._changed:
+                    left = self._held.remaining() if self._held else 30
+                if left == 0:
+                    return
+                query = f"?while={state}&waitMillis={min(int(left * 1000 / 3), 10000)}"
+                try:
+                    if self._path:
+                        reply = self._http.call(self._path + query, timeout=left * 0.75)
+                    else:
+                        reply = self._register()
+                    state = reply.body["state"]
+                    self._accept(reply)
+                except AgentError as error:
+                    self._handle(error)
+        finally:
+            self.end()
+            if self._on_hung and self._held:
+                time.sleep(HUNG_SECONDS)
+                if self._pid == os.getpid():
+                    self._on_hung(self)  # It has no effect if the owner has left.
+
+    def _handle(self, error: AgentError) -> None:
+        cause = f"A heartbeat failed ({error}). Check the agent and its log."
+        if error.is_temporary:
+            self._warn(str(error))
+            if held := self._held:
+                held._suspect(cause)
+            time.sleep(RETRY_SECONDS)
+            return
+        if self._path and error.status == 404:
+            self._warn(str(error))
+        else:
+            self._rejection = error
+        self.end(cause)
+
+    def _register(self) -> Reply:
+        if "job" in self._request:
+            reply = self._http.call("/workers", self._request)
+        else:
+            try:
+                reply = self._http.call("/candidacies", self._request | {"announce": True})
+            except AgentError as error:
+                if error.status != 400 or not self._is_open():
+                    raise
+                # An agent of an earlier version rejects the fields that it does not know.
+                reply = self._http.call("/candidacies", self._request)
+                self._is_old_agent = True
+        self._path = "/candidacies/" + reply.body["id"]
+        if self._ended:  # The owner left before the id was known.
+            self.leave()
+        return reply
+
+    def _accept(self, reply: Reply) -> None:
+        body = reply.body
+        if body["reason"] == "rejected":
+            raise AgentError(400, body["problem"])
+        self._warn(body["problem"])
+        with self._changed:
+            if body["state"] == "lost" or (self._held and self._held.token != body["token"]):
+                self.end(_LOSS_CAUSES.get(body["reason"]))
+            if not self._is_open():
+                return
+            # A reply can still carry a token whose end was confirmed.
+            if (body["token"] or 0) > self._token:
+                self._token = body["token"]
+                self._held = Run(reply) if "job" in self._request else Leadership(reply)
+                self._changed.notify_all()
+            if self._held:
+                self._held._renew(reply)
+
+    def _warn(self, problem: str | None) -> None:
+        if problem and problem != self._problem and self._is_open():
+            LOG.warning("incumbent: %s", problem)
+        self._problem = problem
+
+
+def failure(leadership: Leadership, error: BaseException) -> Json:
+    """Work that was asked to stop is interrupted, and has not failed."""
+    return {} if leadership.should_stop() else {"error": describe(error)}
+
+
+# _fakes.py
+# Stand-ins for the tests of an application.
 
 class FakeLeadership(Leadership):
     """A leadership for your tests. It needs no agent and never waits.
@@ -410,7 +852,7 @@ class FakeLeadership(Leadership):
     """
 
     def __init__(self, *, token: int = 1, stop_after: float = math.inf, bypass: bool = False):
-        Leadership.__init__(self, _Reply({"token": token, "grant": f"{token:032x}"}, 0, 0))
+        Leadership.__init__(self, Reply({"token": token, "grant": f"{token:032x}"}, 0, 0))
         self.fenced = 0
         self._checks_left = stop_after
         self._bypass = bypass
@@ -468,23 +910,39 @@ class FakeRun(FakeLeadership, Run):
         return iter([])
 
 
+# _supervisor.py
+# Runs the registered functions, restarts them after errors, and stops them.
+
+_MIN_BACKOFF_SECONDS = 1.0
+_MAX_BACKOFF_SECONDS = 60.0
+_EXIT_SECONDS = 10.0
+_MAX_HUNG_ATTEMPTS = 3
+_CURRENT: ContextVar[Supervisor | None] = ContextVar("incumbent", default=None)
+
+
 @dataclass(frozen=True)
-class _Task:
+class Task:
     label: str
-    request: _Json
+    request: Json
     work: Callable[[Any], object]
     cancel_after: float
 
+    @property
+    def is_job(self) -> bool:
+        return "job" in self.request
 
-class _Supervisor:
+
+class Supervisor:
     """Keeps each task campaigning on its own thread, from one start to one stop, in one process."""
 
     def __init__(
         self,
-        http: _Http,
-        tasks: list[_Task],
+        http: Http,
+        tasks: list[Task],
         loop: asyncio.AbstractEventLoop | None,
+        *,
         ends_on_rejection: bool,
+        shutdown_timeout: float | None,
     ) -> None:
         self.pid = os.getpid()
         self.rejection: AgentError | None = None
@@ -494,31 +952,40 @@ class _Supervisor:
         self._owns_loop = loop is None
         self._awaits = any(inspect.iscoroutinefunction(task.work) for task in tasks)
         self._ends_on_rejection = ends_on_rejection
+        self._shutdown_timeout = shutdown_timeout
+        self._deadline = math.inf  # When the shutdown timeout ends.
+        self._has_waited_at_exit = False
         self._changed = threading.Condition()  # Reentrant, for signal handlers.
         self._stopping = False
-        self._threads: list[str] = []  # The task's label of each.
-        self._candidacies: dict[str, _Candidacy] = {}
-        self._left_behind: set[_Candidacy] = set()
+        self._threads: list[Task] = []  # The task of each.
+        self._candidacies: dict[str, Candidacy] = {}
+        self._left_behind: set[Candidacy] = set()
 
     def start(self) -> None:
-        atexit.register(self._stop_at_exit)
+        at_exit(self._stop_at_exit)
         with self._changed:
             for task in self._tasks:
                 self._spawn(task)
 
-    def _spawn(self, task: _Task) -> None:
-        self._threads.append(task.label)
+    def add(self, task: Task) -> None:
+        """Starts a task that was registered after the start."""
+        with self._changed:
+            self._awaits |= inspect.iscoroutinefunction(task.work)
+            self._spawn(task)
+
+    def _spawn(self, task: Task) -> None:
+        self._threads.append(task)
         threading.Thread(target=self._main, args=[task], name=task.label, daemon=True).start()
 
-    def _replace(self, task: _Task, hung: _Candidacy) -> None:
+    def _replace(self, task: Task, hung: Candidacy) -> None:
         """Leaves a hung attempt behind on its thread, and lets another thread take the runs."""
         with self._changed:
             if self._candidacies.get(task.label) is hung:
                 del self._candidacies[task.label]
                 self._left_behind.add(hung)
                 self._changed.notify_all()
-                count = self._threads.count(task.label)
-                _LOG.error(
+                count = self._threads.count(task)
+                LOG.error(
                     "incumbent: an attempt of the %s does not stop, and is left behind (%d of %d). "
                     "At that limit, this process takes no runs until one has returned.",
                     *(task.label, count, _MAX_HUNG_ATTEMPTS),
@@ -533,6 +1000,8 @@ class _Supervisor:
         if self.is_running():
             with self._changed:
                 self._stopping = True
+                if self._shutdown_timeout is not None:
+                    self._deadline = time.monotonic() + self._shutdown_timeout
                 for candidacy in self._candidacies.values():
                     candidacy.cancel()
                 self._changed.notify_all()
@@ -542,9 +1011,16 @@ class _Supervisor:
             return True
         if timeout == 0 or _CURRENT.get() is self:
             return False
-        on_loop = self._loop is not None and self._loop is _running_loop()
+        on_loop = self._loop is not None and self._loop is running_loop()
         with self._changed:
-            self._changed.wait_for(lambda: self._has_ended() or (on_loop and self._awaits), timeout)
+            end = math.inf if timeout is None else time.monotonic() + timeout
+            while not self._has_ended() and not (on_loop and self._awaits):
+                only_jobs = all(task.is_job for task in self._threads)
+                limit = min(end, self._deadline + HUNG_SECONDS) if only_jobs else end
+                if (left := limit - time.monotonic()) <= 0:
+                    break
+                # A signal handler on this thread can set the deadline before the wait begins.
+                self._changed.wait(min(left, 1))
         if not self._has_ended() and on_loop and self._awaits:
             raise RuntimeError("stop would block the work's event loop. Use `await agent.astop()`.")
         return self._has_ended()
@@ -555,11 +1031,14 @@ class _Supervisor:
             return len(self._threads) <= (len(self._left_behind) if self._stopping else 0)
 
     def _stop_at_exit(self) -> None:
+        if self._has_waited_at_exit:
+            return
+        self._has_waited_at_exit = True
         self.request_stop()
-        if not self.join(_EXIT_SECONDS):
-            _LOG.warning("incumbent: work is still running, so its successor waits for the lease")
+        if not self.join(max(_EXIT_SECONDS, (self._shutdown_timeout or 0) + HUNG_SECONDS)):
+            LOG.warning("incumbent: work is still running, so its successor waits for the lease")
 
-    def _main(self, task: _Task) -> None:
+    def _main(self, task: Task) -> None:
         _CURRENT.set(self)
         backoff = _MIN_BACKOFF_SECONDS
         try:
@@ -567,13 +1046,13 @@ class _Supervisor:
                 has_failed, led_seconds = self._campaign(task, candidacy)
                 if led_seconds >= _MAX_BACKOFF_SECONDS:
                     backoff = _MIN_BACKOFF_SECONDS
-                self._pause(backoff if has_failed else _RETRY_SECONDS)
+                self._pause(backoff if has_failed else RETRY_SECONDS)
                 if has_failed:
                     backoff = min(2 * backoff, _MAX_BACKOFF_SECONDS)
         finally:
             if self.pid == os.getpid():
                 with self._changed:
-                    self._threads.remove(task.label)
+                    self._threads.remove(task)
                     if not self._threads and self._owns_loop and self._loop:
                         self._loop.call_soon_threadsafe(self._loop.stop)
                     self._changed.notify_all()
@@ -583,31 +1062,34 @@ class _Supervisor:
             with self._changed:
                 self._changed.wait_for(lambda: self._stopping, seconds)
 
-    def _register(self, task: _Task) -> _Candidacy | None:
+    def _register(self, task: Task) -> Candidacy | None:
         """Returns None after the stop, or if another thread has taken over the task."""
         if self.is_running():  # First, because a child can inherit a held lock.
             with self._changed:
                 if self.is_running() and task.label not in self._candidacies:
-                    on_hung = partial(self._replace, task) if "job" in task.request else None
-                    self._candidacies[task.label] = _Candidacy(self._http, task.request, on_hung)
+                    on_hung = partial(self._replace, task) if task.is_job else None
+                    self._candidacies[task.label] = Candidacy(self._http, task.request, on_hung)
                     return self._candidacies[task.label]
         return None
 
-    def _campaign(self, task: _Task, candidacy: _Candidacy) -> tuple[bool, float]:
+    def _campaign(self, task: Task, candidacy: Candidacy) -> tuple[bool, float]:
         """Runs one candidacy. Returns whether to back off, and for how long a service has led."""
         try:
             while leadership := candidacy.await_grant():
                 began = time.monotonic()
+                self._close_stale_connections()
                 if not leadership.should_stop():
                     candidacy.outcome = {}
-                    candidacy.outcome = self._work(task, leadership)
+                    candidacy.outcome = self._work(task, candidacy, leadership)
+                candidacy.log_lost_lease(task.label, leadership)
                 if not isinstance(leadership, Run):
                     return not leadership.should_stop(), time.monotonic() - began
                 if not candidacy.confirm(leadership):
                     break
+                self._close_stale_connections()
             return False, 0
         except AgentError as error:
-            _LOG.error("incumbent: the %s was rejected: %s", task.label, error)
+            LOG.error("incumbent: the %s was rejected: %s", task.label, error)
             if self._ends_on_rejection:
                 self.rejection = error
                 self.request_stop()
@@ -619,12 +1101,19 @@ class _Supervisor:
                     if self._candidacies.get(task.label) is candidacy:
                         del self._candidacies[task.label]
             candidacy.leave()
+            self._close_stale_connections()
 
-    def _work(self, task: _Task, leadership: Leadership) -> _Json:
+    def _close_stale_connections(self) -> None:
+        """After the work, this follows the report, so that a dead connection cannot delay that."""
+        if self.pid == os.getpid():  # A forked child would close its parent's connections.
+            close_stale_connections()
+            close_broken_shared_connections()
+
+    def _work(self, task: Task, candidacy: Candidacy, leadership: Leadership) -> Json:
         ended = threading.Event()
         try:
             threading.Thread(
-                target=self._watch, args=[task, leadership, ended], daemon=True
+                target=self._watch, args=[task, candidacy, leadership, ended], daemon=True
             ).start()
             if inspect.isawaitable(result := task.work(leadership)):
                 self._await(result, leadership, task.cancel_after)
@@ -640,29 +1129,57 @@ class _Supervisor:
                 )
             return {"returned": True}
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
-            outcome = _failure(leadership, error)
+            outcome = failure(leadership, error)
             if outcome or not isinstance(error, StoppedError):
-                _LOG.exception("incumbent: the %s failed", task.label)
+                LOG.exception("incumbent: the %s failed", task.label)
             return outcome
         finally:
             ended.set()
 
-    def _watch(self, task: _Task, leadership: Leadership, ended: threading.Event) -> None:
+    def _watch(
+        self, task: Task, candidacy: Candidacy, leadership: Leadership, ended: threading.Event
+    ) -> None:
+        """Follows work that was asked to stop, and gives up an attempt at the shutdown timeout."""
         leadership.should_stop(math.inf)
-        if not ended.wait(_HUNG_SECONDS) and self.pid == os.getpid():
-            _LOG.warning("incumbent: the %s was asked to stop, and is still running", task.label)
+        warn_at = time.monotonic() + HUNG_SECONDS
+        while not ended.is_set() and self.pid == os.getpid():
+            candidacy.log_lost_lease(task.label, leadership)
+            now, is_valid = time.monotonic(), leadership.remaining() > 0
+            if is_valid and task.is_job and now >= self._deadline:
+                LOG.warning(
+                    "incumbent: the %s did not end within the shutdown timeout, and is given up. "
+                    "Raise shutdown_timeout, or call raise_if_stopping between its steps.",
+                    task.label,
+                )
+                candidacy.end()
+            elif now >= warn_at and not (is_valid and self._may_finish(leadership)):
+                LOG.warning("incumbent: the %s was asked to stop, and is still running", task.label)
+                warn_at = math.inf
+            elif not is_valid and warn_at == math.inf:
+                return
+            ended.wait(RETRY_SECONDS)
+
+    def _may_finish(self, leadership: Leadership) -> bool:
+        """Whether this is an attempt that only a shutdown with a timeout has asked to stop."""
+        return (
+            self._deadline < math.inf
+            and isinstance(leadership, Run)
+            and leadership._reply.body.get("reason") in (None, "shutdown")
+        )
 
     def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
         with self._changed:
-            loop = self._loop = self._loop or _start_loop()
+            loop = self._loop = self._loop or start_loop()
             self._awaits = True
             self._changed.notify_all()
         if not loop.is_closed():
             done = threading.Event()
-            future = asyncio.run_coroutine_threadsafe(_drive(work, leadership, cancel_after), loop)
-            future.add_done_callback(lambda _: done.set())
-            while not done.wait(_RETRY_SECONDS) and not loop.is_closed():
-                pass
+            with fresh_async_connections(loop):
+                call = drive(work, leadership, cancel_after, partial(self._may_finish, leadership))
+                future = asyncio.run_coroutine_threadsafe(call, loop)
+                future.add_done_callback(lambda _: done.set())
+                while not done.wait(RETRY_SECONDS) and not loop.is_closed():
+                    pass
             if future.done():
                 if error := future.result():
                     raise error
@@ -671,196 +1188,262 @@ class _Supervisor:
         raise RuntimeError("The event loop is closed. Call `await agent.astop()` before it ends.")
 
 
-class _Candidacy:
-    """One registration. A thread polls it, so that its owner's wait can be cancelled.
+# _agent.py
+# The entry point of the API.
 
-    Under gevent, both continue in a forked child. There they end without calling the agent.
+_MAX_SHUTDOWN_SECONDS = 86_400
+_REGISTRATION_SECONDS = 5.0
+_NOTHING_REGISTERED = "No service or job is registered. Import their modules first."
+
+_AgentT = TypeVar("_AgentT", bound="Agent")
+_Service = TypeVar("_Service", bound="Callable[[Leadership], object]")
+_Job = TypeVar("_Job", bound="Callable[[Run], object]")
+
+
+class Agent:
+    """The agent at `url`, and the services and jobs that this process runs through it.
+
+    `url` defaults to $INCUMBENT_AGENT, or else http://127.0.0.1:7460. `token` is the content of
+    the agent's --token-file, by default $INCUMBENT_AGENT_TOKEN. An `async def` function is
+    cancelled `cancel_after` seconds after it was asked to stop, or when its lease ends.
+
+    `shutdown_timeout` is how many seconds running attempts may take to finish after SIGTERM, `stop`
+    or the interpreter's exit, from 0 to a day. `should_stop` is true meanwhile. An attempt that
+    still runs then loses its lease, and is awaited for 5 more seconds. Without it, as for services,
+    `run` and `stop` wait indefinitely, the exit waits 10 s, and `cancel_after` applies.
     """
 
     def __init__(
-        self, http: _Http, request: _Json, on_hung: Callable[[_Candidacy], None] | None = None
+        self,
+        url: str | None = None,
+        token: str = "",
+        *,
+        cancel_after: float = 5,
+        shutdown_timeout: float | None = None,
     ) -> None:
-        # What to report about the newest grant. A worker may not even have seen it.
-        self.outcome: _Json = {"declined": True} if "job" in request else {}
-        self._http = http
-        self._request = request | {"requestId": uuid.uuid4().hex}
-        self._pid = os.getpid()
-        self._changed = threading.Condition()
-        self._path = ""
-        self._token = 0
-        self._held: Leadership | None = None
-        self._rejection: AgentError | None = None
-        self._problem: str | None = None
-        self._on_hung = on_hung
-        self._cancelled = self._ended = self._is_old_agent = False
-        threading.Thread(target=self._poll, name="incumbent", daemon=True).start()
+        if shutdown_timeout is not None and not (
+            isinstance(shutdown_timeout, int | float)
+            and 0 <= shutdown_timeout <= _MAX_SHUTDOWN_SECONDS
+        ):
+            raise ValueError(
+                f"shutdown_timeout is {shutdown_timeout!r}. "
+                f"Use a number of seconds from 0 to {_MAX_SHUTDOWN_SECONDS}."
+            )
+        self._http = Http(
+            url or os.environ.get("INCUMBENT_AGENT") or "http://127.0.0.1:7460",
+            token or os.environ.get("INCUMBENT_AGENT_TOKEN", ""),
+        )
+        self._cancel_after = cancel_after
+        self._shutdown_timeout = shutdown_timeout
+        self._is_entered = False
+        self._tasks: list[Task] = []
+        self._supervisor: Supervisor | None = None
 
-    def await_grant(self) -> Leadership | None:
-        """Returns None once the candidacy has ended or was cancelled."""
-        with self._changed:
-            self._changed.wait_for(lambda: self._held or self._cancelled or not self._is_open())
-            if self._rejection:
-                raise self._rejection
-            return self._held if self._is_open() and not self._cancelled else None
+    def service(
+        self,
+        election: str,
+        *,
+        name: str | None = None,
+        metadata: str = "",
+        priority: int = 0,
+        prefer_after: float | None = None,
+        prefer_interval: float | None = None,
+        fences: list[str] | None = None,
+        all_effects_fenced: bool = False,
+    ) -> Callable[[_Service], _Service]:
+        """Registers a function that runs whenever this process leads the election.
 
-    def cancel(self) -> None:
-        """Asks the work to stop. The heartbeats continue until `leave`."""
-        with self._changed:
-            self._cancelled = True
-            if self._held:
-                self._held._request_stop()
-            self._changed.notify_all()
+        If it raises, the error is reported, and the process campaigns again after a backoff.
 
-    def confirm(self, run: Run) -> bool:
-        """Reports a run's end, and returns whether the candidacy continues."""
-        self.outcome["token"] = run.token
-        if self._cancelled or (left := run.remaining()) == 0:
-            return False
-        end = time.monotonic() + left
-        with self._changed:
-            self._held = None
-            run._lose()
-        while self._pid == os.getpid():
-            try:
-                self._http.call(self._path + "/stopped", self.outcome, timeout=2)
-                self.outcome = {"declined": True}
-                return True
-            except AgentError as error:
-                if not error.is_temporary or time.monotonic() > end:
-                    break
-                time.sleep(_RETRY_SECONDS)
-        return False
+        With `prefer_after`, it takes over from a leader of lower priority once it has campaigned
+        for that many seconds, and has seen that leader for `prefer_interval` (by default 300).
+        """
+        campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
+        campaign.update(_preference(prefer_after, prefer_interval))
+        return self._decorator(f"service {election}", campaign)
 
-    def leave(self) -> None:
-        """Confirms that no work runs. If this fails, the successor waits for the lease instead."""
-        if self._pid != os.getpid():
-            return
-        self._end()
-        body = {"stopped": True} | ({} if self._is_old_agent else self.outcome)
-        for _ in range(2):
-            if self._path and self._pid == os.getpid():
-                with suppress(AgentError):
-                    self._http.call(self._path + "/leave", body, timeout=2)
-                    return
+    def job(
+        self,
+        job: str,
+        *,
+        cron: str | None = None,
+        zone: str | None = None,
+        adjust_for_dst: bool = False,
+        transactional: bool = False,
+        all_effects_fenced: bool = False,
+        database: str | None = None,
+        catch_up: int | None = None,
+        max_attempts: int | None = None,
+        backoff: float | None = None,
+        timeout: float | None = None,
+        skip_after: float | None = None,
+        on_unknown_outcome: Literal["run-again", "skip"] | None = None,
+        name: str | None = None,
+    ) -> Callable[[_Job], _Job]:
+        """Registers a function that one process runs for each scheduled time.
 
-    def _is_open(self) -> bool:
-        return self._pid == os.getpid() and not self._ended
+        Durations are in seconds. Returning means success, so raise if you stop early. A
+        transactional job succeeds only by committing after `Run.complete`.
+        """
+        definition: Json = {
+            "job": job,
+            "cron": cron,
+            "zone": zone,
+            "adjustForDst": adjust_for_dst,
+            "transactional": transactional,
+            "allEffectsFenced": all_effects_fenced,
+            "database": database,
+            "catchUp": catch_up,
+            "maxAttempts": max_attempts,
+            "onUnknownOutcome": on_unknown_outcome,
+            "name": name,
+        }
+        for key, seconds in ("backoff", backoff), ("timeout", timeout), ("skipAfter", skip_after):
+            definition[key + "Millis"] = None if seconds is None else round(seconds * 1000)
+        return self._decorator(f"job {job}", definition)
 
-    def _end(self) -> None:
-        with self._changed:
-            self._ended = True
-            if self._held:
-                self._held._lose()
-            self._changed.notify_all()
+    def run(self) -> None:
+        """Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end.
 
-    def _poll(self) -> None:
-        state = ""
+        Raises AgentError if the agent rejects one. A second signal has its usual effect. Call it
+        under `if __name__ == "__main__":`, because `multiprocessing` imports the script again.
+        """
+        if is_reimporting_main():
+            raise RuntimeError(MISSING_MAIN_GUARD)
+        supervisor = self._supervise(None, ends_on_rejection=True)
+        with stop_on_signal(supervisor.request_stop):
+            supervisor.start()
+            supervisor.join(None)
+        if supervisor.rejection:
+            raise supervisor.rejection
+
+    def start(self) -> None:
+        """Runs the services and jobs in the background, until `stop` or the interpreter's exit.
+
+        `async def` functions use the caller's event loop, if there is one. Rejections are logged
+        and retried. A forked child runs nothing until it calls `start` itself. Raises RuntimeError
+        under uWSGI without threads.
+        """
+        if is_reimporting_main():
+            # Not an exception: this call does not block, so the child can still do its own work.
+            LOG.error("incumbent: %s", MISSING_MAIN_GUARD)
+        elif not (self._supervisor and self._supervisor.is_running()):
+            check_uwsgi()
+            self._supervise(running_loop(), ends_on_rejection=False).start()
+
+    def stop(self, timeout: float | None = None) -> bool:
+        """Asks all work to stop, and returns whether it has ended within `timeout` seconds.
+
+        Work that is still running keeps its leadership, a job's until the shutdown timeout. It does
+        not wait for attempts that were left behind, or if the work itself calls it.
+        """
+        if not (supervisor := self._supervisor):
+            return True
+        supervisor.request_stop()
+        return supervisor.join(timeout)
+
+    async def astop(self, timeout: float | None = None) -> bool:
+        """Like `stop`, without blocking the event loop."""
+        return self.stop(0) or await asyncio.to_thread(self.stop, timeout)
+
+    async def __aenter__(self: _AgentT) -> _AgentT:  # noqa: PYI019 - Self needs Python 3.11
+        """Starts the agent. A function that is registered inside the block starts immediately."""
+        self._is_entered = True
         try:
-            while self._is_open():
-                with self._changed:
-                    left = self._held.remaining() if self._held else 30
-                if left == 0:
+            self.start()
+        except BaseException:
+            self._is_entered = False
+            raise
+        asyncio.get_running_loop().call_later(_REGISTRATION_SECONDS, self._warn_if_empty)
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        self._is_entered = False
+        await self.astop()
+
+    @contextmanager
+    def lead(
+        self,
+        election: str,
+        *,
+        name: str | None = None,
+        metadata: str = "",
+        priority: int = 0,
+        prefer_after: float | None = None,
+        prefer_interval: float | None = None,
+        fences: list[str] | None = None,
+        all_effects_fenced: bool = False,
+    ) -> Iterator[Leadership]:
+        """Waits to be elected, once. Leaving the block confirms that all work has stopped.
+
+        Outages are logged and retried. Raises AgentError if the campaign is rejected.
+        """
+        campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
+        campaign.update(_preference(prefer_after, prefer_interval))
+        if is_reimporting_main():
+            LOG.warning("incumbent: %s", MISSING_MAIN_GUARD)
+        while True:
+            candidacy = Candidacy(self._http, campaign)
+            try:
+                if (leadership := candidacy.await_grant()) and not leadership.should_stop():
+                    try:
+                        yield leadership
+                    except Exception as error:
+                        candidacy.outcome = failure(leadership, error)
+                        raise
+                    finally:
+                        candidacy.log_lost_lease(f"leader of {election}", leadership)
                     return
-                query = f"?while={state}&waitMillis={min(int(left * 1000 / 3), 10000)}"
-                try:
-                    if self._path:
-                        reply = self._http.call(self._path + query, timeout=left * 0.75)
-                    else:
-                        reply = self._register()
-                    state = reply.body["state"]
-                    self._accept(reply)
-                except AgentError as error:
-                    if not error.is_temporary and not (self._path and error.status == 404):
-                        self._rejection = error
-                        return
-                    self._warn(str(error))
-                    if not error.is_temporary:
-                        return
-                    time.sleep(_RETRY_SECONDS)
-        finally:
-            self._end()
-            if self._on_hung and self._held:
-                time.sleep(_HUNG_SECONDS)
-                if self._pid == os.getpid():
-                    self._on_hung(self)  # It has no effect if the owner has left.
+            finally:
+                candidacy.leave()
+            time.sleep(RETRY_SECONDS)
 
-    def _register(self) -> _Reply:
-        if "job" in self._request:
-            reply = self._http.call("/workers", self._request)
-        else:
-            try:
-                reply = self._http.call("/candidacies", self._request | {"announce": True})
-            except AgentError as error:
-                if error.status != 400 or not self._is_open():
-                    raise
-                # An agent of an earlier version rejects the fields that it does not know.
-                reply = self._http.call("/candidacies", self._request)
-                self._is_old_agent = True
-        self._path = "/candidacies/" + reply.body["id"]
-        if self._ended:  # The owner left before the id was known.
-            self.leave()
-        return reply
+    def leader(self, election: str, while_token: int | None = None) -> dict[str, Any] | None:
+        """The leader, if any. Waits up to 10 s while its token is `while_token` (0: none)."""
+        query = "" if while_token is None else f"?while={while_token}&waitMillis=10000"
+        reply = self._http.call("/elections/" + urllib.parse.quote(election, safe="") + query)
+        leader: Json | None = reply.body["leader"]
+        return leader
 
-    def _accept(self, reply: _Reply) -> None:
-        body = reply.body
-        if body["reason"] == "rejected":
-            raise AgentError(400, body["problem"])
-        self._warn(body["problem"])
-        with self._changed:
-            if body["state"] == "lost" or (self._held and self._held.token != body["token"]):
-                self._end()
-            if not self._is_open():
-                return
-            # A reply can still carry a token whose end was confirmed.
-            if (body["token"] or 0) > self._token:
-                self._token = body["token"]
-                self._held = Run(reply) if "job" in self._request else Leadership(reply)
-                self._changed.notify_all()
-            if self._held:
-                self._held._renew(reply)
+    def _decorator(self, label: str, request: Json) -> Callable[[Any], Any]:
+        json.dumps(request)  # Raises TypeError here instead of in the background.
 
-    def _warn(self, problem: str | None) -> None:
-        if problem and problem != self._problem and self._is_open():
-            _LOG.warning("incumbent: %s", problem)
-        self._problem = problem
+        def register(work: Callable[[Any], object]) -> object:
+            running = (
+                self._supervisor if self._supervisor and self._supervisor.is_running() else None
+            )
+            if running and not self._is_entered:
+                raise RuntimeError(f"The agent has started. Register the {label} before that.")
+            if inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
+                raise TypeError(f"The {label} is a generator, so it would not run. Remove `yield`.")
+            if any(task.label == label for task in self._tasks):
+                raise ValueError(f"The {label} is already registered. Use another name.")
+            self._tasks.append(Task(label, request, work, self._cancel_after))
+            if running:
+                running.add(self._tasks[-1])
+            return work
 
+        return register
 
-@dataclass(frozen=True)
-class _Reply:
-    body: _Json
-    sent: float
-    sent_wall: float
+    def _warn_if_empty(self) -> None:
+        if self._is_entered and not self._tasks:
+            LOG.warning("incumbent: %s", _NOTHING_REGISTERED)
 
-
-class _Http:
-    def __init__(self, url: str, token: str) -> None:
-        if urllib.parse.urlsplit(url).scheme not in ("http", "https"):
-            raise ValueError("The agent's URL is not an HTTP URL. Write it as http://HOST:PORT.")
-        self._url = url.rstrip("/") + "/v1"
-        self._headers = {"Content-Type": "application/json"}
-        if token := token.strip():
-            if not token.isprintable():
-                raise ValueError("The agent's token has a control character. Use a single line.")
-            self._headers["Authorization"] = "Bearer " + token
-
-    def call(self, path: str, body: object = None, timeout: float = 20) -> _Reply:
-        data = None if body is None else json.dumps(body).encode()
-        request = urllib.request.Request(self._url + path, data, self._headers)
-        sent, sent_wall = time.monotonic(), time.time()
-        try:
-            try:
-                with _OPENER.open(request, timeout=timeout) as response:
-                    return _Reply(json.load(response), sent, sent_wall)
-            except urllib.error.HTTPError as error:
-                raise AgentError(error.code, _message(error.read().decode())) from None
-        except (OSError, HTTPException, ValueError) as error:
-            raise AgentError(0, f"no reply from the agent: {error}") from error
-
-
-def _message(body: str) -> str:
-    with suppress(ValueError, LookupError, TypeError):  # A proxy may have replied.
-        return str(json.loads(body)["error"]["message"])
-    return body.strip()
+    def _supervise(
+        self, loop: asyncio.AbstractEventLoop | None, ends_on_rejection: bool
+    ) -> Supervisor:
+        if self._supervisor and self._supervisor.is_running():
+            raise RuntimeError("The agent has already started. Call either start or run.")
+        if not self._tasks and not self._is_entered:
+            raise RuntimeError(_NOTHING_REGISTERED)
+        self._supervisor = Supervisor(
+            self._http,
+            self._tasks,
+            loop,
+            ends_on_rejection=ends_on_rejection,
+            shutdown_timeout=self._shutdown_timeout,
+        )
+        return self._supervisor
 
 
 def _campaign(
@@ -870,7 +1453,7 @@ def _campaign(
     priority: int,
     fences: list[str] | None,
     all_effects_fenced: bool,
-) -> _Json:
+) -> Json:
     campaign = {
         "election": election,
         "name": name,
@@ -883,120 +1466,20 @@ def _campaign(
     return campaign
 
 
-def _preference(after: float | None, interval: float | None) -> _Json:
+def _preference(after: float | None, interval: float | None) -> Json:
     """Omits what is not set, because an agent of an earlier version rejects these fields."""
     fields = {"preferAfterMillis": after, "preferIntervalMillis": interval}
     return {key: round(seconds * 1000) for key, seconds in fields.items() if seconds is not None}
 
 
-def _failure(leadership: Leadership, error: BaseException) -> _Json:
-    """Work that was asked to stop is interrupted, and has not failed."""
-    if leadership.should_stop():
-        return {}
-    text = type(error).__name__
-    with suppress(Exception):  # Its __str__ can fail.
-        text += f": {error}"
-    # A driver's further lines quote statements and rows.
-    return {"error": text.splitlines()[0][:500]}
+# __init__.py
+# Leader election with fencing tokens, and scheduled jobs, through `incumbent agent`.
+#
+# It needs only Python 3.10 or later. See docs/guides/other-languages.md.
 
+__version__ = "0.6.0"
+__all__ = ["Agent", "AgentError", "FakeLeadership", "FakeRun", "Leadership", "Run", "StoppedError"]
 
-def _execute(cursor: Any, statements: Iterator[str], abort: Iterator[str]) -> None:
-    """After a failure, `abort` keeps a caller that ignores the error from committing."""
-    try:
-        _send(cursor, statements)
-    except Exception:
-        with suppress(Exception):
-            _send(cursor, abort)
-        raise
-
-
-async def _aexecute(cursor: Any, statements: Iterator[str], abort: Iterator[str]) -> None:
-    try:
-        await _asend(cursor, statements)
-    except Exception:
-        with suppress(Exception):
-            await _asend(cursor, abort)
-        raise
-
-
-def _send(cursor: Any, statements: Iterator[str]) -> None:
-    # One call each: that is how the database detects autocommit.
-    for statement in statements:
-        if inspect.isawaitable(result := getattr(cursor, "execute", cursor)(statement)):
-            if inspect.iscoroutine(result):
-                result.close()
-            raise TypeError("The cursor is asynchronous. Await afence or acomplete instead.")
-
-
-async def _asend(cursor: Any, statements: Iterator[str]) -> None:
-    for statement in statements:
-        await getattr(cursor, "execute", cursor)(statement)
-
-
-async def _drive(
-    work: Awaitable[object], leadership: Leadership, cancel_after: float
-) -> BaseException | None:
-    """Awaits the work. Its error is returned, because a SystemExit would stop the event loop."""
-    task = asyncio.current_task()
-
-    async def cancel_when_due() -> None:
-        await leadership.ashould_stop(math.inf)
-        end = time.monotonic() + cancel_after
-        while (left := min(leadership.remaining(), end - time.monotonic())) > 0:
-            await asyncio.sleep(min(left, _RETRY_SECONDS))
-        if task:
-            task.cancel()
-
-    watcher = asyncio.create_task(cancel_when_due())
-    try:
-        leadership._require_valid()  # The event loop may have been busy.
-        await work
-        return None
-    except asyncio.CancelledError:
-        return StoppedError("The task was cancelled.")
-    except (Exception, SystemExit) as error:  # noqa: BLE001
-        return error
-    finally:
-        watcher.cancel()
-        if inspect.iscoroutine(work):
-            work.close()
-
-
-def _running_loop() -> asyncio.AbstractEventLoop | None:
-    with suppress(RuntimeError):
-        return asyncio.get_running_loop()
-    return None
-
-
-def _start_loop() -> asyncio.AbstractEventLoop:
-    loop = asyncio.new_event_loop()
-
-    def run() -> None:
-        loop.run_forever()
-        loop.close()
-
-    threading.Thread(target=run, name="incumbent", daemon=True).start()
-    return loop
-
-
-@contextmanager
-def _stop_on_signal(supervisor: _Supervisor) -> Iterator[None]:
-    previous: dict[int, Any] = {}
-
-    def restore() -> None:
-        for number, handler in previous.items():
-            signal.signal(number, handler or signal.SIG_DFL)
-
-    def handle(number: int, _: object) -> None:
-        restore()
-        supervisor.request_stop()
-        if supervisor.pid != os.getpid():  # A forked child inherits the handler.
-            signal.raise_signal(number)
-
-    if threading.current_thread() is threading.main_thread():
-        for number in signal.SIGTERM, signal.SIGINT:
-            previous[number] = signal.signal(number, handle)
-    try:
-        yield
-    finally:
-        restore()
+# Pickles, tracebacks and recorded errors name these types without their private modules.
+for _name in __all__:
+    globals()[_name].__module__ = __name__

@@ -8,7 +8,7 @@ from incumbent import Agent, Leadership, Run
 LIMITS = "connect_timeout=10 keepalives_idle=10 keepalives_interval=5 tcp_user_timeout=30000"
 DATABASE = f"dbname=shop {LIMITS}"
 
-agent = Agent()
+agent = Agent(shutdown_timeout=20)
 # If your application has a lifespan function, write `async with agent: yield` in it instead.
 app = FastAPI(on_startup=[agent.start], on_shutdown=[agent.astop])
 

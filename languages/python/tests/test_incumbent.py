@@ -1,93 +1,21 @@
-"""Run with `python3 -m unittest discover -s tests`. Each test scripts the agent's replies."""
+"""Run with `python3 -m unittest discover -s tests`."""
 
 import asyncio
-import json
 import logging
 import os
 import queue
 import signal
+import sqlite3
 import threading
 import unittest
-from contextlib import suppress
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 from unittest import mock
 
+from scripted import PATIENCE, SQL, STANDBY, TRANSACTIONAL, AgentCase, internals, leading
+
 from incumbent import Agent, AgentError, FakeLeadership, FakeRun, Leadership, Run, StoppedError
-
-PATIENCE = 60
-STANDBY = {"id": "c", "state": "standby", "token": None, "reason": None, "problem": None}
-SQL = {"fence": ["lock", "check"], "complete": []}
-TRANSACTIONAL = {"db": SQL | {"complete": ["complete"], "abort": ["abort"]}}
-RUN = {"job": "j", "scheduledForMillis": 1000, "attempt": 2, "idempotencyKey": "k", "manual": False}
-
-logging.getLogger("incumbent").addHandler(logging.NullHandler())
-
-
-def leading(token: int = 1, **fields: object) -> dict[str, Any]:
-    grant = {"state": "leading", "token": token, "grant": "g", "sql": {"db": SQL}, "run": RUN}
-    return STANDBY | grant | {"validMillis": 600_000, "maxWallGainMillis": 60_000} | fields
-
-
-class Handler(BaseHTTPRequestHandler):
-    server: "ScriptedAgent"
-
-    def do_GET(self) -> None:
-        self.reply(self.server.polls[self.path.split("/")[3].split("?")[0]].get())
-
-    def do_POST(self) -> None:
-        call = self.path.split("/")[-1]
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        script = self.server.replies.get(call)
-        reply = script.pop(0) if script else STANDBY
-        if "requestId" in body and isinstance(reply, dict):
-            self.server.polls[body["requestId"]] = queue.Queue()
-            reply = reply | {"id": body["requestId"]}
-        self.server.posts.put((call, body))
-        self.reply(reply)
-
-    def reply(self, reply: object) -> None:
-        with suppress(OSError):
-            self.send_response_only(reply if isinstance(reply, int) else 200)
-            self.end_headers()
-            self.wfile.write(json.dumps(reply).encode())
-
-
-class ScriptedAgent(ThreadingHTTPServer):
-    """A reply is a body or an HTTP status. A poll waits for `answer`."""
-
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.replies: dict[str, list[Any]] = {}
-        self.polls: dict[str, queue.Queue[object]] = {}
-        self.posts: queue.Queue[tuple[str, Any]] = queue.Queue()
-        threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
-
-    def answer(self, *replies: object) -> None:
-        for reply in replies:
-            list(self.polls.values())[-1].put(reply)
-
-    def expect(self, call: str) -> Any:
-        actual, body = self.posts.get(timeout=PATIENCE)
-        assert actual == call, (actual, body)
-        return body
-
-
-class AgentCase(unittest.IsolatedAsyncioTestCase):
-    def setUp(self) -> None:
-        self.server = ScriptedAgent()
-        self.url = f"http://127.0.0.1:{self.server.server_port}"
-        with mock.patch.dict(os.environ, INCUMBENT_AGENT=self.url):
-            self.agent = Agent(cancel_after=0)
-        self.sql: list[str] = []
-
-    def tearDown(self) -> None:
-        self.assertTrue(self.agent.stop(PATIENCE))
-        self.server.shutdown()
-        self.server.server_close()
-
-    def elect(self, *replies: object) -> None:
-        self.server.replies["candidacies"] = list(replies or [leading()])
 
 
 class LeadershipTest(AgentCase):
@@ -119,6 +47,34 @@ class LeadershipTest(AgentCase):
         with self.assertRaises(StoppedError):
             await leadership.afence(cursor)
         self.assertEqual(cursor.execute.await_count, 3)
+
+    async def test_aborts_differently_if_the_first_statement_cannot_be_prepared(self) -> None:
+        self.elect(leading(sql={"db": SQL | {"abort": ["a", "b"], "abortPrepared": ["x", "y"]}}))
+        with self.agent.lead("e") as leadership:
+            for errors, expected in ([KeyError, OSError], "axy"), ([KeyError, None, OSError], "ab"):
+                cursor = mock.Mock(execute=mock.Mock(side_effect=[*errors, None, None]))
+                self.assertRaises(KeyError, leadership.fence, cursor)
+                acursor = mock.Mock(execute=mock.AsyncMock(side_effect=[*errors, None, None]))
+                with self.assertRaises(KeyError):
+                    await leadership.afence(acursor)
+                for it in cursor, acursor:
+                    sent = [call.args[0] for call in it.execute.mock_calls]
+                    self.assertEqual(sent, ["lock", *expected])
+
+    async def test_rejects_an_object_that_would_execute_nothing(self) -> None:
+        @contextmanager
+        def begin(*_: object) -> Iterator[None]:
+            yield
+
+        unknown: list[Any] = [None, "password", object(), sqlite3.Connection, begin, begin()]
+        self.elect()
+        with self.agent.lead("e") as leadership:
+            for it in unknown:
+                with self.assertRaisesRegex(TypeError, "cannot execute SQL") as raised:
+                    leadership.fence(it)
+                self.assertNotIn("password", str(raised.exception))
+            with self.assertRaisesRegex(TypeError, "is synchronous"):
+                await leadership.afence(self.sql.append)
 
     def test_rejects_an_ambiguous_fence_and_an_asynchronous_cursor(self) -> None:
         self.elect(leading(sql={"a": SQL, "b": SQL}))
@@ -152,7 +108,7 @@ class ServiceTest(AgentCase):
     def test_reports_each_error_and_backs_off_up_to_a_minute(self) -> None:
         self.elect(*[leading()] * 8)
         self.agent.service("e")(mock.Mock(side_effect=ValueError("boom\nrow")))
-        with mock.patch("incumbent._Supervisor._pause") as pause:
+        with mock.patch.object(internals("_supervisor").Supervisor, "_pause") as pause:
             self.agent.start()
             for _ in range(8):
                 self.server.expect("candidacies")
@@ -187,7 +143,7 @@ class ServiceTest(AgentCase):
         self.assertEqual(self.server.expect("leave"), {"stopped": True})
         self.assertEqual(self.sql, ["lock", "check"])
 
-    @mock.patch("incumbent._HUNG_SECONDS", 0)
+    @mock.patch.object(internals("_supervisor"), "HUNG_SECONDS", 0)
     def test_logs_work_that_delays_the_stop(self) -> None:
         logged: queue.Queue[str] = queue.Queue()
 
@@ -197,7 +153,8 @@ class ServiceTest(AgentCase):
             self.sql.append(logged.get(timeout=5))
 
         self.elect()
-        with mock.patch("incumbent._LOG.warning", lambda text, *args: logged.put(text % args)):
+        logger = logging.getLogger("incumbent")
+        with mock.patch.object(logger, "warning", lambda text, *args: logged.put(text % args)):
             self.agent.run()
         self.assertIn("the service e was asked to stop", "".join(self.sql))
 
@@ -224,12 +181,36 @@ class ServiceTest(AgentCase):
     def test_rejects_mistakes_in_the_set_up(self) -> None:
         self.assertRaises(ValueError, Agent, "localhost:1")
         self.assertRaises(ValueError, Agent, self.url, "two\nlines")
+        for seconds in -1, 86_401, float("nan"), "20":
+            self.assertRaisesRegex(ValueError, "shutdown_timeout", Agent, shutdown_timeout=seconds)
         self.assertRaises(RuntimeError, self.agent.start)
         self.assertRaises(TypeError, self.agent.job("j"), lambda _: (yield))
         self.agent.service("e")(print)
         self.assertRaises(ValueError, self.agent.service("e"), print)
         self.agent.start()
         self.assertRaises(RuntimeError, self.agent.job("late"), print)
+
+    async def test_async_with_returns_the_agent_and_starts_what_the_block_registers(self) -> None:
+        started = asyncio.Event()
+        self.elect()
+        async with self.agent as agent:
+            self.assertIs(agent, self.agent)
+
+            @agent.service("e")
+            async def work(leadership: Leadership) -> None:
+                started.set()
+                await leadership.ashould_stop(PATIENCE)
+
+            await asyncio.wait_for(started.wait(), PATIENCE)
+        self.server.expect("candidacies")
+        self.assertEqual(self.server.expect("leave"), {"stopped": True})
+
+    @mock.patch.object(internals("_agent"), "_REGISTRATION_SECONDS", 0)
+    async def test_async_with_warns_if_nothing_is_registered(self) -> None:
+        with self.assertLogs("incumbent") as logs:
+            async with self.agent:
+                await asyncio.sleep(0.01)
+        self.assertIn("No service or job", logs.output[0])
 
     async def test_cancelled_coroutine_cleans_up_before_the_release(self) -> None:
         started: asyncio.Queue[object] = asyncio.Queue()
@@ -254,11 +235,6 @@ class ServiceTest(AgentCase):
 
 
 class JobTest(AgentCase):
-    def start(self, work: Any) -> Any:
-        self.agent.job("j", timeout=1.5)(work)
-        self.agent.start()
-        return self.server.expect("workers")
-
     def test_runs_each_token_once_and_reports_its_outcome(self) -> None:
         work = mock.Mock(side_effect=[None, KeyError(1)])
         self.assertEqual(self.start(work)["timeoutMillis"], 1500)
@@ -305,7 +281,7 @@ class JobTest(AgentCase):
         self.server.answer(leading(2, sql=TRANSACTIONAL))
         self.assertEqual(self.server.expect("stopped"), {"token": 2, "returned": True})
 
-    @mock.patch("incumbent._HUNG_SECONDS", 0)
+    @mock.patch.object(internals("_candidacy"), "HUNG_SECONDS", 0)
     def test_leaves_up_to_three_hung_attempts_behind(self) -> None:
         started, finish = threading.Semaphore(0), threading.Semaphore(0)
 

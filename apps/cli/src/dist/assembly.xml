@@ -102,7 +102,7 @@
         <exclude>*/node_modules/**</exclude>
         <exclude>*/build/**</exclude>
         <exclude>*/dist/**</exclude>
-        <exclude>*/*.egg-info/**</exclude>
+        <exclude>**/*.egg-info/**</exclude>
         <exclude>**/__pycache__/**</exclude>
         <exclude>**/.*_cache/**</exclude>
         <exclude>node/*.tgz</exclude>

@@ -28,6 +28,7 @@ class VersionRulesTest {
 
   @ParameterizedTest
   @CsvSource({
+    "languages/python/src/incumbent/__init__.py, __version__ = \"@\"",
     "languages/python/incumbent.py, __version__ = \"@\"",
     "languages/go/incumbent.go, const Version = \"@\"",
     "languages/node/incumbent.mjs, const VERSION = \"@\"",

@@ -25,6 +25,8 @@ public enum ServerProgram {
   CHROMIUM("chromium", "INCUMBENT_TEST_CHROMIUM", "browser"),
   NODE("node", "INCUMBENT_TEST_NODE", "browser"),
   PYTHON("python3", "INCUMBENT_TEST_PYTHON", "languages"),
+  /** With SQLAlchemy 2 and a recent Django, which Debian 12 lacks. */
+  NEWEST_PYTHON("python3.14", "INCUMBENT_TEST_NEWEST_PYTHON", "languages"),
   GO("go", "INCUMBENT_TEST_GO", "languages"),
   RUFF("ruff", "INCUMBENT_TEST_RUFF", "languages"),
   MYPY("mypy", "INCUMBENT_TEST_MYPY", "languages"),

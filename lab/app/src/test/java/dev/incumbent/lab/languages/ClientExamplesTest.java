@@ -11,6 +11,7 @@ import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.ServerProgram;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -90,6 +91,56 @@ class ClientExamplesTest {
       shipAndInvoice();
       assertReleasesAtSigterm(server);
     }
+  }
+
+  @Test
+  void djangoReleasesUnderUwsgiAndInItsOwnProcess() throws Exception {
+    setUpExample("django");
+    String uwsgi =
+        block(FRAMEWORKS, "uWSGI", "sh").strip().replace("8000", String.valueOf(shell.webPort))
+            + " --virtualenv .venv";
+
+    ChildProcess threadless = shell.start(uwsgi.replace("--enable-threads", "") + " --logto log");
+    Path log = project.resolve("log");
+    shell.await(
+        "the error",
+        () -> Files.exists(log) && Files.readString(log).contains("uWSGI with --enable-threads"));
+    shell.terminate(threadless);
+
+    ChildProcess server = shell.start(uwsgi);
+    awaitStandbys(1);
+    post();
+    shipAndInvoice();
+    assertReleasesAtSigterm(server);
+
+    shell.sql("INSERT INTO shipment (state) VALUES ('packed')");
+    ChildProcess worker = shell.start("python3 worker.py");
+    shipAndInvoice();
+    assertReleasesAtSigterm(worker);
+  }
+
+  @Test
+  void celeryWorkerGetsTheRunWithItsIdempotencyKey() throws Exception {
+    ClientPackage.PYTHON.install(project);
+    ClientPrograms.copy(CLIENTS.resolve("examples/celery"), project);
+    assertThat(project.resolve("schedule.py"))
+        .content()
+        .endsWith(block(FRAMEWORKS, "Celery", "python"));
+    shell.setUp(block(GUIDE, "Install", "sh"));
+    shell.sql("INSERT INTO shipment VALUES ('shipped')");
+    int port = Ports.free();
+    shell.start(ServerProgram.REDIS.path() + " --bind 127.0.0.1 --save '' --port " + port);
+    String python = "env CELERY_BROKER_URL=redis://127.0.0.1:" + port + " python3 ";
+    ChildProcess worker =
+        shell.start(python + "-m celery -A tasks worker --pool solo -l info --logfile log");
+    ChildProcess schedule = shell.start(python + "schedule.py");
+
+    shell.await("the job", () -> shell.incumbent("jobs run invoice --wait 0s").exitCode() == 0);
+
+    awaitState("shipment", "invoiced");
+    assertThat(project.resolve("log")).content().contains("tasks.invoice[invoice");
+    assertThat(shell.terminate(schedule)).isZero();
+    shell.terminate(worker);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.testing.ServerProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,15 +21,15 @@ class ClientStyleTest {
     ClientPrograms.copy(ClientPrograms.CLIENTS.resolve("python"), directory);
     run(directory, ServerProgram.RUFF.path().toString(), "format", "--diff");
     run(directory, ServerProgram.RUFF.path().toString(), "check");
-    run(directory, ServerProgram.MYPY.path().toString(), "--strict", "incumbent.py", "tests");
-    run(
-        directory,
-        ServerProgram.PYTHON.path().toString(),
-        "-m",
-        "unittest",
-        "discover",
-        "-s",
-        "tests");
+    run(directory, ServerProgram.MYPY.path().toString(), "--strict", "src", "tests", "bundle.py");
+    run(directory, ServerProgram.MYPY.path().toString(), "--strict", "incumbent.py");
+    // The working directory selects the generated file or the package.
+    String tests = directory.resolve("tests").toString();
+    for (Path library : List.of(directory, directory.resolve("src"))) {
+      run(library, ServerProgram.PYTHON.path().toString(), "-m", "unittest", "discover", tests);
+    }
+    String newest = ServerProgram.NEWEST_PYTHON.path().toString();
+    run(directory.resolve("src"), newest, "-m", "unittest", "discover", tests);
   }
 
   /** Django has no type annotations. */
@@ -46,6 +47,8 @@ class ClientStyleTest {
         "--ignore-missing-imports",
         "--no-namespace-packages",
         "django/shop",
+        "django/worker.py",
+        "celery/schedule.py",
         "fastapi/app.py");
   }
 

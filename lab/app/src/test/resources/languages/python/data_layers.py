@@ -1,0 +1,189 @@
+"""Each library's own object fences the transaction that the library then writes in."""
+
+import asyncio
+import importlib.util
+import unittest
+import uuid
+from collections.abc import Callable
+from contextlib import closing, suppress
+from functools import partial
+from typing import Any
+
+import pymysql
+import sqlalchemy
+from django.db import connection, transaction
+from incumbent import Agent, Leadership, Run
+from shop import MYSQL, PATIENCE, await_first_run, sql
+from sqlalchemy import text
+from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
+from sqlalchemy.orm import Session, scoped_session, sessionmaker
+
+IS_OLD = sqlalchemy.__version__.startswith("1.")
+ENGINE = sqlalchemy.create_engine("postgresql+psycopg2://" if IS_OLD else "postgresql+psycopg://")
+MYSQL_ENGINE = sqlalchemy.create_engine("mysql+pymysql://", connect_args=MYSQL)
+ASYNC_URL = "postgresql+asyncpg://" if IS_OLD else "postgresql+psycopg://"
+INSERT = "INSERT INTO ledger VALUES (1)"
+
+
+class Work:
+    """Ignores a rejection, and writes and commits regardless."""
+
+    def __init__(self, leadership: Leadership, fence: str | None) -> None:
+        self.leadership, self.fence, self.rejection = leadership, fence, ""
+
+    def write(self, target: Any, insert: Callable[[], object]) -> None:
+        try:
+            self.leadership.fence(target, self.fence)
+        except Exception as error:
+            self.rejection = str(error)
+        insert()
+        if isinstance(self.leadership, Run):
+            self.leadership.complete(target)
+
+    async def awrite(self, target: Any) -> None:
+        try:
+            await self.leadership.afence(target, self.fence)
+        except Exception as error:
+            self.rejection = str(error)
+        await target.execute(text(INSERT))
+        if isinstance(self.leadership, Run):
+            await self.leadership.acomplete(target)
+
+
+def core(work: Work, engine: Any = ENGINE) -> None:
+    with engine.begin() as db:
+        work.write(db, lambda: db.execute(text(INSERT)))
+
+
+def session(work: Work, engine: Any = ENGINE) -> None:
+    with Session(engine) as db:
+        work.write(db, lambda: db.execute(text(INSERT)))
+        db.commit()
+
+
+def scoped(work: Work) -> None:
+    with closing(scoped_session(sessionmaker(ENGINE))) as db:
+        work.write(db, lambda: db.execute(text(INSERT)))
+        db.commit()
+
+
+class Ledger(sqlalchemy.orm.declarative_base()):
+    __tablename__ = "ledger"
+    id = sqlalchemy.Column(sqlalchemy.Integer, primary_key=True)
+
+
+def several_binds(work: Work) -> None:
+    with Session(MYSQL_ENGINE, binds={Ledger: ENGINE}) as db:
+        work.write(db.connection(bind_arguments={"mapper": Ledger}), lambda: db.add(Ledger(id=1)))
+        db.commit()
+
+
+def asynchronous(work: Work, use_session: bool) -> None:
+    async def main() -> None:
+        engine = create_async_engine(ASYNC_URL)
+        try:
+            async with AsyncSession(engine) if use_session else engine.connect() as db:
+                await work.awrite(db)
+                await db.commit()
+        finally:
+            await engine.dispose()
+
+    asyncio.run(main())
+
+
+def django(work: Work) -> None:
+    with transaction.atomic():
+        work.write(connection, lambda: connection.cursor().execute(INSERT))
+
+
+def driver(work: Work, connect: Callable[[], Any]) -> None:
+    with closing(connect()) as db:
+        work.write(db, lambda: db.cursor().execute(INSERT))
+        db.commit()
+
+
+LAYERS: dict[str, dict[str, Callable[[Work], None]]] = {
+    "postgres": {
+        "core": core,
+        "session": session,
+        "scoped": scoped,
+        "several-binds": several_binds,
+        "async-core": partial(asynchronous, use_session=False),
+        "async-session": partial(asynchronous, use_session=True),
+        "django": django,
+        "raw": partial(driver, connect=ENGINE.raw_connection),
+    },
+    "mysql": {
+        "core": partial(core, engine=MYSQL_ENGINE),
+        "session": partial(session, engine=MYSQL_ENGINE),
+        "pymysql": partial(driver, connect=lambda: pymysql.connect(**MYSQL)),
+    },
+}
+if importlib.util.find_spec("psycopg2"):
+    import psycopg2
+
+    LAYERS["postgres"]["psycopg2"] = partial(driver, connect=lambda: psycopg2.connect(""))
+
+
+class DataLayerTest(unittest.TestCase):
+    def setUp(self) -> None:
+        for database in LAYERS:
+            sql("CREATE TABLE IF NOT EXISTS ledger (id int)", database)
+            sql("DELETE FROM ledger", database)
+
+    def write_with_each(self, is_stale: bool) -> None:
+        with Agent().lead("e", fences=list(LAYERS)) as leadership:
+            for database, layers in LAYERS.items():
+                if is_stale:  # The lease stays valid, so only the database can reject the write.
+                    sql("UPDATE incumbent_fence SET grant_id = '' WHERE scope = 'e'", database)
+                for name, layer in layers.items():
+                    with self.subTest(f"{name} on {database}"):
+                        sql("DELETE FROM ledger", database)
+                        work = Work(leadership, database)
+                        with suppress(Exception if is_stale else ()):
+                            layer(work)
+                        self.assertRegex(
+                            work.rejection, "token \\d+ is stale" if is_stale else "^$"
+                        )
+                        self.assertEqual(sql("SELECT * FROM ledger", database), [1][is_stale:])
+
+    def test_commits_a_fenced_write(self) -> None:
+        self.write_with_each(is_stale=False)
+
+    def test_rejects_a_stale_write(self) -> None:
+        self.write_with_each(is_stale=True)
+
+    def test_completes_a_transactional_job(self) -> None:
+        agent, jobs = Agent(), {f"{it}-{uuid.uuid4()}": it for it in LAYERS["postgres"]}
+        self.addCleanup(agent.stop, PATIENCE)
+        for job, name in jobs.items():
+            layer = LAYERS["postgres"][name]
+            agent.job(
+                job,
+                cron="*/5 * * * * *",
+                zone="UTC",
+                database="postgres",
+                transactional=True,
+                max_attempts=1,
+            )(lambda run, layer=layer: layer(Work(run, None)))
+        agent.start()
+        for job in jobs:
+            self.assertEqual(await_first_run(job), "succeeded", job)
+
+    def test_rejects_autocommit_mode(self) -> None:
+        with (
+            Agent().lead("e", fences=list(LAYERS)) as leadership,
+            ENGINE.connect().execution_options(isolation_level="AUTOCOMMIT") as core,
+            pymysql.connect(**MYSQL, autocommit=True) as mysql,
+        ):
+            for it in core, connection:
+                self.assertRaisesRegex(Exception, "autocommit", leadership.fence, it, "postgres")
+            self.assertRaisesRegex(pymysql.Error, "transaction", leadership.fence, mysql, "mysql")
+
+    def test_rejects_what_is_no_transaction(self) -> None:
+        engines = ENGINE, create_async_engine(ASYNC_URL), sessionmaker(ENGINE), Session
+        with Agent().lead("e", fences=["postgres"]) as leadership:
+            for it in *engines, transaction.atomic, transaction.atomic(), ENGINE.begin():
+                self.assertRaisesRegex(TypeError, "cannot execute SQL", leadership.fence, it)
+            asynchronous = AsyncSession(engines[1])
+            self.assertRaisesRegex(TypeError, "afence", leadership.fence, asynchronous)

@@ -1,0 +1,62 @@
+"""Calls to the agent."""
+
+from __future__ import annotations
+
+import json
+import time
+import urllib.error
+import urllib.parse
+import urllib.request
+from contextlib import suppress
+from dataclasses import dataclass
+from http.client import HTTPException
+
+from ._common import Json
+from ._errors import AgentError
+
+# The agent is never behind the environment's proxy.
+_OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+@dataclass(frozen=True)
+class Reply:
+    """The body of a reply, and the monotonic and wall time at which its request was sent."""
+
+    body: Json
+    sent: float
+    sent_wall: float
+
+
+class Http:
+    def __init__(self, url: str, token: str) -> None:
+        if urllib.parse.urlsplit(url).scheme not in ("http", "https"):
+            raise ValueError("The agent's URL is not an HTTP URL. Write it as http://HOST:PORT.")
+        self._url = url.rstrip("/") + "/v1"
+        self._headers = {"Content-Type": "application/json"}
+        if token := token.strip():
+            if not token.isprintable():
+                raise ValueError("The agent's token has a control character. Use a single line.")
+            self._headers["Authorization"] = "Bearer " + token
+
+    def call(self, path: str, body: object = None, timeout: float = 20) -> Reply:
+        data = None if body is None else json.dumps(body).encode()
+        request = urllib.request.Request(self._url + path, data, self._headers)
+        sent, sent_wall = time.monotonic(), time.time()
+        try:
+            try:
+                with _OPENER.open(request, timeout=timeout) as response:
+                    return Reply(json.load(response), sent, sent_wall)
+            except urllib.error.HTTPError as error:
+                with error:
+                    message = _message(error.read().decode())
+                if error.code == 401:
+                    message += " (as $INCUMBENT_AGENT_TOKEN, or with Agent(token=...))"
+                raise AgentError(error.code, message) from None
+        except (OSError, HTTPException, ValueError) as error:
+            raise AgentError(0, f"no reply from the agent: {error}") from error
+
+
+def _message(body: str) -> str:
+    with suppress(ValueError, LookupError, TypeError):  # A proxy may have replied.
+        return str(json.loads(body)["error"]["message"])
+    return body.strip()

@@ -1,0 +1,185 @@
+"""What a service or a job receives: its grant, its lease and its fence."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from datetime import datetime, timezone
+
+from ._common import Json
+from ._errors import StoppedError
+from ._http import Reply
+from ._sql import Executor, aexecute, execute
+
+BLOCKED = (
+    "This process sent no heartbeat in time, probably because a call held the GIL or blocked "
+    "gevent's event loop, or because the process was paused. Move such calls to a child process, "
+    "or raise the agent's --ttl."
+)
+NOT_RENEWED = "The agent could not renew it. Check the agent's log and its coordinator."
+
+
+class Leadership:
+    """One grant. Call `fence` in each transaction, or pass `token` or `grant` with each write.
+
+    Thread-safe. In a forked child it is never valid, but `token` and `grant` can be read.
+    """
+
+    def __init__(self, reply: Reply) -> None:
+        self.token: int = reply.body["token"]
+        self.grant: str = reply.body["grant"]
+        self._sql: Json = reply.body.get("sql", {})
+        self._reply = reply
+        self._pid = os.getpid()
+        self._lost = False
+        self._loss_cause: str | None = None  # None if the lease was given up on purpose.
+        self._expiry_cause = BLOCKED  # The likely cause if the lease runs out now.
+        self._longest_millis = 0
+        self._lock = threading.RLock()
+        self._stop = threading.Event()
+        self._waiters: dict[asyncio.Event, asyncio.AbstractEventLoop] = {}
+
+    def remaining(self) -> float:
+        """The seconds of validity that are left. Once it is 0, it stays 0."""
+        if self._pid != os.getpid():  # First, because a child can inherit a held lock.
+            return 0
+        with self._lock:
+            reply = self._reply
+            wall = time.time() - reply.sent_wall
+            elapsed = time.monotonic() - reply.sent
+            left: float = reply.body["validMillis"] / 1000 - elapsed
+            # The monotonic clock may stand still while the machine is suspended.
+            suspended = wall - elapsed > reply.body["maxWallGainMillis"] / 1000
+            if left <= 0 or suspended:
+                self._lose(self._expiry_cause)
+            return 0 if self._lost else left
+
+    def should_stop(self, wait: float = 0) -> bool:
+        """Whether the work must stop. Waits up to `wait` seconds for that."""
+        end = time.monotonic() + wait
+        while (left := self.remaining()) > 0 and not self._stop.is_set():
+            if (pause := min(left, end - time.monotonic())) <= 0:
+                return False
+            self._stop.wait(pause)
+        return True
+
+    async def ashould_stop(self, wait: float = 0) -> bool:
+        """Like `should_stop`, without blocking the event loop."""
+        end, event, loop = time.monotonic() + wait, asyncio.Event(), asyncio.get_running_loop()
+        self._waiters[event] = loop
+        try:
+            await asyncio.sleep(0)
+            while not self.should_stop():
+                if (pause := end - time.monotonic()) <= 0:
+                    return False
+                timer = loop.call_later(min(pause, self.remaining()), event.set)
+                await event.wait()
+                timer.cancel()
+                event.clear()
+            return True
+        finally:
+            del self._waiters[event]
+
+    def raise_if_stopping(self) -> None:
+        """Raises StoppedError if the work must stop."""
+        if self.should_stop():
+            raise StoppedError(f"The work under token {self.token} must stop.")
+
+    def fence(self, cursor: Executor, name: str | None = None) -> None:
+        """Fences the open transaction, so that it cannot commit after a successor has started.
+
+        `cursor` is a cursor, a driver's or Django's connection, a SQLAlchemy connection or session,
+        or a function that executes a statement. `name` selects one of several fences.
+
+        Raises StoppedError if the lease has ended, and the driver's error for a stale grant or in
+        autocommit mode. The transaction can then only roll back. Raises TypeError for any other
+        kind of `cursor`.
+        """
+        execute(cursor, self._statements("fence", name), self._find_sql(name))
+
+    async def afence(self, cursor: Executor, name: str | None = None) -> None:
+        """Like `fence`, for an asynchronous driver."""
+        await aexecute(cursor, self._statements("fence", name), self._find_sql(name))
+
+    def _find_sql(self, name: str | None) -> Json:
+        found = [sql for key, sql in self._sql.items() if name in (None, key)]
+        return found[0] if len(found) == 1 else {}
+
+    def _statements(self, kind: str, name: str | None) -> Iterator[str]:
+        self._require_valid()
+        if not (sql := self._find_sql(name)):
+            raise ValueError(
+                f"The SQL fences of this leadership are {list(self._sql)}. "
+                "Campaign with a PostgreSQL or MySQL fence, and name it if there are several."
+            )
+        if not sql[kind]:
+            raise ValueError("The job is not transactional. Set transactional=True.")
+        yield from sql[kind]
+        self._require_valid()
+
+    def _require_valid(self) -> None:
+        if self._pid != os.getpid():
+            raise StoppedError("The leadership belongs to the parent process. Write from there.")
+        if self.remaining() == 0:
+            raise StoppedError(f"The lease of token {self.token} has ended.")
+
+    def _renew(self, reply: Reply) -> None:
+        with self._lock:
+            if self.remaining() > 0:
+                self._reply = reply
+                # While the agent cannot renew its own lease, each reply is valid for less time.
+                self._longest_millis = max(self._longest_millis, reply.body["validMillis"])
+                is_short = reply.body["validMillis"] <= self._longest_millis / 4
+                self._expiry_cause = NOT_RENEWED if is_short else BLOCKED
+            if reply.body["state"] != "leading":
+                self._request_stop()
+
+    def _request_stop(self) -> None:
+        self._stop.set()
+        for event, loop in self._waiters.copy().items():
+            with suppress(RuntimeError):  # The loop is closed.
+                loop.call_soon_threadsafe(event.set)
+
+    def _suspect(self, cause: str) -> None:
+        """Notes why a heartbeat has failed."""
+        with self._lock:
+            if self.remaining() > 0:
+                self._expiry_cause = cause
+
+    def _lose(self, cause: str | None = None) -> None:
+        if not self._lost:
+            self._loss_cause = cause
+        self._lost = True
+        self._request_stop()
+
+
+class Run(Leadership):
+    """One attempt of a job. All attempts of a run have the same `idempotency_key`."""
+
+    def __init__(self, reply: Reply) -> None:
+        super().__init__(reply)
+        run = reply.body["run"]
+        self.job: str = run["job"]
+        self.scheduled_for = datetime.fromtimestamp(run["scheduledForMillis"] / 1000, timezone.utc)
+        self.attempt: int = run["attempt"]
+        self.idempotency_key: str = run["idempotencyKey"]
+        self.manual: bool = run["manual"]
+        self._lacks_completion = bool(self._find_sql(None).get("complete"))
+
+    def complete(self, cursor: Executor) -> None:
+        """Records a transactional job's success in the fenced transaction. Commit afterwards."""
+        execute(cursor, self._completion(), self._find_sql(None))
+
+    async def acomplete(self, cursor: Executor) -> None:
+        """Like `complete`, for an asynchronous driver."""
+        await aexecute(cursor, self._completion(), self._find_sql(None))
+
+    def _completion(self) -> Iterator[str]:
+        if (reason := self._reply.body.get("reason")) in ("cancelled", "timeout"):
+            raise StoppedError(f"The run {self.idempotency_key} cannot complete: {reason}.")
+        yield from self._statements("complete", None)
+        self._lacks_completion = False

@@ -1,0 +1,302 @@
+"""Runs the registered functions, restarts them after errors, and stops them."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import math
+import os
+import threading
+import time
+from collections.abc import Awaitable, Callable
+from contextvars import ContextVar
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from ._asyncio import drive, running_loop, start_loop
+from ._candidacy import Candidacy, failure
+from ._common import HUNG_SECONDS, LOG, RETRY_SECONDS, Json
+from ._django import (
+    close_broken_shared_connections,
+    close_stale_connections,
+    fresh_async_connections,
+)
+from ._errors import AgentError, StoppedError
+from ._hosts import at_exit
+from ._http import Http
+from ._leadership import Leadership, Run
+
+_MIN_BACKOFF_SECONDS = 1.0
+_MAX_BACKOFF_SECONDS = 60.0
+_EXIT_SECONDS = 10.0
+_MAX_HUNG_ATTEMPTS = 3
+_CURRENT: ContextVar[Supervisor | None] = ContextVar("incumbent", default=None)
+
+
+@dataclass(frozen=True)
+class Task:
+    label: str
+    request: Json
+    work: Callable[[Any], object]
+    cancel_after: float
+
+    @property
+    def is_job(self) -> bool:
+        return "job" in self.request
+
+
+class Supervisor:
+    """Keeps each task campaigning on its own thread, from one start to one stop, in one process."""
+
+    def __init__(
+        self,
+        http: Http,
+        tasks: list[Task],
+        loop: asyncio.AbstractEventLoop | None,
+        *,
+        ends_on_rejection: bool,
+        shutdown_timeout: float | None,
+    ) -> None:
+        self.pid = os.getpid()
+        self.rejection: AgentError | None = None
+        self._http = http
+        self._tasks = list(tasks)
+        self._loop = loop
+        self._owns_loop = loop is None
+        self._awaits = any(inspect.iscoroutinefunction(task.work) for task in tasks)
+        self._ends_on_rejection = ends_on_rejection
+        self._shutdown_timeout = shutdown_timeout
+        self._deadline = math.inf  # When the shutdown timeout ends.
+        self._has_waited_at_exit = False
+        self._changed = threading.Condition()  # Reentrant, for signal handlers.
+        self._stopping = False
+        self._threads: list[Task] = []  # The task of each.
+        self._candidacies: dict[str, Candidacy] = {}
+        self._left_behind: set[Candidacy] = set()
+
+    def start(self) -> None:
+        at_exit(self._stop_at_exit)
+        with self._changed:
+            for task in self._tasks:
+                self._spawn(task)
+
+    def add(self, task: Task) -> None:
+        """Starts a task that was registered after the start."""
+        with self._changed:
+            self._awaits |= inspect.iscoroutinefunction(task.work)
+            self._spawn(task)
+
+    def _spawn(self, task: Task) -> None:
+        self._threads.append(task)
+        threading.Thread(target=self._main, args=[task], name=task.label, daemon=True).start()
+
+    def _replace(self, task: Task, hung: Candidacy) -> None:
+        """Leaves a hung attempt behind on its thread, and lets another thread take the runs."""
+        with self._changed:
+            if self._candidacies.get(task.label) is hung:
+                del self._candidacies[task.label]
+                self._left_behind.add(hung)
+                self._changed.notify_all()
+                count = self._threads.count(task)
+                LOG.error(
+                    "incumbent: an attempt of the %s does not stop, and is left behind (%d of %d). "
+                    "At that limit, this process takes no runs until one has returned.",
+                    *(task.label, count, _MAX_HUNG_ATTEMPTS),
+                )
+                if count < _MAX_HUNG_ATTEMPTS and self.is_running():
+                    self._spawn(task)
+
+    def is_running(self) -> bool:
+        return self.pid == os.getpid() and not self._stopping
+
+    def request_stop(self) -> None:
+        if self.is_running():
+            with self._changed:
+                self._stopping = True
+                if self._shutdown_timeout is not None:
+                    self._deadline = time.monotonic() + self._shutdown_timeout
+                for candidacy in self._candidacies.values():
+                    candidacy.cancel()
+                self._changed.notify_all()
+
+    def join(self, timeout: float | None) -> bool:
+        if self.pid != os.getpid() or self._has_ended():
+            return True
+        if timeout == 0 or _CURRENT.get() is self:
+            return False
+        on_loop = self._loop is not None and self._loop is running_loop()
+        with self._changed:
+            end = math.inf if timeout is None else time.monotonic() + timeout
+            while not self._has_ended() and not (on_loop and self._awaits):
+                only_jobs = all(task.is_job for task in self._threads)
+                limit = min(end, self._deadline + HUNG_SECONDS) if only_jobs else end
+                if (left := limit - time.monotonic()) <= 0:
+                    break
+                # A signal handler on this thread can set the deadline before the wait begins.
+                self._changed.wait(min(left, 1))
+        if not self._has_ended() and on_loop and self._awaits:
+            raise RuntimeError("stop would block the work's event loop. Use `await agent.astop()`.")
+        return self._has_ended()
+
+    def _has_ended(self) -> bool:
+        """An attempt that was left behind has nothing to release, and may never return."""
+        with self._changed:
+            return len(self._threads) <= (len(self._left_behind) if self._stopping else 0)
+
+    def _stop_at_exit(self) -> None:
+        if self._has_waited_at_exit:
+            return
+        self._has_waited_at_exit = True
+        self.request_stop()
+        if not self.join(max(_EXIT_SECONDS, (self._shutdown_timeout or 0) + HUNG_SECONDS)):
+            LOG.warning("incumbent: work is still running, so its successor waits for the lease")
+
+    def _main(self, task: Task) -> None:
+        _CURRENT.set(self)
+        backoff = _MIN_BACKOFF_SECONDS
+        try:
+            while candidacy := self._register(task):
+                has_failed, led_seconds = self._campaign(task, candidacy)
+                if led_seconds >= _MAX_BACKOFF_SECONDS:
+                    backoff = _MIN_BACKOFF_SECONDS
+                self._pause(backoff if has_failed else RETRY_SECONDS)
+                if has_failed:
+                    backoff = min(2 * backoff, _MAX_BACKOFF_SECONDS)
+        finally:
+            if self.pid == os.getpid():
+                with self._changed:
+                    self._threads.remove(task)
+                    if not self._threads and self._owns_loop and self._loop:
+                        self._loop.call_soon_threadsafe(self._loop.stop)
+                    self._changed.notify_all()
+
+    def _pause(self, seconds: float) -> None:
+        if self.is_running():
+            with self._changed:
+                self._changed.wait_for(lambda: self._stopping, seconds)
+
+    def _register(self, task: Task) -> Candidacy | None:
+        """Returns None after the stop, or if another thread has taken over the task."""
+        if self.is_running():  # First, because a child can inherit a held lock.
+            with self._changed:
+                if self.is_running() and task.label not in self._candidacies:
+                    on_hung = partial(self._replace, task) if task.is_job else None
+                    self._candidacies[task.label] = Candidacy(self._http, task.request, on_hung)
+                    return self._candidacies[task.label]
+        return None
+
+    def _campaign(self, task: Task, candidacy: Candidacy) -> tuple[bool, float]:
+        """Runs one candidacy. Returns whether to back off, and for how long a service has led."""
+        try:
+            while leadership := candidacy.await_grant():
+                began = time.monotonic()
+                self._close_stale_connections()
+                if not leadership.should_stop():
+                    candidacy.outcome = {}
+                    candidacy.outcome = self._work(task, candidacy, leadership)
+                candidacy.log_lost_lease(task.label, leadership)
+                if not isinstance(leadership, Run):
+                    return not leadership.should_stop(), time.monotonic() - began
+                if not candidacy.confirm(leadership):
+                    break
+                self._close_stale_connections()
+            return False, 0
+        except AgentError as error:
+            LOG.error("incumbent: the %s was rejected: %s", task.label, error)
+            if self._ends_on_rejection:
+                self.rejection = error
+                self.request_stop()
+            return True, 0
+        finally:
+            if self.pid == os.getpid():
+                with self._changed:
+                    self._left_behind.discard(candidacy)
+                    if self._candidacies.get(task.label) is candidacy:
+                        del self._candidacies[task.label]
+            candidacy.leave()
+            self._close_stale_connections()
+
+    def _close_stale_connections(self) -> None:
+        """After the work, this follows the report, so that a dead connection cannot delay that."""
+        if self.pid == os.getpid():  # A forked child would close its parent's connections.
+            close_stale_connections()
+            close_broken_shared_connections()
+
+    def _work(self, task: Task, candidacy: Candidacy, leadership: Leadership) -> Json:
+        ended = threading.Event()
+        try:
+            threading.Thread(
+                target=self._watch, args=[task, candidacy, leadership, ended], daemon=True
+            ).start()
+            if inspect.isawaitable(result := task.work(leadership)):
+                self._await(result, leadership, task.cancel_after)
+            elif inspect.isgenerator(result) or inspect.isasyncgen(result):
+                raise TypeError("The function returned a generator, which has not run.")
+            if not isinstance(leadership, Run):
+                return {}
+            if leadership._lacks_completion:
+                leadership.raise_if_stopping()
+                raise RuntimeError(
+                    "The transactional job returned without a successful call of `complete`. "
+                    "A retry repeats whatever it has committed."
+                )
+            return {"returned": True}
+        except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
+            outcome = failure(leadership, error)
+            if outcome or not isinstance(error, StoppedError):
+                LOG.exception("incumbent: the %s failed", task.label)
+            return outcome
+        finally:
+            ended.set()
+
+    def _watch(
+        self, task: Task, candidacy: Candidacy, leadership: Leadership, ended: threading.Event
+    ) -> None:
+        """Follows work that was asked to stop, and gives up an attempt at the shutdown timeout."""
+        leadership.should_stop(math.inf)
+        warn_at = time.monotonic() + HUNG_SECONDS
+        while not ended.is_set() and self.pid == os.getpid():
+            candidacy.log_lost_lease(task.label, leadership)
+            now, is_valid = time.monotonic(), leadership.remaining() > 0
+            if is_valid and task.is_job and now >= self._deadline:
+                LOG.warning(
+                    "incumbent: the %s did not end within the shutdown timeout, and is given up. "
+                    "Raise shutdown_timeout, or call raise_if_stopping between its steps.",
+                    task.label,
+                )
+                candidacy.end()
+            elif now >= warn_at and not (is_valid and self._may_finish(leadership)):
+                LOG.warning("incumbent: the %s was asked to stop, and is still running", task.label)
+                warn_at = math.inf
+            elif not is_valid and warn_at == math.inf:
+                return
+            ended.wait(RETRY_SECONDS)
+
+    def _may_finish(self, leadership: Leadership) -> bool:
+        """Whether this is an attempt that only a shutdown with a timeout has asked to stop."""
+        return (
+            self._deadline < math.inf
+            and isinstance(leadership, Run)
+            and leadership._reply.body.get("reason") in (None, "shutdown")
+        )
+
+    def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
+        with self._changed:
+            loop = self._loop = self._loop or start_loop()
+            self._awaits = True
+            self._changed.notify_all()
+        if not loop.is_closed():
+            done = threading.Event()
+            with fresh_async_connections(loop):
+                call = drive(work, leadership, cancel_after, partial(self._may_finish, leadership))
+                future = asyncio.run_coroutine_threadsafe(call, loop)
+                future.add_done_callback(lambda _: done.set())
+                while not done.wait(RETRY_SECONDS) and not loop.is_closed():
+                    pass
+            if future.done():
+                if error := future.result():
+                    raise error
+                return
+        self.request_stop()
+        raise RuntimeError("The event loop is closed. Call `await agent.astop()` before it ends.")

@@ -1,0 +1,128 @@
+"""What the application's log and the job's history say about a failure."""
+
+import builtins
+import ctypes
+import threading
+import unittest
+
+from scripted import PATIENCE, STANDBY, AgentCase, leading
+
+from incumbent import Run
+
+
+class LogTest(AgentCase):
+    def lose(self, first: object, *replies: object) -> str:
+        """Returns the line that is logged while the work still runs."""
+        started, finish = threading.Event(), threading.Event()
+        self.addCleanup(finish.set)
+
+        def work(_: Run) -> None:
+            started.set()
+            finish.wait()
+
+        self.start(work)
+        self.server.answer(first)
+        self.assertTrue(started.wait(PATIENCE))
+        self.server.answer(*replies)
+        line = self.await_log("the job j lost its lease, so the run may be repeated")
+        finish.set()
+        self.server.expect("leave")
+        self.assertNotIn("lost its lease", self.rest_of_log())
+        return line
+
+    def test_names_the_gil_although_the_work_returns_normally(self) -> None:
+        self.start(lambda _: ctypes.PyDLL(None).sleep(3))  # PyDLL does not release the GIL.
+        self.server.answer(leading(validMillis=2500))
+        self.assertEqual(
+            self.server.expect("leave"), {"stopped": True, "token": 1, "returned": True}
+        )
+        log = self.rest_of_log()
+        self.assertEqual(log.count("lost its lease"), 1)
+        self.assertRegex(log, "lost its lease.*GIL.*child process")
+
+    def test_names_the_gil_if_the_agent_missed_the_heartbeats(self) -> None:
+        self.assertIn("GIL", self.lose(leading(), leading(state="lost", reason="no-heartbeat")))
+
+    def test_names_the_coordinator_if_the_agent_lost_the_lease(self) -> None:
+        line = self.lose(leading(), leading(state="lost", reason="lease-lost"))
+        self.assertIn("coordinator", line)
+
+    def test_names_the_coordinator_if_the_validity_dwindles(self) -> None:
+        self.assertIn("coordinator", self.lose(leading(), leading(validMillis=0)))
+
+    def test_names_a_restarted_agent(self) -> None:
+        self.assertIn("A heartbeat failed", self.lose(leading(), 404))
+
+    def test_names_a_silent_agent(self) -> None:
+        self.assertIn("no reply from the agent", self.lose(leading(validMillis=3000)))
+
+    def test_is_silent_about_a_run_that_ends_normally(self) -> None:
+        self.start(lambda _: None)
+        self.server.answer(leading())
+        self.server.expect("stopped")
+        self.assertTrue(self.agent.stop(PATIENCE))
+        self.assertEqual(self.rest_of_log(), "")
+
+    def test_reports_the_lost_lease_of_lead(self) -> None:
+        self.elect()
+        with self.agent.lead("e") as leadership:
+            self.server.answer(leading(state="lost", reason="no-heartbeat"))
+            leadership.should_stop(PATIENCE)
+        self.assertIn("the leader of e lost its lease", self.rest_of_log())
+
+    def test_names_the_setting_for_a_wrong_token(self) -> None:
+        self.server.replies["workers"] = [401]
+        self.start(print)
+        self.assertIn("INCUMBENT_AGENT_TOKEN", self.await_log("the job j was rejected"))
+
+    def test_logs_why_a_worker_gets_no_runs_once(self) -> None:
+        self.start(lambda _: None)
+        self.server.answer(*[STANDBY | {"problem": "another description"}] * 2, leading())
+        self.server.expect("stopped")
+        self.assertEqual(self.rest_of_log(), "incumbent: another description")
+
+
+def caused(error: Exception, cause: Exception | None) -> Exception:
+    error.__cause__ = cause
+    return error
+
+
+class CauseTest(AgentCase):
+    def report(self, error: Exception) -> str:
+        def work(_: Run) -> None:
+            raise error
+
+        self.start(work)
+        self.server.answer(leading())
+        return str(self.server.expect("stopped")["error"])
+
+    def test_keeps_the_first_line_of_each_cause(self) -> None:
+        cause = OSError("\nrefused\nrow")
+        cause.__context__ = TimeoutError()
+        self.assertEqual(
+            self.report(caused(ValueError("no invoice\nrow"), cause)),
+            "ValueError: no invoice; caused by OSError: refused; caused by TimeoutError",
+        )
+
+    def test_omits_a_suppressed_context(self) -> None:
+        error = caused(ValueError("a"), None)
+        error.__context__ = OSError("secret")
+        self.assertEqual(self.report(error), "ValueError: a")
+
+    def test_omits_a_cause_that_the_wrapper_repeats(self) -> None:
+        error = caused(ValueError("(driver) refused"), OSError("refused"))
+        self.assertEqual(self.report(error), "ValueError: (driver) refused")
+
+    def test_keeps_the_root_of_a_long_and_cyclic_chain(self) -> None:
+        error = root = Exception("root")
+        for number in range(20):
+            error = caused(ValueError(str(number) * 600), error)
+        root.__cause__ = error
+        text = self.report(error)
+        self.assertLessEqual(len(text), 500)
+        self.assertRegex(text, "^ValueError: 1919.*caused by Exception: root$")
+
+    @unittest.skipUnless(hasattr(builtins, "ExceptionGroup"), "requires Python 3.11")
+    def test_names_the_first_error_of_a_task_group(self) -> None:
+        group = vars(builtins)["ExceptionGroup"]("tasks", [OSError("refused")])
+        self.assertIn("caused by OSError: refused", self.report(group))
