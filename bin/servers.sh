@@ -113,7 +113,7 @@ need_servers() {
         need_node
         ;;
       languages)
-        need_servers postgresql mariadb
+        need_servers postgresql mariadb mysql
         need_node
         for library in pip setuptools wheel psycopg psycopg2 asyncpg pymysql django gunicorn gevent fastapi uvicorn \
           sqlalchemy celery redis; do
@@ -135,6 +135,10 @@ need_servers() {
         from_npm INCUMBENT_TEST_ESLINT eslint 9.39.5 \
           '@eslint/js@9.39.5 prettier@3.10.3 typescript@5.9.3 @types/node@20.19.43'
         from_npm INCUMBENT_TEST_JEST jest 29.7.0 'pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@20.19.43'
+        from_npm INCUMBENT_TEST_PRISMA prisma 7.10.1 '@prisma/client@7.10.1 @prisma/adapter-pg@7.10.1
+          drizzle-orm@0.45.4 kysely@0.28.21 sequelize@6.37.8 knex@3.3.0 postgres@4.4.0 typeorm@1.1.4
+          @mikro-orm/postgresql@6.6.17 @nestjs/core@11.2.14 @nestjs/common@11.2.14 reflect-metadata@0.2.2 rxjs@7.8.2
+          pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@20.19.43'
         ;;
       kubernetes)
         need_servers etcd

@@ -1,3 +1,3 @@
-module incumbent
+module incumbent.invalid/incumbent
 
 go 1.19

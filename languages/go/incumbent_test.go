@@ -26,7 +26,7 @@ func grant(token int, further string) string {
 
 // scriptedAgent holds each call until the test gives its reply: a body or an HTTP status.
 type scriptedAgent struct {
-	Agent
+	Client
 	t              *testing.T
 	posts          chan string
 	replies, polls chan any
@@ -274,7 +274,7 @@ func TestLogsWorkThatDelaysTheStop(t *testing.T) {
 	defer logged.Close()
 	log.SetOutput(writer)
 	ctx, cancel := context.WithCancel(context.Background())
-	equal(t, supervise(ctx, "service e", func() error {
+	equal(t, Client{}.supervise(ctx, "service e", func() error {
 		cancel()
 		line, err := bufio.NewReader(logged).ReadString('\n')
 		equal(t, strings.Contains(line, "the service e was asked to stop"), true)

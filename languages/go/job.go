@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"log"
 	"time"
 )
 
-const maxHungAttempts = 3
+const (
+	maxHungAttempts    = 3
+	maxShutdownTimeout = 24 * time.Hour
+)
 
 var errNotCompleted = errors.New("the transactional job returned without a successful call of " +
 	"Complete; a retry repeats whatever it has committed")
@@ -30,6 +32,14 @@ type Job struct {
 	SkipAfter        time.Duration `json:"-"`
 	OnUnknownOutcome string        `json:"onUnknownOutcome,omitempty"` // "run-again" or "skip"
 	Name             string        `json:"name,omitempty"`             // of this worker
+}
+
+type workerRequest struct {
+	Job
+	RequestID       string `json:"requestId"`
+	BackoffMillis   int64  `json:"backoffMillis,omitempty"`
+	TimeoutMillis   int64  `json:"timeoutMillis,omitempty"`
+	SkipAfterMillis int64  `json:"skipAfterMillis,omitempty"`
 }
 
 // Run is one attempt of a job. All attempts of a run have the same IdempotencyKey.
@@ -66,87 +76,142 @@ func (r *Run) requireCompletion() error {
 type JobFunc func(ctx context.Context, run *Run) error
 
 // Schedule makes this process a worker of the job. One worker runs work for each scheduled time.
-// An error or a panic fails the attempt. Schedule returns as Serve does, but does not wait for an
-// attempt that it has left behind because it still ran after the end of its lease.
-func (a Agent) Schedule(ctx context.Context, job Job, work JobFunc) error {
+// An error or a panic fails the attempt.
+//
+// When ctx ends, no further run starts, and the context of a running one ends after
+// ShutdownTimeout. Schedule returns as Serve does, but does not wait for an attempt that it has
+// left behind because it still ran after the end of its lease.
+func (c Client) Schedule(ctx context.Context, job Job, work JobFunc) error {
+	err := c.schedule(ctx, job, work)
+	if err != nil {
+		c.logRejection("job "+job.Job, err)
+	}
+	return err
+}
+
+func (c Client) schedule(ctx context.Context, job Job, work JobFunc) error {
+	if c.ShutdownTimeout < 0 || c.ShutdownTimeout > maxShutdownTimeout {
+		return &Error{0, "ShutdownTimeout is out of range; use 0 to 24 hours"}
+	}
 	slots := make(chan struct{}, maxHungAttempts) // the newest worker, and those left behind
-	for ; ctx.Err() == nil; sleepUnlessDone(ctx, retryDelay) {
+	for ctx.Err() == nil {
 		select {
 		case slots <- struct{}{}:
 		case <-ctx.Done():
 			return nil
 		}
 		next := make(chan error, 2)
+		onHung := func() {
+			c.errorf("an attempt of the job %s does not stop, and is left behind (%d of %d). "+
+				"At that limit, this process takes no runs until one has returned.", job.Job, len(slots), cap(slots))
+			next <- nil
+		}
 		go func() {
 			var err error
-			defer func() { <-slots; next <- err }()
-			err = a.worker(ctx, job, work, func() {
-				log.Printf("incumbent: an attempt of the job %s does not stop, and is left behind (%d of %d). "+
-					"At that limit, this process takes no runs until one has returned.", job.Job, len(slots), cap(slots))
-				next <- nil
-			})
+			defer func() { // also if work ends this goroutine
+				<-slots
+				next <- err
+			}()
+			err = c.runWorker(ctx, job, work, onHung)
 		}()
 		if err := <-next; err != nil && ctx.Err() == nil {
 			return err
 		}
+		sleepUnlessDone(ctx, retryDelay)
 	}
 	return nil
 }
 
-// worker registers, and performs runs until that registration ends.
-func (a Agent) worker(ctx context.Context, job Job, work JobFunc, onHung func()) error {
+// runWorker registers, and performs runs until that registration ends.
+func (c Client) runWorker(ctx context.Context, job Job, work JobFunc, onHung func()) error {
 	id, err := newRequestID()
 	if err != nil {
 		return err
 	}
-	r, err := a.retry(ctx, "/workers", struct {
-		Job
-		RequestID string `json:"requestId"`
-		Backoff   int64  `json:"backoffMillis,omitempty"`
-		Timeout   int64  `json:"timeoutMillis,omitempty"`
-		SkipAfter int64  `json:"skipAfterMillis,omitempty"`
-	}{job, id, job.Backoff.Milliseconds(), job.Timeout.Milliseconds(), job.SkipAfter.Milliseconds()})
+	r, err := c.retry(ctx, "/workers", workerRequest{
+		Job:             job,
+		RequestID:       id,
+		BackoffMillis:   job.Backoff.Milliseconds(),
+		TimeoutMillis:   job.Timeout.Milliseconds(),
+		SkipAfterMillis: job.SkipAfter.Milliseconds(),
+	})
 	if err != nil {
 		return err
 	}
+	worker := c.newCandidacy(r, "job "+job.Job)
 	// The agent may have assigned a run whose reply has not arrived.
-	path, unreported := "/candidacies/"+r.ID, outcome{Declined: true}
-	defer a.leave(path, &unreported)
-	for token := int64(0); err == nil; {
-		if r, err = a.awaitGrant(ctx, path, r, token); err != nil || r.left() == 0 {
+	unreported := outcome{Declined: true}
+	defer worker.leave(&unreported)
+	var token int64
+	for {
+		if r, err = worker.awaitGrant(ctx, r, token); err != nil || r.left() == 0 {
 			return err
 		}
+		token = r.Token
 		unreported = outcome{} // in case work ends this goroutine
-		result, left := a.attempt(ctx, path, r, work, onHung)
-		token, result.Token = r.Token, r.Token
-		if unreported = result; ctx.Err() != nil || left == 0 {
-			break
+		result, left := worker.attempt(ctx, r, work, onHung)
+		result.Token = token
+		unreported = result
+		if ctx.Err() != nil || left == 0 {
+			return nil
 		}
 		valid, cancel := context.WithTimeout(context.Background(), left)
-		if r, err = a.retry(valid, path+"/stopped", result); err == nil {
-			unreported = outcome{Declined: true}
-		}
+		r, err = c.retry(valid, worker.path+"/stopped", result)
 		cancel()
+		if err != nil {
+			return nil // Leaving reports the outcome again.
+		}
+		unreported = outcome{Declined: true}
 	}
-	return nil
 }
 
 // attempt returns the outcome, and the validity that is left for reporting it.
-func (a Agent) attempt(ctx context.Context, path string, r reply, work JobFunc, onHung func()) (outcome, time.Duration) {
-	ctx, leadership, end := a.hold(ctx, path, r, onHung)
-	defer end()
-	if ctx.Err() != nil {
-		return outcome{Declined: true}, leadership.Remaining()
+func (c candidacy) attempt(ctx context.Context, r reply, work JobFunc, onHung func()) (outcome, time.Duration) {
+	delayed, cancel := c.delayShutdown(ctx)
+	defer cancel()
+	runCtx, lease := c.hold(delayed, r, onHung)
+	defer lease.end()
+	run := &Run{Leadership: lease.leadership}
+	if ctx.Err() != nil || runCtx.Err() != nil {
+		return outcome{Declined: true}, run.Remaining()
 	}
-	run := &Run{Leadership: leadership}
 	err := json.Unmarshal(r.Run, run)
 	if err == nil {
-		err = supervise(ctx, "job "+run.Job, func() error {
-			if err := work(ctx, run); err != nil {
+		err = c.client.supervise(runCtx, c.label, func() error {
+			if err := work(runCtx, run); err != nil {
 				return err
 			}
 			return run.requireCompletion()
 		})
 	}
-	return outcome{Returned: err == nil, Error: describeFailure(ctx, err)}, leadership.Remaining()
+	return outcome{Returned: err == nil, Error: describeFailure(runCtx, err, maxJobErrorLength)}, run.Remaining()
 }
+
+// delayShutdown returns a context with the values of ctx, which ends ShutdownTimeout after it.
+func (c candidacy) delayShutdown(ctx context.Context) (context.Context, context.CancelFunc) {
+	timeout := c.client.ShutdownTimeout
+	if timeout == 0 {
+		return context.WithCancel(ctx)
+	}
+	delayed, cancel := context.WithCancel(detachedContext{ctx})
+	go func() {
+		defer cancel()
+		select {
+		case <-ctx.Done():
+			sleepUnlessDone(delayed, timeout)
+		case <-delayed.Done():
+		}
+		if delayed.Err() == nil {
+			c.client.warnf("the %s did not finish within the shutdown timeout of %v, and is asked to stop",
+				c.label, timeout)
+		}
+	}()
+	return delayed, cancel
+}
+
+// detachedContext is context.WithoutCancel, which requires Go 1.21.
+type detachedContext struct{ context.Context }
+
+func (detachedContext) Deadline() (time.Time, bool) { return time.Time{}, false }
+func (detachedContext) Done() <-chan struct{}       { return nil }
+func (detachedContext) Err() error                  { return nil }

@@ -4,25 +4,29 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log"
 	"runtime/debug"
+	"strings"
 	"time"
 )
 
-const minBackoff, maxBackoff = time.Second, time.Minute
+const (
+	minBackoff = time.Second
+	maxBackoff = time.Minute
+)
 
 // Serve runs work whenever this process leads the election. If work fails or panics, the error is
 // reported, and the process campaigns again after a backoff.
 //
 // Serve returns nil once ctx has ended, work has returned and its leadership is released, so wait
 // for it before you exit. It returns earlier, with an *Error, only if the campaign is rejected.
-func (a Agent) Serve(ctx context.Context, campaign Campaign, work Work) error {
+func (c Client) Serve(ctx context.Context, campaign Campaign, work Work) error {
+	label := "service " + campaign.Election
 	var backoff time.Duration
 	for ctx.Err() == nil {
 		delay := retryDelay
-		led, err := a.campaign(ctx, campaign, func(ctx context.Context, l *Leadership) error {
+		led, err := c.campaign(ctx, campaign, func(ctx context.Context, l *Leadership) error {
 			began := time.Now()
-			err := supervise(ctx, "service "+campaign.Election, func() error { return work(ctx, l) })
+			err := c.supervise(ctx, label, func() error { return work(ctx, l) })
 			if time.Since(began) >= maxBackoff {
 				backoff = 0
 			}
@@ -33,6 +37,7 @@ func (a Agent) Serve(ctx context.Context, campaign Campaign, work Work) error {
 			return err
 		})
 		if !led && err != nil && ctx.Err() == nil {
+			c.logRejection(label, err)
 			return err
 		}
 		sleepUnlessDone(ctx, delay)
@@ -48,13 +53,13 @@ func nextBackoff(last time.Duration) time.Duration {
 }
 
 // supervise turns a panic into an error. It logs a slow stop, and any error but a requested stop.
-func supervise(ctx context.Context, label string, work func() error) (err error) {
+func (c Client) supervise(ctx context.Context, label string, work func() error) (err error) {
 	running, end := context.WithCancel(context.Background())
 	defer end()
 	go func(delay time.Duration) {
 		<-ctx.Done()
 		if sleepUnlessDone(running, delay); running.Err() == nil {
-			log.Printf("incumbent: the %s was asked to stop, and is still running", label)
+			c.warnf("the %s was asked to stop, and is still running", label)
 		}
 	}(hungDelay)
 	defer func() {
@@ -63,8 +68,13 @@ func supervise(ctx context.Context, label string, work func() error) (err error)
 		}
 		stopped := ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, ErrStopped))
 		if err != nil && !stopped {
-			log.Printf("incumbent: the %s failed: %v", label, err)
+			c.errorf("the %s failed: %v", label, err)
 		}
 	}()
 	return work()
+}
+
+// logRejection also reaches an application that discards the result of its goroutine.
+func (c Client) logRejection(label string, err error) {
+	c.errorf("the %s was rejected, and does not run: %s", label, strings.TrimPrefix(err.Error(), "incumbent: "))
 }

@@ -1,15 +1,28 @@
 // Leader election with fencing tokens, and scheduled jobs, through `incumbent agent`.
 //
 // This file needs only Node.js 20.3 or later, so you can copy it instead of installing the package.
-// See docs/guides/other-languages.md.
+// See docs/guides/other-languages.md. It is generated from src/ by `npm run bundle`: do not edit it.
 
-export const VERSION = "0.6.0";
+import * as http from "node:http";
+import * as https from "node:https";
+import { format } from "node:util";
+import { randomUUID } from "node:crypto";
+import { text as readText } from "node:stream/consumers";
 
-const RETRY_MILLIS = 250;
-const MIN_BACKOFF_MILLIS = 1000;
-const MAX_BACKOFF_MILLIS = 60000;
-const HUNG_MILLIS = 5000;
-const MAX_HUNG_ATTEMPTS = 3;
+/**
+ * @typedef {object} AgentOptions
+ * @property {string} [url] by default $INCUMBENT_AGENT, or else http://127.0.0.1:7460
+ * @property {string} [token] the content of its --token-file, by default $INCUMBENT_AGENT_TOKEN
+ * @property {Logger} [logger] by default the console
+ * @property {number} [shutdownTimeoutMillis] how long a running job may continue after `stop` or
+ *   SIGTERM before its signal is aborted: 0 (the default) to 1 day
+ */
+
+/**
+ * @typedef {object} Logger
+ * @property {(message: string) => unknown} warn
+ * @property {(message: string) => unknown} error
+ */
 
 /**
  * @typedef {object} Campaign
@@ -42,20 +55,76 @@ const MAX_HUNG_ATTEMPTS = 3;
  */
 
 /**
- * @typedef {{candidate: string, token: number, metadata?: string}} Leader
- * @typedef {(sql: string) => PromiseLike<unknown>} Query
- * @typedef {Query | {query: Query}} Transaction
- * @typedef {{token?: number, returned?: boolean, declined?: boolean, error?: string}} Outcome
- * @typedef {{id: string, state: string, reason: ?string, token: number, grant: string,
- *   validMillis: number, maxWallGainMillis: number, problem: ?string, leader: ?Leader,
- *   sql?: Record<string, {fence: string[], complete: string[], abort?: string[]}>,
- *   run: {job: string, scheduledForMillis: number, attempt: number, idempotencyKey: string,
- *   manual: boolean}, sent: number, sentWall: number}} Reply
+ * @typedef {object} Leader
+ * @property {string} candidate
+ * @property {number} token
+ * @property {string} [metadata]
  */
+
+/** @typedef {(sql: string) => PromiseLike<unknown>} Query */
+
+/**
+ * A function that executes one statement, or the open transaction of (in this order) node-postgres,
+ * mysql2/promise or TypeORM; mysql2; Prisma; Drizzle; Kysely; Sequelize; Knex; postgres.js.
+ *
+ * @typedef {Query
+ *   | {query: Query}
+ *   | {promise(): {query: Query}}
+ *   | {$executeRawUnsafe: Query}
+ *   | {execute: Query, rollback: Function}
+ *   | {executeQuery: Function, isTransaction: boolean}
+ *   | {afterCommit: Function}
+ *   | {raw: Function, commit: Function}
+ *   | {unsafe: Query}} Transaction
+ */
+
+/**
+ * What a confirmation reports about the work.
+ *
+ * @typedef {object} Outcome
+ * @property {number} [token]
+ * @property {boolean} [returned]
+ * @property {boolean} [declined]
+ * @property {string} [error]
+ */
+
+/**
+ * @typedef {object} Statements
+ * @property {string} [dialect]
+ * @property {string[]} fence
+ * @property {string[]} complete
+ * @property {string[]} [abort]
+ * @property {string[]} [abortPrepared]
+ */
+
+/**
+ * The agent's view of a candidacy or an election. See docs/reference/agent.md.
+ *
+ * @typedef {object} Reply
+ * @property {string} id
+ * @property {string} state
+ * @property {?string} reason
+ * @property {?string} problem
+ * @property {number} token
+ * @property {string} grant
+ * @property {number} validMillis
+ * @property {number} maxWallGainMillis
+ * @property {?Leader} leader
+ * @property {Record<string, Statements>} [sql]
+ * @property {{job: string, scheduledForMillis: number, attempt: number, idempotencyKey: string,
+ *   manual: boolean}} run
+ * @property {number} sent the monotonic time of the request, from which the validity counts
+ * @property {number} sentWall its wall-clock time
+ */
+
+const MAX_CAUSE_DEPTH = 10;
 
 /** A failed call. `status` is the HTTP status, or 0 if there was no reply. */
 export class AgentError extends Error {
-  /** @param {number} status @param {string} message */
+  /**
+   * @param {number} status
+   * @param {string} message
+   */
   constructor(status, message) {
     super(message);
     this.status = status;
@@ -69,237 +138,670 @@ export class StoppedError extends Error {
   name = "StoppedError";
 }
 
-/** An agent, and the services and jobs that this process runs through it. */
-export class Agent {
-  #http;
-  /** @type {Map<string, (signal: AbortSignal) => Promise<void>>} */
-  #tasks = new Map();
-  /** @type {?AbortController} */
-  #running = null;
-  /** @type {Promise<unknown>} */
-  #ended = Promise.resolve();
-
-  /**
-   * @param {string} [url] by default $INCUMBENT_AGENT, or else http://127.0.0.1:7460
-   * @param {string} [token] the content of its --token-file, by default $INCUMBENT_AGENT_TOKEN
-   */
-  constructor(url, token) {
-    this.#http = new Http(
-      url || process.env["INCUMBENT_AGENT"] || "http://127.0.0.1:7460",
-      token || process.env["INCUMBENT_AGENT_TOKEN"] || "",
-    );
-  }
-
-  /**
-   * Registers a function that runs whenever this process leads the election. If it throws, the
-   * error is reported, and the process campaigns again after a backoff.
-   *
-   * @param {Campaign} campaign @param {(leadership: Leadership) => unknown} work
-   */
-  service(campaign, work) {
-    const label = `service ${campaign.election}`;
-    this.#register(label, work, async (signal) => {
-      for (let backoff = 0; ;) {
-        let delay = RETRY_MILLIS;
-        await this.#lead(campaign, signal, async (leadership, candidacy) => {
-          const began = performance.now();
-          candidacy.outcome = await supervise(label, leadership, work);
-          if (performance.now() - began >= MAX_BACKOFF_MILLIS) backoff = 0;
-          if (!leadership.signal.aborted) delay = backoff = nextBackoff(backoff);
-        });
-        await sleep(delay, signal);
-      }
-    });
-  }
-
-  /**
-   * Registers a function that one process runs for each scheduled time. Returning means success,
-   * so throw if you stop early. A transactional job succeeds only by committing after `complete`.
-   *
-   * @param {Job} job @param {(run: Run) => unknown} work
-   */
-  job(job, work) {
-    const label = `job ${job.job}`;
-    /** The newest, and those that were left behind. @type {Set<Promise<unknown>>} */
-    const workers = new Set();
-    this.#register(label, work, async (signal) => {
-      for (; ; await sleep(RETRY_MILLIS, signal)) {
-        while (workers.size >= MAX_HUNG_ATTEMPTS && !signal.aborted)
-          await sleep(RETRY_MILLIS, signal);
-        signal.throwIfAborted();
-        await new Promise((next, reject) => {
-          const onHung = () => {
-            console.error(
-              `incumbent: an attempt of the ${label} does not stop, and is left behind ` +
-                `(${workers.size} of ${MAX_HUNG_ATTEMPTS}). ` +
-                "At that limit, this process takes no runs until one has returned.",
-            );
-            next(undefined);
-          };
-          const worker = this.#work(job, work, signal, onHung).then(next, reject);
-          workers.add(worker);
-          void worker.then(() => workers.delete(worker));
-        });
-      }
-    });
-  }
-
-  /**
-   * Registers, and performs runs until that registration ends.
-   *
-   * @param {Job} job @param {(run: Run) => unknown} work
-   * @param {AbortSignal} signal @param {() => void} onHung
-   */
-  async #work(job, work, signal, onHung) {
-    const candidacy = await Candidacy.register(this.#http, "/workers", job, signal);
-    candidacy.outcome = { declined: true };
-    try {
-      for (let run; (run = await candidacy.awaitGrant(Run, onHung));) {
-        if (!run.signal.aborted) {
-          candidacy.outcome = {}; // From here on, the run must never count as declined.
-          candidacy.outcome = await supervise(`job ${job.job}`, run, work);
-        }
-        if (!(await candidacy.confirm(run))) break;
-      }
-    } finally {
-      await candidacy.leave();
-    }
-  }
-
-  /**
-   * Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end. Throws an
-   * AgentError if the agent rejects one. A second signal has its usual effect.
-   */
-  async run() {
-    /** @type {unknown} */
-    let rejection;
-    const restore = () => process.off("SIGTERM", stop).off("SIGINT", stop);
-    const stop = () => {
-      restore();
-      void this.stop();
-    };
-    this.#start((_, error) => {
-      rejection ??= error;
-      stop();
-    });
-    process.on("SIGTERM", stop).on("SIGINT", stop);
-    await this.#ended.finally(restore);
-    if (rejection) throw rejection;
-  }
-
-  /** Runs the services and jobs in the background until `stop`. It logs and retries rejections. */
-  start() {
-    if (this.#running) return;
-    this.#start((label, error) => console.error(`incumbent: the ${label} was rejected: ${error}`));
-  }
-
-  /**
-   * Asks all work to stop, and waits until it has ended or was left behind. The work itself must
-   * not await this.
-   */
-  async stop() {
-    const running = this.#running;
-    this.#running = null;
-    running?.abort();
-    await this.#ended;
-  }
-
-  /**
-   * Waits to be elected, runs `work` once, and returns its result. When its promise settles,
-   * nothing of it may still be running. Outages are logged and retried. Throws an AgentError if
-   * the campaign is rejected.
-   *
-   * @template T
-   * @param {Campaign} campaign
-   * @param {(leadership: Leadership) => Promise<T>} work
-   * @param {AbortSignal} signal cancels the wait, or asks the work to stop
-   * @returns {Promise<T>}
-   */
-  lead(campaign, work, signal = new AbortController().signal) {
-    return this.#lead(campaign, signal, async (leadership, candidacy) => {
-      try {
-        return await work(leadership);
-      } catch (error) {
-        candidacy.outcome = failure(leadership, error);
-        throw error;
-      }
-    });
-  }
-
-  /**
-   * The leader, or null. Waits up to 10 s while its token is `whileToken` (0: no leader).
-   *
-   * @param {string} election @param {number} [whileToken] @param {AbortSignal} [signal]
-   */
-  async leader(election, whileToken, signal) {
-    const query = whileToken === undefined ? "" : `?while=${whileToken}&waitMillis=10000`;
-    const path = `/elections/${encodeURIComponent(election)}${query}`;
-    return (await this.#http.call(path, null, 20000, signal)).leader;
-  }
-
-  /**
-   * @template T
-   * @param {Campaign} campaign @param {AbortSignal} signal
-   * @param {(leadership: Leadership, candidacy: Candidacy) => Promise<T>} work
-   */
-  async #lead(campaign, signal, work) {
-    for (; ; await sleep(RETRY_MILLIS, signal)) {
-      const candidacy = await Candidacy.campaign(this.#http, campaign, signal);
-      try {
-        const leadership = await candidacy.awaitGrant(Leadership);
-        if (leadership && !leadership.signal.aborted) return await work(leadership, candidacy);
-      } finally {
-        await candidacy.leave();
-      }
-    }
-  }
-
-  /**
-   * @param {string} label @param {unknown} work
-   * @param {(signal: AbortSignal) => Promise<void>} task throws when it is stopped or rejected
-   */
-  #register(label, work, task) {
-    if (typeof work !== "function") throw new TypeError(`The ${label} has no function. Pass one.`);
-    if (/Generator/.test(work.constructor.name)) {
-      throw new TypeError(`The ${label} is a generator, so it would not run. Remove the star.`);
-    }
-    if (this.#running) throw new Error(`The agent has started. Register the ${label} before that.`);
-    if (this.#tasks.has(label)) throw new Error(`The ${label} is already registered. Rename one.`);
-    this.#tasks.set(label, task);
-  }
-
-  /** @param {(label: string, error: unknown) => void} onRejection */
-  #start(onRejection) {
-    if (this.#running) throw new Error("The agent has already started. Call either start or run.");
-    if (!this.#tasks.size) throw new Error("No service or job is registered. Register them first.");
-    const running = (this.#running = new AbortController());
-    const tasks = [...this.#tasks].map(async ([label, task]) => {
-      // One each, because Node.js warns about more than ten listeners.
-      const signal = AbortSignal.any([running.signal]);
-      for (let backoff = MIN_BACKOFF_MILLIS; !signal.aborted; backoff = nextBackoff(backoff)) {
-        await task(signal).catch((error) => signal.aborted || onRejection(label, error));
-        await sleep(backoff, signal);
-      }
-    });
-    this.#ended = Promise.all([this.#ended, ...tasks]);
+/**
+ * Returns one line with the error and its root cause, and never throws. Later lines of a message
+ * are left out, because they often contain a row or the parameters of a query.
+ *
+ * @param {unknown} error
+ * @param {number} [limit] the maximum length
+ */
+function describe(error, limit = 500) {
+  try {
+    const text = `${error}` === "[object Object]" ? JSON.stringify(error) : `${error}`;
+    const line = firstLine(text);
+    const shortened = abbreviate(line, limit);
+    const cause = findCause(error);
+    if (!cause || shortened.includes(cause.replace(/^\w*error: /i, ""))) return shortened;
+    const suffix = ` (${abbreviate(cause, limit * 0.75)})`;
+    return abbreviate(line, limit - suffix.length) + suffix;
+  } catch {
+    return "";
   }
 }
+
+/**
+ * @param {any} error
+ * @returns {string | undefined}
+ */
+function findCause(error) {
+  let root = error;
+  for (let depth = 0; depth < MAX_CAUSE_DEPTH; depth++) {
+    // Sequelize has the driver's error in `original`, and a failed connection has it in `errors`.
+    const cause = root?.cause ?? root?.original ?? root?.errors?.[0];
+    if (!cause || (typeof cause !== "string" && typeof cause.message !== "string")) break;
+    root = cause;
+  }
+  const message = `${root?.message ?? root}`.trim();
+  // Prisma starts with the call and its source code.
+  if (`${root?.name}`.startsWith("PrismaClient")) return message.split("\n").at(-1)?.trim();
+  // Knex puts the lines of the statement in front of the driver's message.
+  const afterStatement = root?.code && /\n.* - (?!detail: )(.+)/.exec(message);
+  if (afterStatement) return afterStatement[1];
+  if (root === error) return undefined;
+  return firstLine(`${root}` === "[object Object]" ? message : `${root}`);
+}
+
+/**
+ * Skips the line feed with which a message may start, after the name of its class.
+ *
+ * @param {string} text
+ */
+function firstLine(text) {
+  const joined = text.trim().replace(/^(\w+:)\s+/, "$1 ");
+  return /^.*/.exec(joined)?.[0].trim() ?? "";
+}
+
+/**
+ * Removes the middle, because the cause is usually at the end.
+ *
+ * @param {string} text
+ * @param {number} limit
+ */
+function abbreviate(text, limit) {
+  const characters = [...text];
+  if (characters.length <= limit) return text;
+  const half = Math.floor((limit - 1) / 2);
+  return [...characters.slice(0, half), "…", ...characters.slice(-half)].join("");
+}
+
+const RETRY_MILLIS = 250;
+const MIN_BACKOFF_MILLIS = 1000;
+const MAX_BACKOFF_MILLIS = 60000;
+
+/** How long work may ignore a stop, or the end of its lease, before that is logged. */
+const HUNG_MILLIS = 5000;
+
+/** @param {number} last */
+function nextBackoff(last) {
+  return Math.min(2 * last || MIN_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
+}
+
+/**
+ * Ends early at the signal.
+ *
+ * @param {number} millis
+ * @param {AbortSignal} signal
+ */
+async function sleep(millis, signal) {
+  if (signal.aborted) return;
+  await new Promise((resolve) => {
+    const wake = () => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", wake);
+      resolve(undefined);
+    };
+    const timer = setTimeout(wake, millis);
+    signal.addEventListener("abort", wake);
+  });
+}
+
+const MAX_WAIT_MILLIS = 10000;
+const CALL_TIMEOUT_MILLIS = 20000;
+
+const IDLE_CONNECTION_MILLIS = 4000;
+const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\]|\[::ffff:7f..:.+\])$/;
+
+/**
+ * @callback Sender
+ * @param {string} url
+ * @param {{method?: string, body?: string, headers: Record<string, string>, signal: AbortSignal}} request
+ * @returns {Promise<{status: number, text: string}>}
+ */
+
+/** Calls the agent's API. */
+class Http {
+  #url;
+  #log;
+  #send;
+  /** @type {Record<string, string>} */
+  #headers = { "Content-Type": "application/json" };
+
+  /**
+   * @param {string} url
+   * @param {string} token
+   * @param {Log} log
+   */
+  constructor(url, token, log) {
+    if (!/^https?:\/\/[^@/]+(\/|$)/i.test(url)) {
+      throw new TypeError("The agent's URL is not a plain HTTP URL. Write it as http://HOST:PORT.");
+    }
+    if (/\p{Cc}/u.test(token.trim())) {
+      throw new TypeError("The agent's token has a control character. Use a single line.");
+    }
+    this.#url = new URL("v1", url.replace(/\/?$/, "/")).href;
+    this.#log = log;
+    this.#send = LOOPBACK.test(new URL(url).hostname) ? directSender(url) : sendWithFetch;
+    if (token) this.#headers["Authorization"] = `Bearer ${token.trim()}`;
+  }
+
+  /**
+   * Repeats a call until it succeeds or is rejected.
+   *
+   * @param {string} path
+   * @param {?object} body
+   * @param {AbortSignal} signal
+   */
+  async retry(path, body, signal) {
+    const logProblem = this.#log.problems();
+    for (;;) {
+      try {
+        return await this.call(path, body, CALL_TIMEOUT_MILLIS, signal);
+      } catch (error) {
+        if (signal.aborted || !(error instanceof AgentError && error.isTemporary)) throw error;
+        logProblem(error.message);
+      }
+      await sleep(RETRY_MILLIS, signal);
+    }
+  }
+
+  /**
+   * Sends a POST, or a GET if `body` is null.
+   *
+   * @param {string} path
+   * @param {?object} body
+   * @param {number} millis
+   * @param {AbortSignal} [signal]
+   * @returns {Promise<Reply>}
+   */
+  async call(path, body, millis, signal) {
+    signal?.throwIfAborted();
+    const call = new AbortController();
+    const abort = () => call.abort();
+    const timer = setTimeout(abort, millis);
+    signal?.addEventListener("abort", abort);
+    const request = body ? { method: "POST", body: JSON.stringify(body) } : {};
+    const clocks = { sent: performance.now(), sentWall: Date.now() };
+    try {
+      const options = { ...request, headers: this.#headers, signal: call.signal };
+      const { status, text } = await this.#send(this.#url + path, options);
+      if (status < 200 || status > 299) throw new AgentError(status, messageOf(text));
+      return { ...JSON.parse(text), ...clocks };
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (error instanceof AgentError) throw error;
+      throw new AgentError(0, `no reply from the agent: ${describe(error)}`);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
+    }
+  }
+}
+
+/** @type {Sender} */
+async function sendWithFetch(url, request) {
+  const response = await fetch(url, request);
+  return { status: response.status, text: await response.text() };
+}
+
+/**
+ * Uses connections of its own. `fetch` and the global agent would send calls to loopback through
+ * the proxy of the environment, which cannot reach this host's agent.
+ *
+ * @param {string} base
+ * @returns {Sender}
+ */
+function directSender(base) {
+  const protocol = new URL(base).protocol === "https:" ? https : http;
+  const agent = new protocol.Agent({ keepAlive: true, timeout: IDLE_CONNECTION_MILLIS });
+  return async (url, { body, ...options }) => {
+    /** @type {http.IncomingMessage} */
+    const response = await new Promise((resolve, reject) => {
+      protocol
+        .request(url, { ...options, agent }, resolve)
+        .on("error", reject)
+        .end(body);
+    });
+    return { status: response.statusCode ?? 0, text: await readText(response) };
+  };
+}
+
+/**
+ * @param {string} body
+ * @returns {string}
+ */
+function messageOf(body) {
+  try {
+    return JSON.parse(body).error.message ?? body;
+  } catch {
+    return body.trim(); // A proxy may have replied.
+  }
+}
+
+/** Writes to the application's logger, whose failure must not stop a heartbeat or a report. */
+class Log {
+  #logger;
+
+  /** @param {Logger} logger */
+  constructor(logger = console) {
+    if (typeof logger?.warn !== "function" || typeof logger.error !== "function") {
+      throw new TypeError("The logger lacks `warn` or `error`. Pass an object like the console.");
+    }
+    this.#logger = logger;
+  }
+
+  /** @param {string} message */
+  warn(message) {
+    this.#write("warn", message, []);
+  }
+
+  /**
+   * @param {string} message
+   * @param {unknown[]} details
+   */
+  error(message, ...details) {
+    this.#write("error", message, details);
+  }
+
+  /** Returns a function that logs a problem unless it repeats the last one. */
+  problems() {
+    /** @type {?string} */
+    let last = null;
+    return (/** @type {?string} */ problem) => {
+      if (problem && problem !== last) this.warn(problem);
+      last = problem;
+    };
+  }
+
+  /**
+   * @param {"warn" | "error"} level
+   * @param {string} message
+   * @param {unknown[]} details
+   */
+  #write(level, message, details) {
+    try {
+      // One string, because loggers disagree about further arguments.
+      this.#logger[level](format("incumbent: %s", message, ...details));
+    } catch {
+      // There is nowhere else to report it.
+    }
+  }
+}
+
+const BLOCKED =
+  "no heartbeat reached the agent in time, probably because the event loop was blocked or the " +
+  "process was paused. Move blocking code, such as execSync, to a worker thread or an " +
+  "asynchronous call, or raise the agent's --ttl";
+
+/**
+ * Renews one grant while its work runs. The heartbeats stay on the event loop on purpose: from a
+ * worker thread, they would let an endless loop hold the grant for ever.
+ */
+class Lease {
+  #connection;
+  #path;
+  #leadership;
+  #held = new AbortController();
+  #causeOfLoss = BLOCKED;
+  #isLossLogged = false;
+
+  /**
+   * @param {Connection} connection
+   * @param {string} path of the candidacy
+   * @param {Leadership} leadership
+   * @param {() => void} [onHung] called if the work continues long after its lease has ended
+   */
+  constructor(connection, path, leadership, onHung) {
+    this.#connection = connection;
+    this.#path = path;
+    this.#leadership = leadership;
+    void this.#renew().then(async () => {
+      this.#logIfLost();
+      await sleep(HUNG_MILLIS, this.#held.signal);
+      if (!this.#held.signal.aborted) onHung?.();
+    });
+  }
+
+  /** Invalidates the leadership once its work has returned. */
+  end() {
+    // Work that has blocked the event loop can return before the heartbeat notices the loss.
+    this.#logIfLost();
+    this.#held.abort();
+    this.#leadership._renew(null);
+  }
+
+  /** Continues while the work is stopping. No wait in it outlasts the validity. */
+  async #renew() {
+    const { http, log } = this.#connection;
+    const leadership = this.#leadership;
+    const ended = this.#held.signal;
+    const logProblem = log.problems();
+    let state = "leading";
+    for (let left = leadership.remaining(); left > 0; left = leadership.remaining()) {
+      const waitMillis = Math.min(Math.floor(left / 3), MAX_WAIT_MILLIS);
+      const path = `${this.#path}?while=${state}&waitMillis=${waitMillis}`;
+      try {
+        const reply = await http.call(path, null, left * 0.75, ended);
+        // After a pause of this process, neither a reply nor an error explains the loss.
+        if (!leadership.remaining()) return;
+        this.#causeOfLoss = likelyCauseOfLoss(reply);
+        leadership._renew(reply);
+        state = reply.state;
+        logProblem(reply.problem);
+      } catch (error) {
+        if (!leadership.remaining()) return;
+        this.#causeOfLoss =
+          `its heartbeats failed (${error}). Check that the agent is running, ` +
+          "and that nothing blocks the event loop";
+        if (!(error instanceof AgentError && error.isTemporary)) leadership._renew(null);
+        logProblem(String(error));
+        await sleep(Math.min(RETRY_MILLIS, leadership.remaining()), ended);
+      }
+    }
+  }
+
+  #logIfLost() {
+    if (this.#isLossLogged || this.#held.signal.aborted || this.#leadership.remaining()) return;
+    this.#isLossLogged = true;
+    const { label, log } = this.#connection;
+    log.error(
+      `the ${label} lost its lease (token ${this.#leadership.token}), ` +
+        `so its work may be repeated: ${this.#causeOfLoss}.`,
+    );
+  }
+}
+
+/**
+ * Returns the cause and the remedy in case this reply is the last one.
+ *
+ * @param {Reply} reply
+ */
+function likelyCauseOfLoss({ state, reason, problem }) {
+  if (reason === "no-heartbeat") return BLOCKED;
+  if (reason === "timeout" || reason === "cancelled" || reason === "shutdown") {
+    return `it did not stop in time (${reason}). Observe its signal, or raise the agent's --grace`;
+  }
+  if (state !== "lost" && !problem) return BLOCKED;
+  return (
+    `the agent could not keep it (${problem ?? reason}). ` +
+    "Check the coordinator, or raise the agent's --ttl"
+  );
+}
+
+const LEAVE_TIMEOUT_MILLIS = 2000;
+
+/**
+ * What one service or job needs to reach the agent.
+ *
+ * @typedef {object} Connection
+ * @property {Http} http
+ * @property {Log} log
+ * @property {string} label such as "job invoice"
+ */
+
+/** One registration with the agent. */
+class Candidacy {
+  /** What to report about the newest grant, which a worker may not have seen. @type {Outcome} */
+  outcome = {};
+  #connection;
+  #path;
+  #reply;
+  #signal;
+  #token = 0;
+  #isOldAgent = false;
+  /** @type {Lease | undefined} */
+  #lease;
+
+  /**
+   * @param {Connection} connection
+   * @param {Reply} reply
+   * @param {AbortSignal} signal
+   */
+  constructor(connection, reply, signal) {
+    this.#connection = connection;
+    this.#path = `/candidacies/${reply.id}`;
+    this.#reply = reply;
+    this.#signal = signal;
+  }
+
+  /**
+   * @param {Connection} connection
+   * @param {string} path
+   * @param {object} request
+   * @param {AbortSignal} signal
+   */
+  static async register(connection, path, request, signal) {
+    const body = { ...request, requestId: randomUUID() };
+    return new Candidacy(connection, await connection.http.retry(path, body, signal), signal);
+  }
+
+  /**
+   * @param {Connection} connection
+   * @param {Campaign} campaign
+   * @param {AbortSignal} signal
+   */
+  static async campaign(connection, campaign, signal) {
+    try {
+      return await this.register(
+        connection,
+        "/candidacies",
+        { ...campaign, announce: true },
+        signal,
+      );
+    } catch (error) {
+      if (!(error instanceof AgentError && error.status === 400)) throw error;
+      // An agent of an earlier version rejects the fields that it does not know.
+      const candidacy = await this.register(connection, "/candidacies", campaign, signal);
+      candidacy.#isOldAgent = true;
+      return candidacy;
+    }
+  }
+
+  /**
+   * Returns a grant that is renewed until `confirm` or `leave`, or null if the candidacy has ended.
+   *
+   * @template {Leadership} T
+   * @param {new (reply: Reply, cancelled: AbortSignal, log: Log) => T} Grant
+   * @param {AbortSignal} cancelled asks the work to stop
+   * @param {() => void} [onHung] called if the work continues long after its lease has ended
+   */
+  async awaitGrant(Grant, cancelled, onHung) {
+    const { http, log } = this.#connection;
+    const logProblem = log.problems();
+    let reply = this.#reply;
+    try {
+      while (reply.state !== "lost" && !(reply.token > this.#token)) {
+        logProblem(reply.problem);
+        const path = `${this.#path}?while=${reply.state}&waitMillis=${MAX_WAIT_MILLIS}`;
+        reply = await http.retry(path, null, this.#signal);
+      }
+    } catch (error) {
+      if (error instanceof AgentError && error.status === 404) return null;
+      throw error;
+    }
+    if (reply.reason === "rejected") throw new AgentError(400, String(reply.problem));
+    if (reply.state === "lost") return null;
+    const leadership = new Grant(reply, cancelled, log);
+    this.#token = reply.token;
+    this.#lease = new Lease(this.#connection, this.#path, leadership, onHung);
+    return leadership;
+  }
+
+  /**
+   * Reports a run's end, and returns whether the candidacy continues.
+   *
+   * @param {Run} run
+   */
+  async confirm(run) {
+    this.outcome.token = run.token;
+    const left = Math.ceil(run.remaining());
+    if (this.#signal.aborted || !left) return false;
+    this.#lease?.end();
+    try {
+      const valid = AbortSignal.timeout(left);
+      this.#reply = await this.#connection.http.retry(`${this.#path}/stopped`, this.outcome, valid);
+      this.outcome = { declined: true };
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Confirms that no work runs. If this fails twice, the successor waits for the lease instead. */
+  async leave() {
+    this.#lease?.end();
+    const body = { stopped: true, ...(this.#isOldAgent ? {} : this.outcome) };
+    const leave = () =>
+      this.#connection.http.call(`${this.#path}/leave`, body, LEAVE_TIMEOUT_MILLIS);
+    await leave()
+      .catch(leave)
+      .catch(() => {});
+  }
+}
+
+const MYSQL_CANNOT_PREPARE = 1295;
+const MYSQL_NO_SAVEPOINT = 1305;
+
+/**
+ * Recognizes a library by the shape of its objects, so that we depend on none. The order matters:
+ * the objects of Knex and postgres.js are functions, and several have a `query` of another kind.
+ *
+ * @param {any} tx
+ * @returns {Query}
+ */
+function queryOf(tx) {
+  const has = (/** @type {string} */ method) => typeof tx?.[method] === "function";
+  if (has("$executeRawUnsafe")) {
+    requireTransaction(!has("$connect"), "Prisma", "prisma.$transaction(async (tx) => …)");
+    return (sql) => tx.$executeRawUnsafe(sql);
+  }
+  if (has("execute") && tx.constructor?.[Symbol.for("drizzle:entityKind")]) {
+    requireTransaction(has("rollback"), "Drizzle", "db.transaction(async (tx) => …)");
+    return (sql) => tx.execute(sql);
+  }
+  if (has("executeQuery") && has("selectFrom")) {
+    requireTransaction(tx.isTransaction, "Kysely", "db.transaction().execute(async (tx) => …)");
+    return (sql) => {
+      const query = { kind: "RawNode", sqlFragments: [sql], parameters: [] };
+      return tx.executeQuery({ sql, parameters: [], query, queryId: { queryId: "incumbent" } });
+    };
+  }
+  if (has("afterCommit") && tx.sequelize) {
+    return (sql) => tx.sequelize.query(sql, { transaction: tx, type: "RAW" });
+  }
+  if (has("raw") && has("queryBuilder")) {
+    requireTransaction(tx.isTransaction, "Knex", "knex.transaction(async (tx) => …)");
+    return (sql) => tx.raw(sql);
+  }
+  if (typeof tx === "function" && has("unsafe")) {
+    const isOneConnection = has("savepoint") || has("release");
+    requireTransaction(isOneConnection, "postgres.js", "sql.begin(async (tx) => …)");
+    return (sql) => tx.unsafe(sql);
+  }
+  if (typeof tx === "function") return tx;
+  // Never mysql2's `execute`: MySQL cannot prepare the fence's statements.
+  if (has("query") && has("promise")) return (sql) => tx.promise().query(sql);
+  if (has("query")) return (sql) => tx.query(sql);
+  const kind = tx == null ? tx : `this ${tx.constructor?.name ?? "object"}`;
+  throw new TypeError(
+    `Incumbent cannot execute SQL through ${kind}. Pass your library's open transaction, ` +
+      "or a function that executes one statement in it, such as `(sql) => tx.run(sql)`.",
+  );
+}
+
+/**
+ * @param {unknown} isTransaction
+ * @param {string} library
+ * @param {string} example
+ */
+function requireTransaction(isTransaction, library, example) {
+  if (isTransaction) return;
+  throw new TypeError(`This ${library} object is not a transaction. Pass the tx of ${example}.`);
+}
+
+/**
+ * Uses one call for each statement: that is how the database detects autocommit.
+ *
+ * @param {Query} query
+ * @param {string[]} statements
+ */
+async function sendEach(query, statements) {
+  for (const sql of statements) {
+    const result = query(sql);
+    if (typeof result?.then !== "function") {
+      throw new TypeError("The query returned no promise. Use your driver's promise API.");
+    }
+    await result;
+  }
+}
+
+/**
+ * Keeps a caller that ignores the fence's error from committing.
+ *
+ * @param {Transaction} transaction
+ * @param {Statements} statements
+ * @param {any} cause the fence's error
+ * @param {Log} log
+ */
+async function abortTransaction(transaction, statements, cause, log) {
+  const { dialect, abort = [], abortPrepared = [] } = statements;
+  const query = queryOf(transaction);
+  try {
+    await sendEach(query, abort.slice(0, 1)).then(
+      () => sendEach(query, abort.slice(1)),
+      (error) => (abortPrepared.length ? sendEach(query, abortPrepared) : Promise.reject(error)),
+    );
+  } catch (error) {
+    // On PostgreSQL, the error is what aborts the transaction.
+    if (dialect !== "mysql" && dialect !== "mariadb") return;
+    // There has never been a transaction.
+    if (errnoOf(cause) === MYSQL_NO_SAVEPOINT) return;
+    // The server may have ended the transaction already, so that later writes would autocommit.
+    if (isMysql2Connection(transaction)) return transaction.destroy();
+    log.error(
+      `the fence failed, and its transaction could not be aborted: ${describe(error)}. ` +
+        "Later writes are not fenced, so roll back.",
+    );
+  }
+}
+
+/**
+ * Adds the remedy to the driver's error if MySQL was asked to prepare a statement.
+ *
+ * @param {unknown} error
+ */
+function explainPrepared(error) {
+  if (error instanceof Error && errnoOf(error) === MYSQL_CANNOT_PREPARE) {
+    error.message += ". Pass the connection itself to `fence`, or call its `query`, not `execute`.";
+  }
+}
+
+/** @param {any} error */
+function errnoOf(error) {
+  return (error?.cause ?? error?.original ?? error)?.errno;
+}
+
+/**
+ * @param {any} tx
+ * @returns {tx is {destroy(): void}}
+ */
+function isMysql2Connection(tx) {
+  return typeof tx.destroy === "function" && typeof tx.threadId === "number";
+}
+
+/** A timer of 25 days or more would fire immediately. */
+const MAX_TIMER_MILLIS = 2 ** 30;
 
 /** One grant. Call `fence` in each transaction, or pass `token` or `grant` with each write. */
 export class Leadership {
   /** @type {?Reply} */
   #reply;
   #sql;
+  #log;
   #stop = new AbortController();
 
-  /** @param {Reply} reply @param {AbortSignal} cancelled */
-  constructor(reply, cancelled) {
+  /**
+   * @param {Reply} reply
+   * @param {AbortSignal} cancelled
+   * @param {Log} [log]
+   */
+  constructor(reply, cancelled, log = new Log()) {
     /** @readonly */
     this.token = reply.token;
     /** @readonly */
     this.grant = reply.grant;
     this.#reply = reply;
     this.#sql = reply.sql ?? {};
+    this.#log = log;
     // AbortSignal.any would keep a reference for each run of a job.
     const stop = () => this.#stop.abort(cancelled.reason);
     cancelled.addEventListener("abort", stop);
@@ -337,9 +839,11 @@ export class Leadership {
    */
   async sleep(millis) {
     const end = performance.now() + millis;
-    // A timer of 25 days or more would fire immediately.
-    do await sleep(Math.min(millis, 2 ** 30), this.signal);
-    while (!this.signal.aborted && (millis = end - performance.now()) > 0);
+    let left = millis;
+    do {
+      await sleep(Math.min(left, MAX_TIMER_MILLIS), this.signal);
+      left = end - performance.now();
+    } while (left > 0 && !this.signal.aborted);
     return !this.signal.aborted;
   }
 
@@ -348,7 +852,7 @@ export class Leadership {
    * StoppedError if the lease has ended, and the driver's error for a stale grant or in autocommit
    * mode. The transaction can then only roll back.
    *
-   * @param {Transaction} transaction a connection with `query`, or a function that executes SQL
+   * @param {Transaction} transaction your library's transaction, or a function that executes SQL
    * @param {string} [name] selects one of several fences
    */
   fence(transaction, name) {
@@ -357,30 +861,37 @@ export class Leadership {
 
   /**
    * @protected
-   * @param {Transaction} transaction @param {"fence" | "complete"} kind @param {string} [name]
+   * @param {Transaction} transaction
+   * @param {"fence" | "complete"} kind
+   * @param {string} [name]
    */
   async _execute(transaction, kind, name) {
-    const [found, other] = Object.entries(this.#sql).filter(([key]) => key === (name ?? key));
-    if (!found || other) {
-      throw new Error(
-        `The SQL fences of this leadership are [${Object.keys(this.#sql)}]. ` +
-          "Campaign with a PostgreSQL or MySQL fence, and name it if there are several.",
-      );
-    }
-    const { [kind]: statements, abort = [] } = found[1];
+    const sql = this.#findFence(name);
+    const statements = sql[kind];
     try {
       const { reason } = this.#requireValid();
       if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
         throw new StoppedError(`The run cannot complete: ${reason}.`);
       }
       if (!statements.length) throw new Error("The job is not transactional. Set `transactional`.");
-      await send(transaction, statements);
+      await sendEach(queryOf(transaction), statements);
       this.#requireValid();
     } catch (error) {
-      // A caller that ignores the error must not be able to commit.
-      await send(transaction, abort).catch(() => {});
+      explainPrepared(error);
+      await abortTransaction(transaction, sql, error, this.#log).catch(() => {});
       throw error;
     }
+  }
+
+  /** @param {string} [name] */
+  #findFence(name) {
+    const names = Object.keys(this.#sql);
+    const wanted = name ?? (names.length === 1 ? names[0] : "");
+    if (names.includes(wanted)) return this.#sql[wanted];
+    throw new Error(
+      `The SQL fences of this leadership are [${names}]. ` +
+        "Campaign with a PostgreSQL or MySQL fence, and name it if there are several.",
+    );
   }
 
   #requireValid() {
@@ -388,7 +899,11 @@ export class Leadership {
     throw new StoppedError(`The lease of token ${this.token} has ended.`);
   }
 
-  /** For the heartbeat. Null ends the leadership. @param {?Reply} reply */
+  /**
+   * For the heartbeat. Null ends the leadership.
+   *
+   * @param {?Reply} reply
+   */
   _renew(reply) {
     if (this.remaining() > 0) this.#reply = reply?.token === this.token ? reply : null;
     if (this.#reply?.state !== "leading") this.#stop.abort();
@@ -400,9 +915,13 @@ const uncompleted = new WeakSet();
 
 /** One attempt of a job. All attempts of a run have the same `idempotencyKey`. */
 export class Run extends Leadership {
-  /** @param {Reply} reply @param {AbortSignal} cancelled */
-  constructor(reply, cancelled) {
-    super(reply, cancelled);
+  /**
+   * @param {Reply} reply
+   * @param {AbortSignal} cancelled
+   * @param {Log} [log]
+   */
+  constructor(reply, cancelled, log) {
+    super(reply, cancelled, log);
     this.job = reply.run.job;
     this.scheduledFor = new Date(reply.run.scheduledForMillis);
     this.attempt = reply.run.attempt;
@@ -419,6 +938,405 @@ export class Run extends Leadership {
   async complete(transaction) {
     await this._execute(transaction, "complete");
     uncompleted.delete(this);
+  }
+}
+
+const MAX_JOB_ERROR_LENGTH = 500;
+const MAX_SERVICE_ERROR_LENGTH = 160; // what an election's history keeps
+
+/**
+ * Runs the work, and logs a slow stop and any error but a requested stop.
+ *
+ * @template {Leadership} T
+ * @param {Connection} connection
+ * @param {T} leadership
+ * @param {(leadership: T) => unknown} work
+ * @returns {Promise<Outcome>}
+ */
+async function supervise({ label, log }, leadership, work) {
+  const ended = new AbortController();
+  leadership.signal.addEventListener("abort", async () => {
+    await sleep(HUNG_MILLIS, ended.signal);
+    if (ended.signal.aborted) return;
+    log.warn(`the ${label} was asked to stop, and is still running`);
+  });
+  try {
+    if (/Generator/.test(Object.prototype.toString.call(await work(leadership)))) {
+      throw new TypeError("The function returned a generator, which has not run.");
+    }
+    if (uncompleted.has(leadership)) {
+      leadership.signal.throwIfAborted();
+      throw new Error(
+        "The transactional job returned without a successful call of `complete`. " +
+          "A retry repeats whatever it has committed.",
+      );
+    }
+    return leadership instanceof Run ? { returned: true } : {};
+  } catch (error) {
+    const outcome = failure(leadership, error);
+    if (outcome.error || !["AbortError", "StoppedError"].includes(Object(error).name)) {
+      log.error(`the ${label} failed:`, error);
+    }
+    return outcome;
+  } finally {
+    ended.abort();
+  }
+}
+
+/**
+ * Work that was asked to stop is interrupted, and has not failed.
+ *
+ * @param {Leadership} leadership
+ * @param {unknown} error
+ * @returns {Outcome}
+ */
+function failure(leadership, error) {
+  if (leadership.signal.aborted) return {};
+  const limit = leadership instanceof Run ? MAX_JOB_ERROR_LENGTH : MAX_SERVICE_ERROR_LENGTH;
+  return { error: describe(error, limit) || "an error without a message" };
+}
+
+/**
+ * Runs the work whenever this process leads. Throws when it is stopped or rejected.
+ *
+ * @param {Connection} connection
+ * @param {Campaign} campaign
+ * @param {AbortSignal} signal
+ * @param {(leadership: Leadership) => unknown} work
+ * @returns {Promise<void>}
+ */
+async function serve(connection, campaign, signal, work) {
+  let backoff = 0;
+  for (;;) {
+    const delay = await leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
+      const began = performance.now();
+      candidacy.outcome = await supervise(connection, leadership, work);
+      if (performance.now() - began >= MAX_BACKOFF_MILLIS) backoff = 0;
+      if (leadership.signal.aborted) return RETRY_MILLIS;
+      backoff = nextBackoff(backoff);
+      return backoff;
+    });
+    await sleep(delay, signal);
+  }
+}
+
+/**
+ * Campaigns until the work has run once.
+ *
+ * @template T
+ * @param {Connection} connection
+ * @param {Campaign} campaign
+ * @param {AbortSignal} signal
+ * @param {(leadership: Leadership, candidacy: Candidacy) => Promise<T>} work
+ */
+async function leadOnce(connection, campaign, signal, work) {
+  for (;;) {
+    const candidacy = await Candidacy.campaign(connection, campaign, signal);
+    try {
+      const leadership = await candidacy.awaitGrant(Leadership, signal);
+      if (leadership && !leadership.signal.aborted) return await work(leadership, candidacy);
+    } finally {
+      await candidacy.leave();
+    }
+    await sleep(RETRY_MILLIS, signal);
+  }
+}
+
+const MAX_HUNG_ATTEMPTS = 3;
+
+/** Performs the runs of one job that the agent assigns to this process. */
+class JobWorker {
+  #connection;
+  #job;
+  #work;
+  #shutdownTimeoutMillis;
+  /**
+   * The newest, and those that were left behind.
+   *
+   * @type {Set<Promise<unknown>>}
+   */
+  #registrations = new Set();
+
+  /**
+   * @param {Connection} connection
+   * @param {Job} job
+   * @param {(run: Run) => unknown} work
+   * @param {number} shutdownTimeoutMillis
+   */
+  constructor(connection, job, work, shutdownTimeoutMillis) {
+    this.#connection = connection;
+    this.#job = job;
+    this.#work = work;
+    this.#shutdownTimeoutMillis = shutdownTimeoutMillis;
+  }
+
+  /**
+   * Throws when it is stopped or rejected.
+   *
+   * @param {AbortSignal} signal
+   * @returns {Promise<void>}
+   */
+  async run(signal) {
+    for (;;) {
+      signal.throwIfAborted();
+      if (this.#registrations.size < MAX_HUNG_ATTEMPTS) await this.#untilEndedOrHung(signal);
+      await sleep(RETRY_MILLIS, signal);
+    }
+  }
+
+  /** @param {AbortSignal} signal */
+  #untilEndedOrHung(signal) {
+    const { label, log } = this.#connection;
+    return new Promise((resolve, reject) => {
+      const onHung = () => {
+        log.error(
+          `an attempt of the ${label} does not stop, and is left behind ` +
+            `(${this.#registrations.size} of ${MAX_HUNG_ATTEMPTS}). ` +
+            "At that limit, this process takes no runs until one has returned.",
+        );
+        resolve(undefined);
+      };
+      const registration = this.#register(signal, onHung).then(resolve, reject);
+      this.#registrations.add(registration);
+      void registration.then(() => this.#registrations.delete(registration));
+    });
+  }
+
+  /**
+   * Registers, and performs runs until that registration ends.
+   *
+   * @param {AbortSignal} signal
+   * @param {() => void} onHung
+   */
+  async #register(signal, onHung) {
+    const candidacy = await Candidacy.register(this.#connection, "/workers", this.#job, signal);
+    candidacy.outcome = { declined: true };
+    const shutdown = this.#delayShutdown(signal);
+    try {
+      for (;;) {
+        const run = await candidacy.awaitGrant(Run, shutdown.signal, onHung);
+        if (!run) return;
+        if (!signal.aborted && !run.signal.aborted) {
+          candidacy.outcome = {}; // From here on, the run must never count as declined.
+          candidacy.outcome = await supervise(this.#connection, run, this.#work);
+        }
+        if (!(await candidacy.confirm(run))) return;
+      }
+    } finally {
+      shutdown.cancel();
+      await candidacy.leave();
+    }
+  }
+
+  /**
+   * Returns a signal that follows the given one after the shutdown timeout.
+   *
+   * @param {AbortSignal} signal
+   */
+  #delayShutdown(signal) {
+    const millis = this.#shutdownTimeoutMillis;
+    if (!millis) return { signal, cancel() {} };
+    const { label, log } = this.#connection;
+    const delayed = new AbortController();
+    const cancelled = new AbortController();
+    const onStop = async () => {
+      await sleep(millis, cancelled.signal);
+      if (cancelled.signal.aborted) return;
+      log.warn(
+        `the ${label} did not finish within the shutdown timeout of ${millis} ms, ` +
+          "and is asked to stop",
+      );
+      delayed.abort(signal.reason);
+    };
+    signal.addEventListener("abort", onStop);
+    const cancel = () => {
+      signal.removeEventListener("abort", onStop);
+      cancelled.abort();
+    };
+    return { signal: delayed.signal, cancel };
+  }
+}
+
+const MAX_SHUTDOWN_TIMEOUT_MILLIS = 24 * 60 * 60 * 1000;
+
+/** An agent, and the services and jobs that this process runs through it. */
+export class Agent {
+  #http;
+  #log;
+  #shutdownTimeoutMillis;
+  /** @type {Map<string, (signal: AbortSignal) => Promise<void>>} */
+  #tasks = new Map();
+  /** @type {?AbortController} */
+  #running = null;
+  /** @type {Promise<unknown>} */
+  #ended = Promise.resolve();
+
+  /**
+   * @param {AgentOptions | string} [options] or only the URL
+   * @param {string} [token] for use with a URL
+   */
+  constructor(options, token) {
+    const given =
+      typeof options === "string" || options instanceof URL ? { url: `${options}` } : options;
+    const { url, token: tokenOption, logger, shutdownTimeoutMillis = 0, ...unknown } = given || {};
+    if (Object.keys(unknown).length) {
+      throw new TypeError(
+        `The Agent has no option ${Object.keys(unknown).join(" or ")}. ` +
+          "Use url, token, logger or shutdownTimeoutMillis.",
+      );
+    }
+    if (!(shutdownTimeoutMillis >= 0 && shutdownTimeoutMillis <= MAX_SHUTDOWN_TIMEOUT_MILLIS)) {
+      throw new RangeError("shutdownTimeoutMillis is out of range. Use 0 to 86400000 (1 day).");
+    }
+    this.#shutdownTimeoutMillis = Number(shutdownTimeoutMillis);
+    this.#log = new Log(logger);
+    this.#http = new Http(
+      url || process.env["INCUMBENT_AGENT"] || "http://127.0.0.1:7460",
+      token || tokenOption || process.env["INCUMBENT_AGENT_TOKEN"] || "",
+      this.#log,
+    );
+  }
+
+  /**
+   * Registers a function that runs whenever this process leads the election. If it throws, the
+   * error is reported, and the process campaigns again after a backoff.
+   *
+   * @param {Campaign} campaign
+   * @param {(leadership: Leadership) => unknown} work
+   */
+  service(campaign, work) {
+    const connection = this.#connect(`service ${campaign.election}`);
+    this.#register(connection.label, work, (signal) => serve(connection, campaign, signal, work));
+  }
+
+  /**
+   * Registers a function that one process runs for each scheduled time. Returning means success,
+   * so throw if you stop early. A transactional job succeeds only by committing after `complete`.
+   *
+   * @param {Job} job
+   * @param {(run: Run) => unknown} work
+   */
+  job(job, work) {
+    const connection = this.#connect(`job ${job.job}`);
+    const worker = new JobWorker(connection, job, work, this.#shutdownTimeoutMillis);
+    this.#register(connection.label, work, (signal) => worker.run(signal));
+  }
+
+  /**
+   * Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end. Throws an
+   * AgentError if the agent rejects one. A second signal has its usual effect.
+   */
+  async run() {
+    /** @type {unknown} */
+    let rejection;
+    const restore = () => process.off("SIGTERM", stop).off("SIGINT", stop);
+    const stop = () => {
+      restore();
+      void this.stop();
+    };
+    this.#start((error) => {
+      rejection ??= error;
+      stop();
+    });
+    process.on("SIGTERM", stop).on("SIGINT", stop);
+    await this.#ended.finally(restore);
+    if (rejection) throw rejection;
+  }
+
+  /** Runs the services and jobs in the background until `stop`. It logs and retries rejections. */
+  start() {
+    if (!this.#running) this.#start();
+  }
+
+  /**
+   * Asks services to stop now, and running jobs after the shutdown timeout. Waits until all work
+   * has ended or was left behind, so the work itself must not await this.
+   */
+  async stop() {
+    const running = this.#running;
+    this.#running = null;
+    running?.abort();
+    await this.#ended;
+  }
+
+  /**
+   * Waits to be elected, runs `work` once, and returns its result. When its promise settles,
+   * nothing of it may still be running. Outages are logged and retried. Throws an AgentError if
+   * the campaign is rejected.
+   *
+   * @template T
+   * @param {Campaign} campaign
+   * @param {(leadership: Leadership) => Promise<T>} work
+   * @param {AbortSignal} signal cancels the wait, or asks the work to stop
+   * @returns {Promise<T>}
+   */
+  lead(campaign, work, signal = new AbortController().signal) {
+    const connection = this.#connect(`service ${campaign.election}`);
+    return leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
+      try {
+        return await work(leadership);
+      } catch (error) {
+        candidacy.outcome = failure(leadership, error);
+        throw error;
+      }
+    });
+  }
+
+  /**
+   * The leader, or null. Waits up to 10 s while its token is `whileToken` (0: no leader).
+   *
+   * @param {string} election
+   * @param {number} [whileToken]
+   * @param {AbortSignal} [signal]
+   */
+  async leader(election, whileToken, signal) {
+    const query =
+      whileToken === undefined ? "" : `?while=${whileToken}&waitMillis=${MAX_WAIT_MILLIS}`;
+    const path = `/elections/${encodeURIComponent(election)}${query}`;
+    return (await this.#http.call(path, null, CALL_TIMEOUT_MILLIS, signal)).leader;
+  }
+
+  /** @param {string} label */
+  #connect(label) {
+    return { http: this.#http, log: this.#log, label };
+  }
+
+  /**
+   * @param {string} label
+   * @param {unknown} work
+   * @param {(signal: AbortSignal) => Promise<void>} task throws when it is stopped or rejected
+   */
+  #register(label, work, task) {
+    if (typeof work !== "function") throw new TypeError(`The ${label} has no function. Pass one.`);
+    if (/Generator/.test(work.constructor.name)) {
+      throw new TypeError(`The ${label} is a generator, so it would not run. Remove the star.`);
+    }
+    if (this.#running) throw new Error(`The agent has started. Register the ${label} before that.`);
+    if (this.#tasks.has(label)) throw new Error(`The ${label} is already registered. Rename one.`);
+    this.#tasks.set(label, task);
+  }
+
+  /** @param {(error: unknown) => void} [onRejection] */
+  #start(onRejection) {
+    if (this.#running) throw new Error("The agent has already started. Call either start or run.");
+    if (!this.#tasks.size) throw new Error("No service or job is registered. Register them first.");
+    const running = new AbortController();
+    this.#running = running;
+    const tasks = [...this.#tasks].map(async ([label, task]) => {
+      // One each, because Node.js warns about more than ten listeners.
+      const signal = AbortSignal.any([running.signal]);
+      for (let backoff = MIN_BACKOFF_MILLIS; !signal.aborted; backoff = nextBackoff(backoff)) {
+        try {
+          await task(signal);
+        } catch (error) {
+          if (signal.aborted) return;
+          this.#log.error(`the ${label} was rejected: ${error}`);
+          onRejection?.(error);
+        }
+        await sleep(backoff, signal);
+      }
+    });
+    this.#ended = Promise.all([this.#ended, ...tasks]);
   }
 }
 
@@ -470,7 +1388,10 @@ export class FakeRun extends Run {
     return Math.min(super.remaining(), 60000);
   }
 
-  /** @override @param {number} millis */
+  /**
+   * @override
+   * @param {number} millis
+   */
   async sleep(millis) {
     if (this.#sleepsLeft-- <= 0) this.stop();
     // An endless loop must let the test run.
@@ -478,7 +1399,12 @@ export class FakeRun extends Run {
     return !this.signal.aborted;
   }
 
-  /** @protected @override @param {Transaction} transaction @param {"fence" | "complete"} kind */
+  /**
+   * @protected
+   * @override
+   * @param {Transaction} transaction
+   * @param {"fence" | "complete"} kind
+   */
   async _execute(transaction, kind) {
     if (!this.remaining()) throw new StoppedError(`The lease of token ${this.token} has ended.`);
     if (kind === "complete") {
@@ -486,7 +1412,7 @@ export class FakeRun extends Run {
       this.completed = true;
     } else {
       this.fenced++;
-      if (this.#bypass) await send(transaction, ["SET LOCAL incumbent.bypass = on"]);
+      if (this.#bypass) await sendEach(queryOf(transaction), ["SET LOCAL incumbent.bypass = on"]);
     }
   }
 }
@@ -494,295 +1420,4 @@ export class FakeRun extends Run {
 /** A leadership for your tests, with the controls of a FakeRun. */
 export class FakeLeadership extends FakeRun {}
 
-/** One registration with the agent. */
-class Candidacy {
-  /** What to report about the newest grant, which a worker may not have seen. @type {Outcome} */
-  outcome = {};
-  #http;
-  #path;
-  #reply;
-  #signal;
-  #token = 0;
-  #isOldAgent = false;
-  #endGrant = () => {};
-
-  /** @param {Http} http @param {Reply} reply @param {AbortSignal} signal */
-  constructor(http, reply, signal) {
-    this.#http = http;
-    this.#path = `/candidacies/${reply.id}`;
-    this.#reply = reply;
-    this.#signal = signal;
-  }
-
-  /** @param {Http} http @param {string} path @param {object} request @param {AbortSignal} signal */
-  static async register(http, path, request, signal) {
-    const body = { ...request, requestId: crypto.randomUUID() };
-    return new Candidacy(http, await http.retry(path, body, signal), signal);
-  }
-
-  /** @param {Http} http @param {Campaign} campaign @param {AbortSignal} signal */
-  static async campaign(http, campaign, signal) {
-    try {
-      return await this.register(http, "/candidacies", { ...campaign, announce: true }, signal);
-    } catch (error) {
-      if (!(error instanceof AgentError && error.status === 400)) throw error;
-      // An agent of an earlier version rejects the fields that it does not know.
-      const candidacy = await this.register(http, "/candidacies", campaign, signal);
-      candidacy.#isOldAgent = true;
-      return candidacy;
-    }
-  }
-
-  /**
-   * Returns a grant that is renewed until `confirm` or `leave`, or null if the candidacy has ended.
-   *
-   * @template {Leadership} T
-   * @param {new (reply: Reply, cancelled: AbortSignal) => T} Grant
-   * @param {() => void} [onHung] called if the work continues long after its lease has ended
-   */
-  async awaitGrant(Grant, onHung) {
-    let reply = this.#reply;
-    try {
-      for (const warn = warner(); reply.state !== "lost" && !(reply.token > this.#token);) {
-        warn(reply.problem);
-        const path = `${this.#path}?while=${reply.state}&waitMillis=10000`;
-        reply = await this.#http.retry(path, null, this.#signal);
-      }
-    } catch (error) {
-      if (error instanceof AgentError && error.status === 404) return null;
-      throw error;
-    }
-    if (reply.reason === "rejected") throw new AgentError(400, String(reply.problem));
-    if (reply.state === "lost") return null;
-    const leadership = new Grant(reply, this.#signal);
-    const held = new AbortController();
-    this.#token = reply.token;
-    this.#endGrant = () => {
-      leadership._renew(null);
-      held.abort();
-    };
-    void this.#heartbeat(leadership, held.signal).then(async () => {
-      await sleep(HUNG_MILLIS, held.signal);
-      if (!held.signal.aborted) onHung?.();
-    });
-    return leadership;
-  }
-
-  /** Reports a run's end, and returns whether the candidacy continues. @param {Run} run */
-  async confirm(run) {
-    this.outcome.token = run.token;
-    const left = Math.ceil(run.remaining());
-    if (this.#signal.aborted || !left) return false;
-    this.#endGrant();
-    try {
-      const valid = AbortSignal.timeout(left);
-      this.#reply = await this.#http.retry(`${this.#path}/stopped`, this.outcome, valid);
-      this.outcome = { declined: true };
-      return true;
-    } catch {
-      return false;
-    }
-  }
-
-  /** Confirms that no work runs. If this fails twice, the successor waits for the lease instead. */
-  async leave() {
-    this.#endGrant();
-    const body = { stopped: true, ...(this.#isOldAgent ? {} : this.outcome) };
-    const leave = () => this.#http.call(`${this.#path}/leave`, body, 2000);
-    await leave()
-      .catch(leave)
-      .catch(() => {});
-  }
-
-  /**
-   * Continues while the work is stopping. No wait in it outlasts the validity.
-   *
-   * @param {Leadership} leadership @param {AbortSignal} ended
-   */
-  async #heartbeat(leadership, ended) {
-    const warn = warner();
-    for (let state = "leading", left; (left = leadership.remaining()) > 0;) {
-      const query = `?while=${state}&waitMillis=${Math.min(Math.floor(left / 3), 10000)}`;
-      try {
-        const reply = await this.#http.call(this.#path + query, null, left * 0.75, ended);
-        leadership._renew(reply);
-        state = reply.state;
-        warn(reply.problem);
-      } catch (error) {
-        if (ended.aborted) return;
-        if (!(error instanceof AgentError && error.isTemporary)) leadership._renew(null);
-        warn(String(error));
-        await sleep(Math.min(RETRY_MILLIS, leadership.remaining()), ended);
-      }
-    }
-  }
-}
-
-class Http {
-  #url;
-  /** @type {Record<string, string>} */
-  #headers = { "Content-Type": "application/json" };
-
-  /** @param {string} url @param {string} token */
-  constructor(url, token) {
-    if (!/^https?:\/\/[^@/]+(\/|$)/i.test(url)) {
-      throw new TypeError("The agent's URL is not a plain HTTP URL. Write it as http://HOST:PORT.");
-    }
-    if (/\p{Cc}/u.test(token.trim())) {
-      throw new TypeError("The agent's token has a control character. Use a single line.");
-    }
-    this.#url = new URL("v1", url.replace(/\/?$/, "/")).href;
-    if (token) this.#headers["Authorization"] = `Bearer ${token.trim()}`;
-  }
-
-  /** @param {string} path @param {?object} body @param {AbortSignal} signal */
-  async retry(path, body, signal) {
-    for (const warn = warner(); ; await sleep(RETRY_MILLIS, signal)) {
-      try {
-        return await this.call(path, body, 20000, signal);
-      } catch (error) {
-        if (signal.aborted || !(error instanceof AgentError && error.isTemporary)) throw error;
-        warn(error.message);
-      }
-    }
-  }
-
-  /**
-   * @param {string} path @param {?object} body @param {number} millis @param {AbortSignal} [signal]
-   * @returns {Promise<Reply>}
-   */
-  async call(path, body, millis, signal) {
-    signal?.throwIfAborted();
-    const call = new AbortController();
-    const abort = () => call.abort();
-    const timer = setTimeout(abort, millis);
-    signal?.addEventListener("abort", abort);
-    const request = body ? { method: "POST", body: JSON.stringify(body) } : {};
-    const clocks = { sent: performance.now(), sentWall: Date.now() };
-    try {
-      const options = { ...request, headers: this.#headers, signal: call.signal };
-      const response = await fetch(this.#url + path, options);
-      const text = await response.text();
-      if (!response.ok) throw new AgentError(response.status, messageOf(text));
-      return { ...JSON.parse(text), ...clocks };
-    } catch (error) {
-      signal?.throwIfAborted();
-      if (error instanceof AgentError) throw error;
-      throw new AgentError(0, `no reply from the agent: ${describe(error)}`);
-    } finally {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", abort);
-    }
-  }
-}
-
-/**
- * @template {Leadership} T
- * @param {string} label @param {T} leadership @param {(leadership: T) => unknown} work
- * @returns {Promise<Outcome>}
- */
-async function supervise(label, leadership, work) {
-  const ended = new AbortController();
-  leadership.signal.addEventListener("abort", async () => {
-    await sleep(HUNG_MILLIS, ended.signal);
-    if (ended.signal.aborted) return;
-    console.warn(`incumbent: the ${label} was asked to stop, and is still running`);
-  });
-  try {
-    if (/Generator/.test(Object.prototype.toString.call(await work(leadership)))) {
-      throw new TypeError("The function returned a generator, which has not run.");
-    }
-    if (uncompleted.has(leadership)) {
-      leadership.signal.throwIfAborted();
-      throw new Error(
-        "The transactional job returned without a successful call of `complete`. " +
-          "A retry repeats whatever it has committed.",
-      );
-    }
-    return leadership instanceof Run ? { returned: true } : {};
-  } catch (error) {
-    const outcome = failure(leadership, error);
-    if (outcome.error || !["AbortError", "StoppedError"].includes(Object(error).name)) {
-      console.error(`incumbent: the ${label} failed:`, error);
-    }
-    return outcome;
-  } finally {
-    ended.abort();
-  }
-}
-
-/**
- * Work that was asked to stop is interrupted, and has not failed.
- *
- * @param {Leadership} leadership @param {unknown} error @returns {Outcome}
- */
-function failure(leadership, error) {
-  if (leadership.signal.aborted) return {};
-  return { error: /^.{1,500}/u.exec(describe(error))?.[0] ?? "an error without a message" };
-}
-
-/**
- * Never throws. A failed connection has its reason only in `cause` or `errors`.
- *
- * @param {unknown} error
- */
-function describe(error) {
-  try {
-    const cause = Object(error).cause ?? Object(error).errors?.[0];
-    const reason = cause?.errors?.[0] ?? cause;
-    const text = `${error}` === "[object Object]" ? JSON.stringify(error) : `${error}`;
-    return (reason ? `${text} (${reason})` : text).trim();
-  } catch {
-    return "";
-  }
-}
-
-/** @param {Transaction} transaction @param {string[]} statements */
-async function send(transaction, statements) {
-  // One call each: that is how the database detects autocommit.
-  for (const sql of statements) {
-    const result = typeof transaction === "function" ? transaction(sql) : transaction.query(sql);
-    if (typeof result?.then !== "function") {
-      throw new TypeError("The query returned no promise. Use your driver's promise API.");
-    }
-    await result;
-  }
-}
-
-/** @param {string} body @returns {string} */
-function messageOf(body) {
-  try {
-    return JSON.parse(body).error.message ?? body;
-  } catch {
-    return body.trim(); // A proxy may have replied.
-  }
-}
-
-/** @param {number} last */
-function nextBackoff(last) {
-  return Math.min(2 * last || MIN_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
-}
-
-/** Ends early at the signal. @param {number} millis @param {AbortSignal} signal */
-async function sleep(millis, signal) {
-  if (signal.aborted) return;
-  await new Promise((resolve) => {
-    const wake = () => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", wake);
-      resolve(undefined);
-    };
-    const timer = setTimeout(wake, millis);
-    signal.addEventListener("abort", wake);
-  });
-}
-
-/** Returns a function that logs a problem unless it repeats the last one. */
-function warner() {
-  /** @type {?string} */
-  let last = null;
-  return (/** @type {?string} */ problem) => {
-    if (problem && problem !== last) console.warn(`incumbent: ${problem}`);
-    last = problem;
-  };
-}
+export const VERSION = "0.6.0";

@@ -32,6 +32,7 @@ public enum ServerProgram {
   MYPY("mypy", "INCUMBENT_TEST_MYPY", "languages"),
   ESLINT("eslint", "INCUMBENT_TEST_ESLINT", "languages"),
   JEST("jest", "INCUMBENT_TEST_JEST", "languages"),
+  PRISMA("prisma", "INCUMBENT_TEST_PRISMA", "languages"),
   PROMETHEUS("prometheus", "INCUMBENT_TEST_PROMETHEUS", "cli"),
   PROMTOOL("promtool", "INCUMBENT_TEST_PROMTOOL", "cli"),
   KUBE_APISERVER("kube-apiserver", "INCUMBENT_TEST_KUBE_APISERVER", "kubernetes");

@@ -54,7 +54,12 @@ enum ClientPackage {
               ServerProgram.GO.path(),
               """
           "$0" mod init shop
-          "$0" mod edit -require incumbent@v0.6.0 -replace incumbent=./library
+          module=incumbent.invalid/incumbent
+          "$0" mod edit -require $module@v0.6.0 -replace $module=./library
+          "$0" mod verify
+          # Programs written for 0.5.0 import "incumbent".
+          cp -r library earlier
+          "$0" mod edit -require incumbent@v0.5.0 -replace incumbent=./earlier
           for driver in github.com/lib/pq github.com/go-sql-driver/mysql; do
             "$0" mod edit -require $driver@v1.0.0 -replace $driver=/usr/share/gocode/src/$driver
           done
@@ -83,7 +88,7 @@ enum ClientPackage {
     shell(project, tsc, "\"$0\" --strict --target es2022 --lib es2022 " + arguments);
   }
 
-  private static Path modules(ServerProgram tool) {
+  static Path modules(ServerProgram tool) {
     return tool.path().getParent().getParent();
   }
 

@@ -28,7 +28,8 @@ enum ClientPrograms {
 
   /** Installs the program in that directory, and returns the command that runs it from there. */
   List<String> install(Path directory) throws Exception {
-    return install(directory, CLIENTS.resolve(name().toLowerCase(Locale.ROOT)));
+    Path library = CLIENTS.resolve(name().toLowerCase(Locale.ROOT));
+    return install(directory, this == GO ? library.resolve("standalone") : library);
   }
 
   /** Installs it beside a copy of the one-file client in {@code source}. */

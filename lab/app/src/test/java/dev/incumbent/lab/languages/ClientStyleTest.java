@@ -57,7 +57,7 @@ class ClientStyleTest {
     ClientPrograms.copy(ClientPrograms.CLIENTS.resolve("go"), directory);
     Path go = ServerProgram.GO.path();
     assertThat(run(directory, go.resolveSibling("gofmt").toString(), "-d", ".")).isEmpty();
-    run(directory, go.toString(), "vet");
+    run(directory, go.toString(), "vet", "./...");
     run(directory, go.toString(), "test");
   }
 

@@ -208,8 +208,10 @@ final class ReleaseTest {
         mkdir shop; cd shop
         "$go" mod init shop
         tar -xzf ../out/go/*.tar.gz
-        "$go" mod edit -require incumbent@v%1$s -replace incumbent=./incumbent-go-%1$s
-        echo 'package main; import "incumbent"; func main() { println(incumbent.Version) }' >main.go
+        module=incumbent.invalid/incumbent
+        "$go" mod edit -require $module@v%1$s -replace $module=./incumbent-go-%1$s
+        echo "package main; import \\"$module\\"; func main() { println(incumbent.Version) }" >main.go
+        "$go" mod verify
         "$go" run .
         """;
 

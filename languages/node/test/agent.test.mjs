@@ -1,52 +1,9 @@
 import assert from "node:assert/strict";
-import { EventEmitter, on, once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer } from "node:http";
-import { json } from "node:stream/consumers";
 import { test } from "node:test";
-import { Agent, FakeLeadership, FakeRun, StoppedError, VERSION } from "./incumbent.mjs";
-
-const STANDBY = { id: "c", state: "standby", token: null };
-const SQL = { fence: ["lock", "check"], complete: [] };
-const TRANSACTIONAL = { sql: { db: { ...SQL, complete: ["complete"] } } };
-const grant = (token, further) => ({
-  ...{ id: "c", state: "leading", token, validMillis: 600000, maxWallGainMillis: 60000 },
-  ...{ sql: { db: SQL }, run: { job: "j", scheduledForMillis: 1000, attempt: 2 }, ...further },
-});
-
-/** An agent that holds each call until the test gives its reply: a body or an HTTP status. */
-async function script(t) {
-  const calls = new EventEmitter();
-  const [posts, polls] = [on(calls, "POST"), on(calls, "GET")];
-  const server = createServer((request, response) => calls.emit(request.method, request, response));
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  process.env.INCUMBENT_AGENT = `http://127.0.0.1:${server.address().port}`;
-  const agent = new Agent();
-  t.mock.method(console, "error", () => {});
-  t.mock.method(console, "warn", () => {});
-  t.after(() => {
-    server.close().closeAllConnections();
-    return agent.stop();
-  });
-  const send = (response, reply) =>
-    response.writeHead(typeof reply === "number" ? reply : 200).end(JSON.stringify(reply));
-  const answer = async (reply) => send((await polls.next()).value[1], reply);
-  const expect = async (call, reply, expected) => {
-    const [request, response] = (await posts.next()).value;
-    const body = await json(request);
-    send(response, reply);
-    assert.deepEqual([request.url.split("/").pop(), body], [call, expected ?? body]);
-    return body;
-  };
-  return { agent, answer, expect };
-}
-
-function skipSleeps(t) {
-  const real = setTimeout;
-  t.mock.method(globalThis, "setTimeout", (callback, millis, ...rest) =>
-    real(callback, callback.name === "wake" ? 0 : millis, ...rest),
-  );
-}
+import { BUNDLE, bundle } from "../bundle.mjs";
+import { Agent, FakeLeadership, FakeRun, StoppedError, VERSION } from "../src/index.mjs";
+import { ANY, grant, script, skipSleeps, SQL, STANDBY, TRANSACTIONAL } from "./script.mjs";
 
 test("a service reports each error and backs off up to a minute", async (t) => {
   const { agent, expect } = await script(t);
@@ -185,13 +142,13 @@ test("a transactional run fails without its completion", async (t) => {
   await expect("stopped", STANDBY, { token: 2, returned: true });
 });
 
-test("a run that has started is never declined, even if its error cannot be logged", async (t) => {
+test("a run is reported even if its error cannot be logged", async (t) => {
   const { agent, expect } = await script(t);
   console.error.mock.mockImplementationOnce(assert.fail);
   agent.job({ job: "j" }, () => Promise.reject(new Error("boom")));
   agent.start();
   await expect("workers", grant(1));
-  await expect("leave", {}, { stopped: true });
+  await expect("stopped", STANDBY, { token: 1, error: "Error: boom" });
 });
 
 test("a generator behind a wrapper fails", async (t) => {
@@ -247,10 +204,51 @@ test("up to three hung attempts are left behind", async (t) => {
   await agent.stop();
 });
 
+test("a run finishes within the shutdown timeout, and a service stops immediately", async (t) => {
+  const { agent, answer, expect } = await script(t, { shutdownTimeoutMillis: 3_600_000 });
+  const stopped = new Promise((resolve) => {
+    agent.service({ election: "e" }, (leadership) => leadership.sleep(Infinity).then(resolve));
+  });
+  agent.job({ job: "j" }, async (run) => {
+    await answer(grant(1));
+    await answer(grant(1));
+    void agent.stop();
+    await stopped;
+    await run.sleep(1);
+    run.signal.throwIfAborted();
+  });
+  agent.start();
+  await expect(ANY, grant(1));
+  await expect(ANY, grant(1));
+  const reports = [await expect("leave", {}), await expect("leave", {})];
+  assert.deepEqual(
+    new Set(reports),
+    new Set([{ stopped: true }, { stopped: true, token: 1, returned: true }]),
+  );
+});
+
+for (const shutdownTimeoutMillis of [0, 1]) {
+  test(`a run is stopped after a shutdown timeout of ${shutdownTimeoutMillis} ms`, async (t) => {
+    const { agent, expect } = await script(t, { shutdownTimeoutMillis });
+    agent.job({ job: "j" }, async (run) => {
+      void agent.stop();
+      if (run.signal.aborted !== !shutdownTimeoutMillis) return;
+      await run.sleep(Infinity);
+      run.signal.throwIfAborted();
+    });
+    agent.start();
+    await expect("workers", grant(1));
+    await expect("leave", {}, { stopped: true, token: 1 });
+  });
+}
+
 test("mistakes in the set-up are rejected", async (t) => {
   const { agent } = await script(t);
   assert.throws(() => new Agent("localhost:1"), /HTTP URL/);
   assert.throws(() => new Agent("", "two\nlines"), /control character/);
+  assert.throws(() => new Agent({ shutdownTimeout: 20 }), /no option shutdownTimeout\./);
+  assert.throws(() => new Agent({ shutdownTimeoutMillis: "20s" }), RangeError);
+  assert.throws(() => new Agent({ logger: console.log }), /lacks `warn`/);
   assert.throws(() => agent.start(), /No service/);
   assert.throws(() => agent.job({ job: "j" }, async function* () {}), /generator/);
   agent.job({ job: "j" }, assert.fail);
@@ -273,5 +271,12 @@ test("the fakes stop, lose, and complete only after the fence", async () => {
 });
 
 test("the version is the package's", () => {
-  assert.equal(VERSION, JSON.parse(readFileSync(new URL("package.json", import.meta.url))).version);
+  assert.equal(
+    VERSION,
+    JSON.parse(readFileSync(new URL("../package.json", import.meta.url))).version,
+  );
+});
+
+test("the file to copy is current", () => {
+  assert.ok(readFileSync(BUNDLE, "utf8") === bundle(), "Run `npm run bundle`.");
 });

@@ -1,0 +1,151 @@
+package incumbent
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+	"unicode"
+)
+
+const (
+	retryDelay   = 250 * time.Millisecond
+	maxWait      = 10 * time.Second // of a long poll
+	callTimeout  = 20 * time.Second
+	leaveTimeout = 2 * time.Second
+)
+
+// reply is the agent's view of a candidacy or an election. See docs/reference/agent.md.
+type reply struct {
+	ID                string
+	State             string
+	Reason            string
+	Problem           string
+	Token             int64
+	Grant             string
+	ValidMillis       int64
+	MaxWallGainMillis int64
+	Leader            *Leader
+	SQL               map[string]statements
+	Run               json.RawMessage
+
+	sent time.Time // of the request, from which the validity counts
+}
+
+type statements struct {
+	Dialect       string
+	Fence         []string
+	Complete      []string
+	Abort         []string
+	AbortPrepared []string
+}
+
+// left returns the validity that is left.
+func (r reply) left() time.Duration {
+	wall := wallClock().Sub(r.sent)
+	elapsed := time.Since(r.sent)
+	left := time.Duration(r.ValidMillis)*time.Millisecond - elapsed
+	// The monotonic clock may stand still while the machine is suspended.
+	if left <= 0 || (wall-elapsed).Milliseconds() > r.MaxWallGainMillis {
+		return 0
+	}
+	return left
+}
+
+// retry repeats a call until it succeeds, is rejected, or ctx ends.
+func (c Client) retry(ctx context.Context, path string, body any) (reply, error) {
+	logProblem := c.problemLogger()
+	for ctx.Err() == nil {
+		r, err := c.call(ctx, path, body, callTimeout)
+		if err == nil || isRejection(err) {
+			return r, err
+		}
+		if ctx.Err() == nil {
+			logProblem(err.Error())
+		}
+		sleepUnlessDone(ctx, retryDelay)
+	}
+	return reply{}, ctx.Err()
+}
+
+// call sends a POST, or a GET if body is nil.
+func (c Client) call(ctx context.Context, path string, body any, timeout time.Duration) (reply, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	request, err := c.Agent.newRequest(ctx, path, body)
+	if err != nil {
+		return reply{}, err
+	}
+	r := reply{sent: time.Now()}
+	response, err := c.httpClient().Do(request)
+	if err != nil {
+		// Without the URL, which contains the candidacy's secret id.
+		return reply{}, fmt.Errorf("no reply from the agent: %w", errors.Unwrap(err))
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	switch status := response.StatusCode; {
+	case err != nil:
+		return reply{}, err
+	case status == http.StatusOK:
+		err = json.Unmarshal(text, &r)
+		return r, err
+	case status == http.StatusTooManyRequests || status >= 500:
+		return reply{}, errors.New(messageOf(text))
+	default:
+		return reply{}, &Error{status, messageOf(text)}
+	}
+}
+
+func (c Client) httpClient() *http.Client {
+	if c.HTTPClient == nil {
+		return http.DefaultClient
+	}
+	client := *c.HTTPClient
+	client.Timeout = 0
+	return &client
+}
+
+func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Request, error) {
+	base := firstNonEmpty(a.URL, os.Getenv("INCUMBENT_AGENT"), "http://127.0.0.1:7460")
+	address := strings.TrimRight(base, "/") + "/v1" + path
+	method := http.MethodGet
+	var data []byte
+	if body != nil {
+		method = http.MethodPost
+		data, _ = json.Marshal(body) // cannot fail for these types
+	}
+	request, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(data))
+	if err != nil || request.URL.Scheme != "http" && request.URL.Scheme != "https" {
+		return nil, &Error{0, "the agent's URL is not an HTTP URL; write it as http://HOST:PORT"}
+	}
+	request.Header.Set("Content-Type", "application/json")
+	token := strings.TrimSpace(firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN")))
+	if strings.IndexFunc(token, unicode.IsControl) >= 0 {
+		return nil, &Error{0, "the agent's token has a control character; use a single line"}
+	}
+	if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
+	return request, nil
+}
+
+func messageOf(body []byte) string {
+	var parsed struct{ Error struct{ Message string } }
+	_ = json.Unmarshal(body, &parsed) // A proxy may have replied.
+	return firstNonEmpty(parsed.Error.Message, string(bytes.TrimSpace(body)))
+}
+
+func newRequestID() (string, error) {
+	var id [16]byte
+	_, err := rand.Read(id[:])
+	return hex.EncodeToString(id[:]), err
+}

@@ -1,0 +1,192 @@
+import { CALL_TIMEOUT_MILLIS, Http, MAX_WAIT_MILLIS } from "./http.mjs";
+import { Log } from "./log.mjs";
+import { leadOnce, serve } from "./service.mjs";
+import { failure } from "./supervise.mjs";
+import { MIN_BACKOFF_MILLIS, nextBackoff, sleep } from "./time.mjs";
+import { JobWorker } from "./worker.mjs";
+
+/** @import { Leadership, Run } from "./leadership.mjs" */
+/** @import { AgentOptions, Campaign, Job } from "./types.mjs" */
+
+const MAX_SHUTDOWN_TIMEOUT_MILLIS = 24 * 60 * 60 * 1000;
+
+/** An agent, and the services and jobs that this process runs through it. */
+export class Agent {
+  #http;
+  #log;
+  #shutdownTimeoutMillis;
+  /** @type {Map<string, (signal: AbortSignal) => Promise<void>>} */
+  #tasks = new Map();
+  /** @type {?AbortController} */
+  #running = null;
+  /** @type {Promise<unknown>} */
+  #ended = Promise.resolve();
+
+  /**
+   * @param {AgentOptions | string} [options] or only the URL
+   * @param {string} [token] for use with a URL
+   */
+  constructor(options, token) {
+    const given =
+      typeof options === "string" || options instanceof URL ? { url: `${options}` } : options;
+    const { url, token: tokenOption, logger, shutdownTimeoutMillis = 0, ...unknown } = given || {};
+    if (Object.keys(unknown).length) {
+      throw new TypeError(
+        `The Agent has no option ${Object.keys(unknown).join(" or ")}. ` +
+          "Use url, token, logger or shutdownTimeoutMillis.",
+      );
+    }
+    if (!(shutdownTimeoutMillis >= 0 && shutdownTimeoutMillis <= MAX_SHUTDOWN_TIMEOUT_MILLIS)) {
+      throw new RangeError("shutdownTimeoutMillis is out of range. Use 0 to 86400000 (1 day).");
+    }
+    this.#shutdownTimeoutMillis = Number(shutdownTimeoutMillis);
+    this.#log = new Log(logger);
+    this.#http = new Http(
+      url || process.env["INCUMBENT_AGENT"] || "http://127.0.0.1:7460",
+      token || tokenOption || process.env["INCUMBENT_AGENT_TOKEN"] || "",
+      this.#log,
+    );
+  }
+
+  /**
+   * Registers a function that runs whenever this process leads the election. If it throws, the
+   * error is reported, and the process campaigns again after a backoff.
+   *
+   * @param {Campaign} campaign
+   * @param {(leadership: Leadership) => unknown} work
+   */
+  service(campaign, work) {
+    const connection = this.#connect(`service ${campaign.election}`);
+    this.#register(connection.label, work, (signal) => serve(connection, campaign, signal, work));
+  }
+
+  /**
+   * Registers a function that one process runs for each scheduled time. Returning means success,
+   * so throw if you stop early. A transactional job succeeds only by committing after `complete`.
+   *
+   * @param {Job} job
+   * @param {(run: Run) => unknown} work
+   */
+  job(job, work) {
+    const connection = this.#connect(`job ${job.job}`);
+    const worker = new JobWorker(connection, job, work, this.#shutdownTimeoutMillis);
+    this.#register(connection.label, work, (signal) => worker.run(signal));
+  }
+
+  /**
+   * Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end. Throws an
+   * AgentError if the agent rejects one. A second signal has its usual effect.
+   */
+  async run() {
+    /** @type {unknown} */
+    let rejection;
+    const restore = () => process.off("SIGTERM", stop).off("SIGINT", stop);
+    const stop = () => {
+      restore();
+      void this.stop();
+    };
+    this.#start((error) => {
+      rejection ??= error;
+      stop();
+    });
+    process.on("SIGTERM", stop).on("SIGINT", stop);
+    await this.#ended.finally(restore);
+    if (rejection) throw rejection;
+  }
+
+  /** Runs the services and jobs in the background until `stop`. It logs and retries rejections. */
+  start() {
+    if (!this.#running) this.#start();
+  }
+
+  /**
+   * Asks services to stop now, and running jobs after the shutdown timeout. Waits until all work
+   * has ended or was left behind, so the work itself must not await this.
+   */
+  async stop() {
+    const running = this.#running;
+    this.#running = null;
+    running?.abort();
+    await this.#ended;
+  }
+
+  /**
+   * Waits to be elected, runs `work` once, and returns its result. When its promise settles,
+   * nothing of it may still be running. Outages are logged and retried. Throws an AgentError if
+   * the campaign is rejected.
+   *
+   * @template T
+   * @param {Campaign} campaign
+   * @param {(leadership: Leadership) => Promise<T>} work
+   * @param {AbortSignal} signal cancels the wait, or asks the work to stop
+   * @returns {Promise<T>}
+   */
+  lead(campaign, work, signal = new AbortController().signal) {
+    const connection = this.#connect(`service ${campaign.election}`);
+    return leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
+      try {
+        return await work(leadership);
+      } catch (error) {
+        candidacy.outcome = failure(leadership, error);
+        throw error;
+      }
+    });
+  }
+
+  /**
+   * The leader, or null. Waits up to 10 s while its token is `whileToken` (0: no leader).
+   *
+   * @param {string} election
+   * @param {number} [whileToken]
+   * @param {AbortSignal} [signal]
+   */
+  async leader(election, whileToken, signal) {
+    const query =
+      whileToken === undefined ? "" : `?while=${whileToken}&waitMillis=${MAX_WAIT_MILLIS}`;
+    const path = `/elections/${encodeURIComponent(election)}${query}`;
+    return (await this.#http.call(path, null, CALL_TIMEOUT_MILLIS, signal)).leader;
+  }
+
+  /** @param {string} label */
+  #connect(label) {
+    return { http: this.#http, log: this.#log, label };
+  }
+
+  /**
+   * @param {string} label
+   * @param {unknown} work
+   * @param {(signal: AbortSignal) => Promise<void>} task throws when it is stopped or rejected
+   */
+  #register(label, work, task) {
+    if (typeof work !== "function") throw new TypeError(`The ${label} has no function. Pass one.`);
+    if (/Generator/.test(work.constructor.name)) {
+      throw new TypeError(`The ${label} is a generator, so it would not run. Remove the star.`);
+    }
+    if (this.#running) throw new Error(`The agent has started. Register the ${label} before that.`);
+    if (this.#tasks.has(label)) throw new Error(`The ${label} is already registered. Rename one.`);
+    this.#tasks.set(label, task);
+  }
+
+  /** @param {(error: unknown) => void} [onRejection] */
+  #start(onRejection) {
+    if (this.#running) throw new Error("The agent has already started. Call either start or run.");
+    if (!this.#tasks.size) throw new Error("No service or job is registered. Register them first.");
+    const running = new AbortController();
+    this.#running = running;
+    const tasks = [...this.#tasks].map(async ([label, task]) => {
+      // One each, because Node.js warns about more than ten listeners.
+      const signal = AbortSignal.any([running.signal]);
+      for (let backoff = MIN_BACKOFF_MILLIS; !signal.aborted; backoff = nextBackoff(backoff)) {
+        try {
+          await task(signal);
+        } catch (error) {
+          if (signal.aborted) return;
+          this.#log.error(`the ${label} was rejected: ${error}`);
+          onRejection?.(error);
+        }
+        await sleep(backoff, signal);
+      }
+    });
+    this.#ended = Promise.all([this.#ended, ...tasks]);
+  }
+}

@@ -1,0 +1,169 @@
+import { StoppedError } from "./errors.mjs";
+import { Log } from "./log.mjs";
+import { sleep } from "./time.mjs";
+import { abortTransaction, explainPrepared, queryOf, sendEach } from "./transactions.mjs";
+
+/** @import { Reply, Transaction } from "./types.mjs" */
+
+/** A timer of 25 days or more would fire immediately. */
+const MAX_TIMER_MILLIS = 2 ** 30;
+
+/** One grant. Call `fence` in each transaction, or pass `token` or `grant` with each write. */
+export class Leadership {
+  /** @type {?Reply} */
+  #reply;
+  #sql;
+  #log;
+  #stop = new AbortController();
+
+  /**
+   * @param {Reply} reply
+   * @param {AbortSignal} cancelled
+   * @param {Log} [log]
+   */
+  constructor(reply, cancelled, log = new Log()) {
+    /** @readonly */
+    this.token = reply.token;
+    /** @readonly */
+    this.grant = reply.grant;
+    this.#reply = reply;
+    this.#sql = reply.sql ?? {};
+    this.#log = log;
+    // AbortSignal.any would keep a reference for each run of a job.
+    const stop = () => this.#stop.abort(cancelled.reason);
+    cancelled.addEventListener("abort", stop);
+    this.#stop.signal.addEventListener("abort", () => cancelled.removeEventListener("abort", stop));
+    if (cancelled.aborted || reply.state !== "leading") stop();
+  }
+
+  /**
+   * Aborted when the work must stop. Reading it checks the clocks, so do not keep a copy.
+   *
+   * @returns {AbortSignal}
+   */
+  get signal() {
+    this.remaining();
+    return this.#stop.signal;
+  }
+
+  /** The milliseconds of validity that are left. Once it is 0, it stays 0. */
+  remaining() {
+    if (!this.#reply) return 0;
+    const wall = Date.now() - this.#reply.sentWall;
+    const elapsed = performance.now() - this.#reply.sent;
+    const left = this.#reply.validMillis - elapsed;
+    // The monotonic clock may stand still while the machine is suspended.
+    if (left > 0 && wall - elapsed <= this.#reply.maxWallGainMillis) return left;
+    this.#reply = null;
+    this.#stop.abort();
+    return 0;
+  }
+
+  /**
+   * Waits that long, or until the work must stop. Returns whether the work may continue.
+   *
+   * @param {number} millis
+   */
+  async sleep(millis) {
+    const end = performance.now() + millis;
+    let left = millis;
+    do {
+      await sleep(Math.min(left, MAX_TIMER_MILLIS), this.signal);
+      left = end - performance.now();
+    } while (left > 0 && !this.signal.aborted);
+    return !this.signal.aborted;
+  }
+
+  /**
+   * Fences the open transaction, so that it cannot commit after a successor has started. Throws a
+   * StoppedError if the lease has ended, and the driver's error for a stale grant or in autocommit
+   * mode. The transaction can then only roll back.
+   *
+   * @param {Transaction} transaction your library's transaction, or a function that executes SQL
+   * @param {string} [name] selects one of several fences
+   */
+  fence(transaction, name) {
+    return this._execute(transaction, "fence", name);
+  }
+
+  /**
+   * @protected
+   * @param {Transaction} transaction
+   * @param {"fence" | "complete"} kind
+   * @param {string} [name]
+   */
+  async _execute(transaction, kind, name) {
+    const sql = this.#findFence(name);
+    const statements = sql[kind];
+    try {
+      const { reason } = this.#requireValid();
+      if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
+        throw new StoppedError(`The run cannot complete: ${reason}.`);
+      }
+      if (!statements.length) throw new Error("The job is not transactional. Set `transactional`.");
+      await sendEach(queryOf(transaction), statements);
+      this.#requireValid();
+    } catch (error) {
+      explainPrepared(error);
+      await abortTransaction(transaction, sql, error, this.#log).catch(() => {});
+      throw error;
+    }
+  }
+
+  /** @param {string} [name] */
+  #findFence(name) {
+    const names = Object.keys(this.#sql);
+    const wanted = name ?? (names.length === 1 ? names[0] : "");
+    if (names.includes(wanted)) return this.#sql[wanted];
+    throw new Error(
+      `The SQL fences of this leadership are [${names}]. ` +
+        "Campaign with a PostgreSQL or MySQL fence, and name it if there are several.",
+    );
+  }
+
+  #requireValid() {
+    if (this.remaining() > 0 && this.#reply) return this.#reply;
+    throw new StoppedError(`The lease of token ${this.token} has ended.`);
+  }
+
+  /**
+   * For the heartbeat. Null ends the leadership.
+   *
+   * @param {?Reply} reply
+   */
+  _renew(reply) {
+    if (this.remaining() > 0) this.#reply = reply?.token === this.token ? reply : null;
+    if (this.#reply?.state !== "leading") this.#stop.abort();
+  }
+}
+
+/** The transactional runs that have not called `complete`. @type {WeakSet<Leadership>} */
+export const uncompleted = new WeakSet();
+
+/** One attempt of a job. All attempts of a run have the same `idempotencyKey`. */
+export class Run extends Leadership {
+  /**
+   * @param {Reply} reply
+   * @param {AbortSignal} cancelled
+   * @param {Log} [log]
+   */
+  constructor(reply, cancelled, log) {
+    super(reply, cancelled, log);
+    this.job = reply.run.job;
+    this.scheduledFor = new Date(reply.run.scheduledForMillis);
+    this.attempt = reply.run.attempt;
+    this.idempotencyKey = reply.run.idempotencyKey;
+    this.manual = reply.run.manual;
+    if (Object.values(reply.sql ?? {})[0]?.complete?.length) uncompleted.add(this);
+  }
+
+  /**
+   * Records a transactional job's success in the fenced transaction. Commit afterwards.
+   *
+   * @param {Transaction} transaction
+   */
+  async complete(transaction) {
+    await this._execute(transaction, "complete");
+    uncompleted.delete(this);
+  }
+}

@@ -1,0 +1,53 @@
+import { format } from "node:util";
+
+/** @import { Logger } from "./types.mjs" */
+
+/** Writes to the application's logger, whose failure must not stop a heartbeat or a report. */
+export class Log {
+  #logger;
+
+  /** @param {Logger} logger */
+  constructor(logger = console) {
+    if (typeof logger?.warn !== "function" || typeof logger.error !== "function") {
+      throw new TypeError("The logger lacks `warn` or `error`. Pass an object like the console.");
+    }
+    this.#logger = logger;
+  }
+
+  /** @param {string} message */
+  warn(message) {
+    this.#write("warn", message, []);
+  }
+
+  /**
+   * @param {string} message
+   * @param {unknown[]} details
+   */
+  error(message, ...details) {
+    this.#write("error", message, details);
+  }
+
+  /** Returns a function that logs a problem unless it repeats the last one. */
+  problems() {
+    /** @type {?string} */
+    let last = null;
+    return (/** @type {?string} */ problem) => {
+      if (problem && problem !== last) this.warn(problem);
+      last = problem;
+    };
+  }
+
+  /**
+   * @param {"warn" | "error"} level
+   * @param {string} message
+   * @param {unknown[]} details
+   */
+  #write(level, message, details) {
+    try {
+      // One string, because loggers disagree about further arguments.
+      this.#logger[level](format("incumbent: %s", message, ...details));
+    } catch {
+      // There is nowhere else to report it.
+    }
+  }
+}

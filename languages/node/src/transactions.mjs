@@ -1,0 +1,134 @@
+import { describe } from "./errors.mjs";
+
+/** @import { Log } from "./log.mjs" */
+/** @import { Query, Statements, Transaction } from "./types.mjs" */
+
+const MYSQL_CANNOT_PREPARE = 1295;
+const MYSQL_NO_SAVEPOINT = 1305;
+
+/**
+ * Recognizes a library by the shape of its objects, so that we depend on none. The order matters:
+ * the objects of Knex and postgres.js are functions, and several have a `query` of another kind.
+ *
+ * @param {any} tx
+ * @returns {Query}
+ */
+export function queryOf(tx) {
+  const has = (/** @type {string} */ method) => typeof tx?.[method] === "function";
+  if (has("$executeRawUnsafe")) {
+    requireTransaction(!has("$connect"), "Prisma", "prisma.$transaction(async (tx) => …)");
+    return (sql) => tx.$executeRawUnsafe(sql);
+  }
+  if (has("execute") && tx.constructor?.[Symbol.for("drizzle:entityKind")]) {
+    requireTransaction(has("rollback"), "Drizzle", "db.transaction(async (tx) => …)");
+    return (sql) => tx.execute(sql);
+  }
+  if (has("executeQuery") && has("selectFrom")) {
+    requireTransaction(tx.isTransaction, "Kysely", "db.transaction().execute(async (tx) => …)");
+    return (sql) => {
+      const query = { kind: "RawNode", sqlFragments: [sql], parameters: [] };
+      return tx.executeQuery({ sql, parameters: [], query, queryId: { queryId: "incumbent" } });
+    };
+  }
+  if (has("afterCommit") && tx.sequelize) {
+    return (sql) => tx.sequelize.query(sql, { transaction: tx, type: "RAW" });
+  }
+  if (has("raw") && has("queryBuilder")) {
+    requireTransaction(tx.isTransaction, "Knex", "knex.transaction(async (tx) => …)");
+    return (sql) => tx.raw(sql);
+  }
+  if (typeof tx === "function" && has("unsafe")) {
+    const isOneConnection = has("savepoint") || has("release");
+    requireTransaction(isOneConnection, "postgres.js", "sql.begin(async (tx) => …)");
+    return (sql) => tx.unsafe(sql);
+  }
+  if (typeof tx === "function") return tx;
+  // Never mysql2's `execute`: MySQL cannot prepare the fence's statements.
+  if (has("query") && has("promise")) return (sql) => tx.promise().query(sql);
+  if (has("query")) return (sql) => tx.query(sql);
+  const kind = tx == null ? tx : `this ${tx.constructor?.name ?? "object"}`;
+  throw new TypeError(
+    `Incumbent cannot execute SQL through ${kind}. Pass your library's open transaction, ` +
+      "or a function that executes one statement in it, such as `(sql) => tx.run(sql)`.",
+  );
+}
+
+/**
+ * @param {unknown} isTransaction
+ * @param {string} library
+ * @param {string} example
+ */
+function requireTransaction(isTransaction, library, example) {
+  if (isTransaction) return;
+  throw new TypeError(`This ${library} object is not a transaction. Pass the tx of ${example}.`);
+}
+
+/**
+ * Uses one call for each statement: that is how the database detects autocommit.
+ *
+ * @param {Query} query
+ * @param {string[]} statements
+ */
+export async function sendEach(query, statements) {
+  for (const sql of statements) {
+    const result = query(sql);
+    if (typeof result?.then !== "function") {
+      throw new TypeError("The query returned no promise. Use your driver's promise API.");
+    }
+    await result;
+  }
+}
+
+/**
+ * Keeps a caller that ignores the fence's error from committing.
+ *
+ * @param {Transaction} transaction
+ * @param {Statements} statements
+ * @param {any} cause the fence's error
+ * @param {Log} log
+ */
+export async function abortTransaction(transaction, statements, cause, log) {
+  const { dialect, abort = [], abortPrepared = [] } = statements;
+  const query = queryOf(transaction);
+  try {
+    await sendEach(query, abort.slice(0, 1)).then(
+      () => sendEach(query, abort.slice(1)),
+      (error) => (abortPrepared.length ? sendEach(query, abortPrepared) : Promise.reject(error)),
+    );
+  } catch (error) {
+    // On PostgreSQL, the error is what aborts the transaction.
+    if (dialect !== "mysql" && dialect !== "mariadb") return;
+    // There has never been a transaction.
+    if (errnoOf(cause) === MYSQL_NO_SAVEPOINT) return;
+    // The server may have ended the transaction already, so that later writes would autocommit.
+    if (isMysql2Connection(transaction)) return transaction.destroy();
+    log.error(
+      `the fence failed, and its transaction could not be aborted: ${describe(error)}. ` +
+        "Later writes are not fenced, so roll back.",
+    );
+  }
+}
+
+/**
+ * Adds the remedy to the driver's error if MySQL was asked to prepare a statement.
+ *
+ * @param {unknown} error
+ */
+export function explainPrepared(error) {
+  if (error instanceof Error && errnoOf(error) === MYSQL_CANNOT_PREPARE) {
+    error.message += ". Pass the connection itself to `fence`, or call its `query`, not `execute`.";
+  }
+}
+
+/** @param {any} error */
+function errnoOf(error) {
+  return (error?.cause ?? error?.original ?? error)?.errno;
+}
+
+/**
+ * @param {any} tx
+ * @returns {tx is {destroy(): void}}
+ */
+function isMysql2Connection(tx) {
+  return typeof tx.destroy === "function" && typeof tx.threadId === "number";
+}

@@ -1,0 +1,109 @@
+/**
+ * @typedef {object} AgentOptions
+ * @property {string} [url] by default $INCUMBENT_AGENT, or else http://127.0.0.1:7460
+ * @property {string} [token] the content of its --token-file, by default $INCUMBENT_AGENT_TOKEN
+ * @property {Logger} [logger] by default the console
+ * @property {number} [shutdownTimeoutMillis] how long a running job may continue after `stop` or
+ *   SIGTERM before its signal is aborted: 0 (the default) to 1 day
+ */
+
+/**
+ * @typedef {object} Logger
+ * @property {(message: string) => unknown} warn
+ * @property {(message: string) => unknown} error
+ */
+
+/**
+ * @typedef {object} Campaign
+ * @property {string} election
+ * @property {string} [name]
+ * @property {string} [metadata]
+ * @property {number} [priority]
+ * @property {number} [preferAfterMillis] take over from a lower priority after campaigning so long
+ * @property {number} [preferIntervalMillis] and after seeing that leader so long; by default 5 min
+ * @property {string[]} [fences]
+ * @property {boolean} [allEffectsFenced]
+ */
+
+/**
+ * @typedef {object} Job
+ * @property {string} job
+ * @property {string} [cron] without it, the job runs only on request
+ * @property {string} [zone] required with `cron`
+ * @property {boolean} [adjustForDst]
+ * @property {boolean} [transactional]
+ * @property {boolean} [allEffectsFenced]
+ * @property {string} [database] the name of one of the agent's fences
+ * @property {number} [catchUp]
+ * @property {number} [maxAttempts]
+ * @property {number} [backoffMillis]
+ * @property {number} [timeoutMillis]
+ * @property {number} [skipAfterMillis]
+ * @property {"run-again" | "skip"} [onUnknownOutcome]
+ * @property {string} [name] of this worker
+ */
+
+/**
+ * @typedef {object} Leader
+ * @property {string} candidate
+ * @property {number} token
+ * @property {string} [metadata]
+ */
+
+/** @typedef {(sql: string) => PromiseLike<unknown>} Query */
+
+/**
+ * A function that executes one statement, or the open transaction of (in this order) node-postgres,
+ * mysql2/promise or TypeORM; mysql2; Prisma; Drizzle; Kysely; Sequelize; Knex; postgres.js.
+ *
+ * @typedef {Query
+ *   | {query: Query}
+ *   | {promise(): {query: Query}}
+ *   | {$executeRawUnsafe: Query}
+ *   | {execute: Query, rollback: Function}
+ *   | {executeQuery: Function, isTransaction: boolean}
+ *   | {afterCommit: Function}
+ *   | {raw: Function, commit: Function}
+ *   | {unsafe: Query}} Transaction
+ */
+
+/**
+ * What a confirmation reports about the work.
+ *
+ * @typedef {object} Outcome
+ * @property {number} [token]
+ * @property {boolean} [returned]
+ * @property {boolean} [declined]
+ * @property {string} [error]
+ */
+
+/**
+ * @typedef {object} Statements
+ * @property {string} [dialect]
+ * @property {string[]} fence
+ * @property {string[]} complete
+ * @property {string[]} [abort]
+ * @property {string[]} [abortPrepared]
+ */
+
+/**
+ * The agent's view of a candidacy or an election. See docs/reference/agent.md.
+ *
+ * @typedef {object} Reply
+ * @property {string} id
+ * @property {string} state
+ * @property {?string} reason
+ * @property {?string} problem
+ * @property {number} token
+ * @property {string} grant
+ * @property {number} validMillis
+ * @property {number} maxWallGainMillis
+ * @property {?Leader} leader
+ * @property {Record<string, Statements>} [sql]
+ * @property {{job: string, scheduledForMillis: number, attempt: number, idempotencyKey: string,
+ *   manual: boolean}} run
+ * @property {number} sent the monotonic time of the request, from which the validity counts
+ * @property {number} sentWall its wall-clock time
+ */
+
+export {};

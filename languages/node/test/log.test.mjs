@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import http from "node:http";
+import { test } from "node:test";
+import { describe } from "../src/errors.mjs";
+import { grant, script, STANDBY } from "./script.mjs";
+
+async function logged(t) {
+  const lines = [];
+  const logger = { warn: (line) => lines.push(line), error: (line) => lines.push(line) };
+  return { lines, ...(await script(t, { logger })) };
+}
+
+test("a run that blocks the event loop and returns logs its lost lease once", async (t) => {
+  const { agent, expect, lines } = await logged(t);
+  agent.job({ job: "j" }, () => {
+    const later = performance.now() + 700000;
+    t.mock.method(performance, "now", () => later);
+  });
+  agent.start();
+  await expect("workers", grant(1));
+  await expect("leave", {}, { stopped: true, token: 1, returned: true });
+  assert.equal(lines.length, 1);
+  assert.match(lines[0], /the job j lost its lease .* repeated: .* event loop was blocked.* Move/);
+});
+
+for (const [cause, poll] of Object.entries({
+  "event loop was blocked": grant(1, { state: "lost", reason: "no-heartbeat", validMillis: 0 }),
+  "Check the coordinator": grant(1, { state: "lost", reason: "lease-lost", validMillis: 0 }),
+  "did not stop in time": grant(1, { state: "lost", reason: "timeout", validMillis: 0 }),
+  "heartbeats failed": 404,
+})) {
+  test(`a lost lease is logged with its cause: ${cause}`, async (t) => {
+    const { agent, answer, expect, lines } = await logged(t);
+    const led = agent.lead({ election: "e" }, (leadership) => leadership.sleep(Infinity));
+    await expect("candidacies", grant(1));
+    await answer(poll);
+    await Promise.all([led, expect("leave", {})]);
+    const losses = lines.filter((line) => line.includes("the service e lost its lease (token 1)"));
+    assert.equal(losses.length, 1);
+    assert.ok(losses[0].includes(cause), losses[0]);
+  });
+}
+
+test("the logger gets a problem and a rejection, but no success", async (t) => {
+  const { agent, expect, lines } = await logged(t);
+  agent.job({ job: "j" }, () => {});
+  const rejected = assert.rejects(agent.run(), { status: 401 });
+  await expect("workers", grant(1));
+  await expect("stopped", { state: "lost" });
+  await expect("leave", {});
+  await expect("workers", 401);
+  await rejected;
+  agent.start();
+  await expect("workers", { ...STANDBY, problem: "another application has this job" });
+  while (lines.length < 2) await new Promise(setImmediate);
+  assert.deepEqual(lines, [
+    "incumbent: the job j was rejected: Error: 401",
+    "incumbent: another application has this job",
+  ]);
+  assert.equal(console.error.mock.callCount() + console.warn.mock.callCount(), 0);
+});
+
+test("calls to loopback use neither fetch nor the global agent, which may have a proxy", async (t) => {
+  const { agent, answer } = await script(t);
+  t.mock.method(globalThis, "fetch", assert.fail);
+  t.mock.method(http.globalAgent, "addRequest", assert.fail);
+  void answer({ leader: { token: 7 } });
+  assert.deepEqual(await agent.leader("e"), { token: 7 });
+});
+
+test("an error is described with its root cause, and without its later lines", () => {
+  const cause = new Error("violates positive\nrow (secret)");
+  const wrap = (message, cause) => new Error(message, { cause });
+  assert.equal(
+    describe(wrap("a\nparams: 1", wrap("b", cause))),
+    "Error: a (Error: violates positive)",
+  );
+  assert.equal(describe(wrap("a: violates positive", cause)), "Error: a: violates positive");
+  assert.equal(describe(wrap("a", { password: "secret" })), "Error: a");
+  assert.equal(describe(new Error("\n\nlate\nrow")), "Error: late");
+  const long = describe(wrap("x".repeat(900), cause), 160);
+  assert.ok(long.length <= 160 && long.endsWith("x (Error: violates positive)"), long);
+  const cycle = new Error("a");
+  cycle.cause = cycle;
+  assert.equal(describe(cycle), "Error: a");
+});

@@ -1,0 +1,50 @@
+// The languages suite tests the supported libraries themselves, against real databases.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Leadership } from "../src/index.mjs";
+import { Log } from "../src/log.mjs";
+import { grant, SQL } from "./script.mjs";
+
+function leadership(sql, lines = []) {
+  const clocks = { sent: performance.now(), sentWall: Date.now() };
+  const reply = grant(1, { sql: { db: { ...SQL, ...sql } }, ...clocks });
+  const log = new Log({ warn: assert.fail, error: (line) => lines.push(line) });
+  return new Leadership(reply, new AbortController().signal, log);
+}
+
+test("an unknown object is rejected with the remedy", async () => {
+  for (const [name, value] of Object.entries({
+    undefined: undefined,
+    "this Promise": Promise.resolve(),
+    "this Object": { query: {}, execute() {} },
+    "this object": Object.create(null),
+  })) {
+    await assert.rejects(leadership().fence(value), {
+      name: "TypeError",
+      message: new RegExp(`through ${name}\\. Pass your library's open transaction`),
+    });
+  }
+});
+
+test("abortPrepared is sent only if the first statement of abort fails", async () => {
+  for (const [failing, expected] of Object.entries({ a: "lock,a,x,y", b: "lock,a,b" })) {
+    const sent = [];
+    const fenced = leadership({ abort: ["a", "b", "c"], abortPrepared: ["x", "y"] });
+    const query = async (sql) => {
+      sent.push(sql);
+      if (sql === "lock" || sql === failing) throw new Error(sql);
+    };
+    await assert.rejects(fenced.fence(query), /lock/);
+    assert.equal(sent.join(), expected);
+  }
+});
+
+test("a failed abort is logged on MySQL, and expected on PostgreSQL", async () => {
+  for (const [dialect, count] of Object.entries({ mysql: 1, postgresql: 0 })) {
+    const lines = [];
+    const fenced = leadership({ dialect, abort: ["a"] }, lines);
+    const query = (sql) => Promise.reject(Object.assign(new Error(sql), { errno: 1295 }));
+    await assert.rejects(fenced.fence(query), /lock\. Pass the connection itself/);
+    assert.equal(lines.filter((line) => line.includes("could not be aborted")).length, count);
+  }
+});
