@@ -2,6 +2,9 @@ package dev.incumbent.client;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -27,6 +30,32 @@ public final class Daemon {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     return thread;
+  }
+
+  /** Starts a thread that no caller joins, as soon as the process can have one. */
+  public static void start(String name, Runnable work) {
+    ThreadStarts.soon(thread(name, work)::start);
+  }
+
+  /** Starts a thread, or else runs the work on this one. For a shutdown, which must not wait. */
+  public static void startOrRun(String name, Runnable work) {
+    if (!ThreadStarts.tries(thread(name, work)::start)) {
+      work.run();
+    }
+  }
+
+  /**
+   * Returns a pool of up to {@code size} threads, each of which ends after that idle time. If no
+   * thread can be started, tasks wait in the queue.
+   */
+  public static ThreadPoolExecutor pool(
+      int size, Duration idle, BlockingQueue<Runnable> queue, ThreadFactory threads) {
+    return new ThreadPools.Pool(size, idle, queue, threads);
+  }
+
+  /** The same, with an unbounded queue. */
+  public static ThreadPoolExecutor pool(int size, ThreadFactory threads) {
+    return pool(size, Duration.ofSeconds(IDLE_SECONDS), new LinkedBlockingQueue<>(), threads);
   }
 
   /**
@@ -58,25 +87,22 @@ public final class Daemon {
 
   /**
    * Returns a scheduler whose single thread exists only while there are tasks. Unlike the JVM's own
-   * timer and common pool, no application can block it. It drops tasks after its shutdown.
+   * timer and common pool, no application can block it. It drops tasks after its shutdown. If its
+   * thread cannot be started, tasks are late, but not lost.
    */
   public static ScheduledExecutorService timer(ThreadFactory threads) {
-    ScheduledThreadPoolExecutor timer =
-        new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
-    timer.setRemoveOnCancelPolicy(true);
+    ScheduledThreadPoolExecutor timer = new ThreadPools.Timer(threads);
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
     return timer;
   }
 
   /**
-   * Like {@link #timer}, but its thread exists from the start until shutdown. Use it for tasks
-   * whose loss would go unnoticed if no thread could be started when they are due.
+   * Like {@link #timer}, but its thread exists from the start until shutdown. Use it for tasks that
+   * must be on time even if no thread can be started.
    */
   public static ScheduledExecutorService readyTimer(ThreadFactory threads) {
-    ScheduledThreadPoolExecutor timer =
-        new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
-    timer.setRemoveOnCancelPolicy(true);
+    ScheduledThreadPoolExecutor timer = new ThreadPools.Timer(threads);
     timer.prestartCoreThread();
     return timer;
   }

@@ -51,7 +51,7 @@ final class ObserverThread implements Observation {
   }
 
   void start() {
-    thread.start();
+    ThreadStarts.soon(thread::start);
   }
 
   void resync(ElectionEvent.Position at, List<ElectionView> views) {

@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,20 +50,15 @@ final class PendingCalls {
 
   private static Executor callbackThreads(String label) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            CALLBACK_THREADS,
-            CALLBACK_THREADS,
-            IDLE_MILLIS,
-            TimeUnit.MILLISECONDS,
-            new LinkedBlockingQueue<>(),
-            work -> {
-              Thread thread = Daemon.thread("incumbent-callback-" + label, work);
-              thread.setContextClassLoader(loader);
-              return thread;
-            });
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
+    return Daemon.pool(
+        CALLBACK_THREADS,
+        Duration.ofMillis(IDLE_MILLIS),
+        new LinkedBlockingQueue<>(),
+        work -> {
+          Thread thread = Daemon.thread("incumbent-callback-" + label, work);
+          thread.setContextClassLoader(loader);
+          return thread;
+        });
   }
 
   /** Where users' continuations run. */

@@ -78,9 +78,9 @@ public final class SerialLoop<E> {
   /** Starts the loop's own thread with a first event. */
   public void start(String name, E first) {
     inbox.add(first);
-    Thread started = Daemon.thread(name, Daemon.lasting(this::run));
+    Thread started = Daemon.thread(name, ThreadStarts.retrying(Daemon.lasting(this::run)));
     thread = Optional.of(started);
-    started.start();
+    ThreadStarts.soon(started::start);
   }
 
   /** Submits an event. The caller handles it, unless another thread is taking turns. */
@@ -105,9 +105,7 @@ public final class SerialLoop<E> {
   private void run() {
     long due = clocks.nanos();
     while (!handler.isOver()) {
-      if (inbox.isEmpty()) {
-        LockSupport.parkNanos(this, due - clocks.nanos());
-      }
+      ThreadStarts.park(this, inbox.isEmpty() ? due - clocks.nanos() : 0);
       due = takeOwnTurns();
       handler.rested();
       if (Thread.interrupted()) {

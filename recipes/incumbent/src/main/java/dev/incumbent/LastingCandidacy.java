@@ -284,7 +284,7 @@ final class LastingCandidacy implements Candidacy {
             }
             done.countDown();
           };
-      Daemon.thread("incumbent-closes-" + i, closing).start();
+      Daemon.startOrRun("incumbent-closes-" + i, closing);
     }
     if (CurrentLeadership.find().isPresent()) {
       return;

@@ -6,7 +6,6 @@ import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -42,8 +41,8 @@ record AgentContext(
         grace,
         output,
         Daemon.readyTimer(it -> Daemon.thread("incumbent-agent-timer", it)),
-        Executors.newFixedThreadPool(THREADS, it -> Daemon.thread("incumbent-agent-reply", it)),
-        Executors.newFixedThreadPool(THREADS, it -> Daemon.thread("incumbent-agent-worker", it)),
+        Daemon.pool(THREADS, it -> Daemon.thread("incumbent-agent-reply", it)),
+        Daemon.pool(THREADS, it -> Daemon.thread("incumbent-agent-worker", it)),
         rejections,
         new LongAdder(),
         new LongAdder());

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -45,7 +44,7 @@ public final class ApiServer implements AutoCloseable {
   private final HttpServer server;
   private final ApiAccess access;
   private final ExecutorService threads =
-      Executors.newFixedThreadPool(THREADS, it -> Daemon.thread("incumbent-http", it));
+      Daemon.pool(THREADS, it -> Daemon.thread("incumbent-http", it));
 
   /**
    * @param bind is called after the settings are in place, because the JDK reads them only once

@@ -57,14 +57,11 @@ final class StoreCalls {
     this.tell = tell;
     timeNanos = StoreCoordinators.callTimeout(ttl).toNanos();
     threads =
-        new ThreadPoolExecutor(
+        Daemon.pool(
             THREADS,
-            THREADS,
-            1,
-            TimeUnit.SECONDS,
+            Duration.ofSeconds(1),
             new ArrayBlockingQueue<>(MAX_WAITING),
             work -> Daemon.thread("incumbent-store-call", work));
-    threads.allowCoreThreadTimeOut(true);
   }
 
   /** Starts a read-only call. */

@@ -62,6 +62,7 @@ final class EngineEvents {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_QUEUED),
             EngineThreads.factory(nodeId, "events"));
+    executor.prestartCoreThread();
   }
 
   synchronized void leading(long newTerm) {

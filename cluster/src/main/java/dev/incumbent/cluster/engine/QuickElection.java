@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.engine;
 
+import dev.incumbent.client.ThreadStarts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -135,8 +136,10 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
       Map<String, CompletableFuture<Optional<TermIndex>>> asked = new TreeMap<>();
       for (String peer : peers) {
         CompletableFuture<Optional<TermIndex>> answer = new CompletableFuture<>();
-        threads.newThread(() -> answer.complete(askOne(peer, own))).start();
-        asked.put(peer, answer);
+        if (ThreadStarts.tries(
+            threads.newThread(() -> answer.complete(askOne(peer, own)))::start)) {
+          asked.put(peer, answer);
+        }
       }
       Map<String, TermIndex> answers = new TreeMap<>();
       asked.forEach(

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine;
 
 import dev.incumbent.client.Daemon;
+import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.cluster.engine.rpc.PeerIdentity;
 import dev.incumbent.cluster.engine.rpc.PeerTransport;
 import dev.incumbent.cluster.folder.DirectorySync;
@@ -312,7 +313,7 @@ public final class RaftEngine implements Engine {
     if (stopped.compareAndSet(false, true)) {
       LOG.log(System.Logger.Level.DEBUG, "Node " + nodeId() + " is stopping", why);
       events.failed(why);
-      EngineThreads.factory(nodeId(), "fail").newThread(this::shutDown).start();
+      ThreadStarts.soon(EngineThreads.factory(nodeId(), "fail").newThread(this::shutDown)::start);
     }
   }
 
@@ -382,7 +383,8 @@ public final class RaftEngine implements Engine {
   private CompletableFuture<Boolean> closeServer() {
     return CompletableFuture.runAsync(
             () -> running.map(Running::server).ifPresent(RaftEngine::closeQuietly),
-            task -> EngineThreads.factory(nodeId(), "close").newThread(task).start())
+            task ->
+                ThreadStarts.soon(EngineThreads.factory(nodeId(), "close").newThread(task)::start))
         .handle((done, error) -> true);
   }
 

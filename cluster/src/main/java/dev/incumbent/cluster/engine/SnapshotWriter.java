@@ -1,12 +1,12 @@
 package dev.incumbent.cluster.engine;
 
+import dev.incumbent.client.Daemon;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -50,7 +50,7 @@ final class SnapshotWriter {
   private int generation;
 
   SnapshotWriter(String nodeId, EngineLimits limits, EngineEvents events) {
-    this.writer = Executors.newSingleThreadExecutor(EngineThreads.factory(nodeId, "snapshot"));
+    this.writer = Daemon.pool(1, EngineThreads.factory(nodeId, "snapshot"));
     this.everyEntries = limits.snapshotEveryEntries();
     this.everyBytes = limits.snapshotEveryBytes();
     this.events = events;

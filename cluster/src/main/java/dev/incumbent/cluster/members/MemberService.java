@@ -173,7 +173,7 @@ public final class MemberService implements StreamListener, AutoCloseable {
   public void received(WireStream stream, byte[] message) {
     try {
       requests.execute(() -> serve(stream, message));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException | OutOfMemoryError e) {
       stream.refuse("the node is stopping, or has too many membership requests");
     }
   }

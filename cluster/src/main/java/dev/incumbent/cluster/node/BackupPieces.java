@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.node;
 
+import dev.incumbent.client.Daemon;
 import dev.incumbent.codec.Bytes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -48,9 +49,7 @@ final class BackupPieces implements Iterator<Bytes> {
     AtomicBoolean abandoned = new AtomicBoolean();
     BackupPieces reader = new BackupPieces(queue);
     CLEANER.register(reader, () -> abandoned.set(true));
-    Thread writer = new Thread(() -> write(snapshot, queue, abandoned), "incumbent-node-backup");
-    writer.setDaemon(true);
-    writer.start();
+    Daemon.start("incumbent-node-backup", () -> write(snapshot, queue, abandoned));
     return reader;
   }
 

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.node;
 
 import dev.incumbent.client.Daemon;
+import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.cluster.wire.WriteBatch;
 import dev.incumbent.time.MonotonicClock;
 import java.util.PriorityQueue;
@@ -64,7 +65,7 @@ final class NodeLoop implements AutoCloseable {
     this.clock = clock;
     this.onFailure = onFailure;
     this.wakeAtNanos = clock.nanos();
-    this.thread = Daemon.thread(name, Daemon.lasting(this::run));
+    this.thread = Daemon.thread(name, ThreadStarts.retrying(Daemon.lasting(this::run)));
   }
 
   void start() {
@@ -133,9 +134,7 @@ final class NodeLoop implements AutoCloseable {
   private void run() {
     long due = clock.nanos();
     while (!closed) {
-      if (tasks.isEmpty()) {
-        LockSupport.parkNanos(this, due - clock.nanos());
-      }
+      ThreadStarts.park(this, tasks.isEmpty() ? due - clock.nanos() : 0);
       closed |= Thread.interrupted();
       due = takeOwnTurns();
     }

@@ -55,16 +55,13 @@ public final class HandshakeGate implements AutoCloseable {
     this.capacity = capacity;
     this.timer = Daemon.timer(task -> Daemon.thread(name + "-handshake-timer", task));
     this.workers =
-        new ThreadPoolExecutor(
+        Daemon.pool(
             Math.max(1, threads),
-            Math.max(1, threads),
-            TIME_LIMIT.toSeconds(),
-            TimeUnit.SECONDS,
+            TIME_LIMIT,
             new ArrayBlockingQueue<>(capacity),
-            task -> Daemon.thread(name + "-handshake", task),
-            // A full queue already holds a turn for every ticket.
-            new ThreadPoolExecutor.DiscardPolicy());
-    workers.allowCoreThreadTimeOut(true);
+            task -> Daemon.thread(name + "-handshake", task));
+    // A full queue already holds a turn for every ticket.
+    workers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
   /**

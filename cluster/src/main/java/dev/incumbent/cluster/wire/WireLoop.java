@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.wire;
 
 import dev.incumbent.client.Daemon;
+import dev.incumbent.client.ThreadStarts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,7 +72,7 @@ final class WireLoop implements Closeable {
   }
 
   WireLoop start() {
-    thread.start();
+    ThreadStarts.soon(thread::start);
     return this;
   }
 

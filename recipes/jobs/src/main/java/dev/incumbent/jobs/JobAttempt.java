@@ -1,5 +1,7 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.client.Daemon;
+import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.fence.jdbc.LeaderConnections;
@@ -21,6 +23,8 @@ final class JobAttempt {
 
   /** A database that does not answer must not delay the result. Closing continues afterwards. */
   private static final Duration ABORT_WAIT = Duration.ofSeconds(1);
+
+  private static final long START_RETRY_MILLIS = 200;
 
   enum Ending {
     RETURNED,
@@ -79,8 +83,14 @@ final class JobAttempt {
                   }
                 });
     LeaderConnections connections = LeaderConnections.track(run.leadership());
-    thread.start();
-    if (!ended.await(timeout.map(Duration::toNanos).orElse(Long.MAX_VALUE), TimeUnit.NANOSECONDS)) {
+    long endNanos = System.nanoTime() + timeout.map(Duration::toNanos).orElse(Long.MAX_VALUE);
+    while (!ThreadStarts.tries(thread::start) && endNanos - System.nanoTime() > 0) {
+      // A shortage of threads delays the attempt instead of failing it.
+      if (ended.await(START_RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
+        break;
+      }
+    }
+    if (!ended.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
       end(Ending.TIMED_OUT);
     }
     Ending how = ending.join();
@@ -105,9 +115,10 @@ final class JobAttempt {
   }
 
   private Thread inBackground(Runnable work) {
-    Thread background = new Thread(work, "incumbent-job-cancel-" + run.job());
-    background.setDaemon(true);
-    background.start();
+    Thread background = Daemon.thread("incumbent-job-cancel-" + run.job(), work);
+    if (!ThreadStarts.tries(background::start)) {
+      work.run();
+    }
     return background;
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.client.Daemon;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Leadership;
@@ -152,9 +153,7 @@ final class JobCandidate {
     if (before == Phase.WAITING || before == Phase.ELECTED) {
       changes.release();
       // Closing waits for a claim that is under way.
-      Thread closing = new Thread(candidacy::close, "incumbent-jobs-withdraw");
-      closing.setDaemon(true);
-      closing.start();
+      Daemon.start("incumbent-jobs-withdraw", candidacy::close);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
@@ -127,7 +128,7 @@ final class JobScheduler {
   void start() {
     // A process whose only work is its jobs must not exit.
     thread.setDaemon(false);
-    thread.start();
+    ThreadStarts.soon(thread::start);
   }
 
   /**
@@ -472,7 +473,7 @@ final class JobScheduler {
                       wake();
                     }
                   });
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       backOff(entry, e);
     }
   }

@@ -3,6 +3,7 @@ package dev.incumbent.shards;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Candidacy;
 import java.lang.System.Logger;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,14 +38,11 @@ final class ShardLoop {
   ShardLoop(String group) {
     timer = Daemon.readyTimer(work -> Daemon.thread("incumbent-shards-" + group, work));
     closers =
-        new ThreadPoolExecutor(
+        Daemon.pool(
             MAX_CLOSING,
-            MAX_CLOSING,
-            1,
-            TimeUnit.SECONDS,
+            Duration.ofSeconds(1),
             new LinkedBlockingQueue<>(),
             work -> Daemon.thread("incumbent-shards-close", work));
-    closers.allowCoreThreadTimeOut(true);
   }
 
   void onStep(Runnable value) {

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.client.Daemon;
 import dev.incumbent.jobs.Jobs;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
@@ -168,9 +169,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
             callback.run();
           }
         };
-    Thread thread = new Thread(stopping, "incumbent-jobs-shutdown");
-    thread.setDaemon(true);
-    thread.start();
+    Daemon.startOrRun("incumbent-jobs-shutdown", stopping);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadershipListener;
+import dev.incumbent.client.Daemon;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.fence.jdbc.ClaimReservation;
@@ -18,7 +19,6 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.util.function.ThrowingSupplier;
 
@@ -136,9 +136,7 @@ final class DatabaseSetup implements LeadershipListener, SmartLifecycle, Disposa
 
   void prepareOnce() {
     if (fenced.isPresent() && !prepared.getAndSet(true)) {
-      SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("incumbent-setup-");
-      threads.setDaemon(true);
-      threads.execute(() -> prepare(fenced.get()));
+      Daemon.start("incumbent-setup", () -> prepare(fenced.get()));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.LeadershipListener;
+import dev.incumbent.client.Daemon;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.CampaignConfig;
@@ -32,7 +33,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
  * One candidacy of this replica, from a start of the application context to its stop. It holds each
@@ -243,11 +243,10 @@ final class ElectionCampaign implements AsyncLeaderTask {
 
   /** On its own thread, because it waits for the coordinator. */
   private void close() {
-    SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("incumbent-close-");
-    threads.setDaemon(true);
+
     var unused =
         candidacy
-            .thenAcceptAsync(Candidacy::close, threads)
+            .thenAcceptAsync(Candidacy::close, work -> Daemon.start("incumbent-close", work))
             .whenComplete((done, failure) -> closed.complete(null));
   }
 

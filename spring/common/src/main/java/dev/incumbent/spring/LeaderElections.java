@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
@@ -12,8 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -50,7 +50,7 @@ final class LeaderElections
   /** The first method of each election, whose fences all others must name too. */
   private final Map<String, LeaderOnlyMethod> firstMethods = new ConcurrentSkipListMap<>();
 
-  private final ScheduledThreadPoolExecutor timer = newTimer();
+  private final ScheduledExecutorService timer = newTimer();
   private final WorkWatch watch;
   private volatile Optional<ScheduledTaskRegistrar> registrar = Optional.empty();
   private volatile boolean hasUnfenced;
@@ -73,10 +73,10 @@ final class LeaderElections
     watch = new WorkWatch(this::findScheduler, campaign::wasSwitchedOff);
   }
 
-  private static ScheduledThreadPoolExecutor newTimer() {
+  private static ScheduledExecutorService newTimer() {
     CustomizableThreadFactory threads = new CustomizableThreadFactory("incumbent-elections-");
     threads.setDaemon(true);
-    return new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
+    return Daemon.timer(threads);
   }
 
   /** Adds the methods of one bean, which can be created lazily after the start. */

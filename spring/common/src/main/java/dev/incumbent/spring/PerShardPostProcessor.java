@@ -1,11 +1,11 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.client.Daemon;
 import dev.incumbent.shards.Shards;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,7 +44,7 @@ final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
     this.beans = beans;
     CustomizableThreadFactory threads = new CustomizableThreadFactory("incumbent-per-shard-");
     threads.setDaemon(true);
-    timer = Executors.newSingleThreadScheduledExecutor(threads);
+    timer = Daemon.timer(threads);
     advisor =
         new DefaultPointcutAdvisor(
             new AnnotationMatchingPointcut(null, PerShard.class, true),

@@ -2,6 +2,7 @@ package dev.incumbent.cli.fence;
 
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.ProcessText;
+import dev.incumbent.client.Daemon;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -175,9 +176,7 @@ public final class FenceLocation {
   /** Like {@link #call}, but fails with {@code ifLate} after the timeout. */
   public <T> T callWithin(Duration timeout, FailureCode ifLate, Callable<T> call) throws Exception {
     FutureTask<T> task = new FutureTask<>(() -> call(call));
-    Thread thread = new Thread(task, "incumbent-fence");
-    thread.setDaemon(true);
-    thread.start();
+    Daemon.start("incumbent-fence", task);
     try {
       return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {

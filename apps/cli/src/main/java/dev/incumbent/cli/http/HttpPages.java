@@ -10,6 +10,7 @@ import dev.incumbent.output.HttpPage;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -52,14 +52,11 @@ public final class HttpPages implements AutoCloseable {
     this.server = server;
     this.site = site;
     this.threads =
-        new ThreadPoolExecutor(
+        Daemon.pool(
             THREADS,
-            THREADS,
-            1,
-            TimeUnit.SECONDS,
+            Duration.ofSeconds(1),
             new ArrayBlockingQueue<>(THREADS),
             task -> Daemon.thread("incumbent-http", task));
-    threads.allowCoreThreadTimeOut(true);
   }
 
   /**

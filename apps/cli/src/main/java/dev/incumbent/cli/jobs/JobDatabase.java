@@ -197,7 +197,7 @@ public final class JobDatabase {
     JobStore store = store();
     Duration timeout = timeout();
     FutureTask<T> result = new FutureTask<>(() -> call.apply(store));
-    Daemon.thread("incumbent-jobs", result).start();
+    Daemon.start("incumbent-jobs", result);
     try {
       return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {

@@ -6,6 +6,8 @@ import dev.incumbent.cli.supervisor.StopCause;
 import dev.incumbent.cli.supervisor.Supervisor;
 import dev.incumbent.cli.supervisor.SupervisorConfig;
 import dev.incumbent.cli.supervisor.TimeReading;
+import dev.incumbent.client.Daemon;
+import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
@@ -49,6 +51,8 @@ final class LeaderCommand implements LeaderTask {
 
   /** How long a release waits to read the previous job status, which its record carries forward. */
   private static final long READ_MILLIS = 500;
+
+  private static final int THREAD_WAIT_SECONDS = 30;
 
   /** {@code --once} and {@code --every} give up after this many consecutive runs lose the lease. */
   private static final int MAX_LOST_RUNS = 3;
@@ -427,6 +431,7 @@ final class LeaderCommand implements LeaderTask {
   }
 
   private CommandRun supervise(Leadership leadership) throws IOException, InterruptedException {
+    awaitThreads(leadership);
     // Read the clocks first: the leadership detects an earlier wall-clock jump, and the supervisor
     // a later one.
     TimeReading since = TimeReading.take(System::nanoTime);
@@ -443,6 +448,16 @@ final class LeaderCommand implements LeaderTask {
       return watch(supervisor, leadership);
     } finally {
       running = Optional.empty();
+    }
+  }
+
+  /** Waits out a brief shortage of threads and processes. After a longer one, the start fails. */
+  private static void awaitThreads(Leadership leadership) throws InterruptedException {
+    for (int second = 0; second < THREAD_WAIT_SECONDS; second++) {
+      if (ThreadStarts.tries(Daemon.thread("incumbent-probe", () -> {})::start)
+          || leadership.stopSignal().await(Duration.ofSeconds(1))) {
+        return;
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.incumbent.cli.run;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.Coordinator;
@@ -105,7 +106,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
   }
 
   void begin() {
-    thread.start();
+    ThreadStarts.soon(thread::start);
   }
 
   /** Logs why there is nothing to run, unless the waiting message has already explained it. */

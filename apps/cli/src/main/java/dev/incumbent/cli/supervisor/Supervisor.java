@@ -1,6 +1,7 @@
 package dev.incumbent.cli.supervisor;
 
 import dev.incumbent.cli.ProcessText;
+import dev.incumbent.client.Daemon;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,9 +113,8 @@ public final class Supervisor implements AutoCloseable {
       loop.refuse(StopCause.WALL_CLOCK);
     } else {
       watchdog.channel().send(startLines(config, commands));
-      Thread thread = new Thread(loop, "incumbent-supervisor-" + watchdog.process().pid());
-      thread.setDaemon(true);
-      thread.start();
+      // Until this thread runs, the watchdog enforces the first deadline by itself.
+      Daemon.start("incumbent-supervisor-" + watchdog.process().pid(), loop);
     }
     return new Supervisor(loop, watchdog, commands, config, awaitFork(loop));
   }

@@ -7,6 +7,7 @@ import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import dev.incumbent.cli.supervisor.CommandEnd.Stuck;
 import dev.incumbent.cli.supervisor.CommandEnd.Unsupervised;
+import dev.incumbent.client.Daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -50,11 +51,7 @@ final class SupervisorLoop implements Runnable {
 
   /** Runs the futures' callbacks on a new thread, so that they cannot block the loop. */
   private static final Executor CALLBACK_EXECUTOR =
-      task -> {
-        Thread thread = new Thread(task, "incumbent-supervisor-told");
-        thread.setDaemon(true);
-        thread.start();
-      };
+      task -> Daemon.start("incumbent-supervisor-told", task);
 
   private final Perl perl;
   private final WatchdogProcess watchdog;

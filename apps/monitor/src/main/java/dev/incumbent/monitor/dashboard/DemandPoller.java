@@ -72,7 +72,7 @@ final class DemandPoller implements AutoCloseable {
   private static Optional<String> attempt(Task read) throws InterruptedException {
     try {
       return read.run();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       return Optional.of("unexpected error: " + e);
     }
   }

@@ -71,7 +71,7 @@ public final class JobMonitor {
           isOptional && e.failure().code() == FailureCode.NOT_FOUND
               ? new JobOverview(Visibility.NO_TABLE, Optional.empty(), Optional.empty())
               : lost(e.failure().message());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       latest = lost(String.valueOf(e.getMessage()));
     }
     startNanos = OptionalLong.empty();

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine.rpc;
 
 import dev.incumbent.client.Daemon;
+import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.cluster.tls.PlainPeerException;
 import dev.incumbent.cluster.tls.TlsChannel;
 import dev.incumbent.cluster.tls.TransportSecurity;
@@ -98,7 +99,7 @@ final class PeerLine implements Closeable {
     this.timer = timer;
     this.onSilence = onSilence;
     this.thread = threads.newThread(Daemon.lasting(this::run));
-    thread.start();
+    ThreadStarts.soon(thread::start);
   }
 
   CompletableFuture<byte[]> call(PeerFrame.Kind kind, byte[] body, long timeoutMillis) {

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.consul;
 
+import dev.incumbent.client.Daemon;
 import dev.incumbent.client.store.RetryAfter;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -34,6 +35,8 @@ import java.util.concurrent.TimeoutException;
  * exit some time after it becomes unreachable.
  */
 final class ConsulAgent {
+  private static final int HTTP_THREADS = 8;
+
   /** Asks the leader, which makes sure that it still is the leader. */
   static final String CONSISTENT = "consistent";
 
@@ -77,6 +80,8 @@ final class ConsulAgent {
     token = new AclToken(address.token(), address.tokenFile());
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     address.trust().ifPresent(builder::sslContext);
+    // With its default executor, one failed thread start closes the HTTP client permanently.
+    builder.executor(Daemon.pool(HTTP_THREADS, work -> Daemon.thread("incumbent-consul", work)));
     http = builder.build();
     connections = new KeptConnections(http);
   }

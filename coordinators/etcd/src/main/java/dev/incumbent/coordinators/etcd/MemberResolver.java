@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.etcd;
 
 import com.google.common.net.HostAndPort;
+import dev.incumbent.client.ThreadStarts;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -102,7 +103,9 @@ final class MemberResolver extends NameResolver {
       return;
     }
     resolving = true;
-    Executor blocking = Objects.requireNonNull(args.getOffloadExecutor());
+    Executor offload = Objects.requireNonNull(args.getOffloadExecutor());
+    // An error here would close the channel permanently.
+    Executor blocking = work -> ThreadStarts.soon(() -> offload.execute(work));
     blocking.execute(
         () -> {
           ResolutionResult result =

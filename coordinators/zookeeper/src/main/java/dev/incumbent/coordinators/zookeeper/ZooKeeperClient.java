@@ -147,22 +147,21 @@ final class ZooKeeperClient implements AutoCloseable {
   /** On a thread of its own: the old session takes its time to end. */
   private void renew() {
     if (renewing.compareAndSet(false, true)) {
-      Daemon.thread(
-              "incumbent-zookeeper-session",
-              () -> {
-                try {
-                  curator.reset();
-                } catch (Exception e) {
-                  LOG.log(Level.DEBUG, "could not open a new session; retrying", e);
-                } finally {
-                  lostNanos = System.nanoTime();
-                  renewing.set(false);
-                  if (closed) {
-                    curator.close();
-                  }
-                }
-              })
-          .start();
+      Daemon.start(
+          "incumbent-zookeeper-session",
+          () -> {
+            try {
+              curator.reset();
+            } catch (Exception e) {
+              LOG.log(Level.DEBUG, "could not open a new session; retrying", e);
+            } finally {
+              lostNanos = System.nanoTime();
+              renewing.set(false);
+              if (closed) {
+                curator.close();
+              }
+            }
+          });
     }
   }
 
@@ -171,7 +170,7 @@ final class ZooKeeperClient implements AutoCloseable {
   public void close() {
     if (!closed) {
       closed = true;
-      Daemon.thread("incumbent-zookeeper-close", curator::close).start();
+      Daemon.startOrRun("incumbent-zookeeper-close", curator::close);
     }
   }
 }

@@ -58,8 +58,8 @@ public final class CommandAction implements FencingAction {
     }
     Process process = builder.start();
     process.getOutputStream().close();
-    LastLine output = LastLine.of(process.getInputStream(), command.get(0));
     try {
+      LastLine output = LastLine.of(process.getInputStream(), command.get(0));
       long left = target.remaining().get().toNanos();
       if (!process.waitFor(left, TimeUnit.NANOSECONDS)) {
         throw new IOException("it did not exit within " + left / 1_000_000 + " ms");

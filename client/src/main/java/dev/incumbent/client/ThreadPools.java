@@ -1,0 +1,110 @@
+package dev.incumbent.client;
+
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.RunnableScheduledFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Executors that keep a task for which no thread can be started, and run it once {@link
+ * ThreadStarts} has started one. The JDK's executors throw, and then lose or strand the task.
+ */
+final class ThreadPools {
+  private ThreadPools() {}
+
+  static final class Pool extends ThreadPoolExecutor {
+    private final Runnable start = this::startThreads;
+
+    Pool(int size, Duration idle, BlockingQueue<Runnable> queue, ThreadFactory threads) {
+      super(size, size, idle.toNanos(), TimeUnit.NANOSECONDS, queue, threads);
+      allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      if (isShutdown() || !getQueue().offer(task) || (isShutdown() && remove(task))) {
+        getRejectedExecutionHandler().rejectedExecution(task, this);
+      } else if (!ThreadStarts.tries(this::prestartCoreThread)) {
+        ThreadStarts.soon(start);
+      }
+    }
+
+    /** One for each waiting task, because an earlier task may block. */
+    private void startThreads() {
+      int missing = getQueue().size();
+      while (missing > 0 && prestartCoreThread()) {
+        missing--;
+      }
+    }
+  }
+
+  static final class Timer extends ScheduledThreadPoolExecutor {
+    /** The JDK queues a task before it starts the thread, so only the task's future is lost. */
+    private static final ThreadLocal<ScheduledFuture<?>> QUEUED = new ThreadLocal<>();
+
+    private final Runnable start = this::prestartCoreThread;
+
+    Timer(ThreadFactory threads) {
+      super(1, threads, new DiscardPolicy());
+      setRemoveOnCancelPolicy(true);
+    }
+
+    @Override
+    protected <V> RunnableScheduledFuture<V> decorateTask(
+        Runnable work, RunnableScheduledFuture<V> task) {
+      QUEUED.set(task);
+      return task;
+    }
+
+    @Override
+    protected <V> RunnableScheduledFuture<V> decorateTask(
+        Callable<V> work, RunnableScheduledFuture<V> task) {
+      QUEUED.set(task);
+      return task;
+    }
+
+    @Override
+    public ScheduledFuture<?> schedule(Runnable work, long delay, TimeUnit unit) {
+      return queue(() -> super.schedule(work, delay, unit));
+    }
+
+    @Override
+    public <V> ScheduledFuture<V> schedule(Callable<V> work, long delay, TimeUnit unit) {
+      return queue(() -> super.schedule(work, delay, unit));
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleAtFixedRate(
+        Runnable work, long first, long period, TimeUnit unit) {
+      return queue(() -> super.scheduleAtFixedRate(work, first, period, unit));
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(
+        Runnable work, long first, long delay, TimeUnit unit) {
+      return queue(() -> super.scheduleWithFixedDelay(work, first, delay, unit));
+    }
+
+    @SuppressWarnings("unchecked") // QUEUED holds the future that this call would have returned.
+    private <F extends ScheduledFuture<?>> F queue(Supplier<F> schedule) {
+      try {
+        return schedule.get();
+      } catch (OutOfMemoryError e) {
+        ScheduledFuture<?> task = QUEUED.get();
+        if (task == null) {
+          throw e;
+        }
+        ThreadStarts.soon(start);
+        return (F) task;
+      } finally {
+        QUEUED.remove();
+      }
+    }
+  }
+}
