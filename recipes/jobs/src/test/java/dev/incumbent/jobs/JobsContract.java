@@ -2,11 +2,15 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.spi.ClientConfig;
@@ -26,8 +30,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -171,6 +178,62 @@ abstract class JobsContract {
         // That is the point.
       }
     }
+  }
+
+  private Leadership leadShard(FencedDataSource database) throws SQLException {
+    database.create();
+    LeadOptions options = LeadOptions.defaults().fencedBy(database.fence());
+    coordinator.connect().lead("shard", options, leadership -> leadership.stopSignal().await());
+    return coordinator.awaitLeadership("shard");
+  }
+
+  @Test
+  void j2_aReplacedJobCannotWriteUnderANestedLeadership() throws Exception {
+    FencedDataSource database = database();
+    Jobs jobs = replica("a", database, it -> it);
+    Leadership shard = leadShard(database);
+    Callable<Boolean> write =
+        () -> {
+          write(database, "nested");
+          return true;
+        };
+    CompletableFuture<Throwable> rejection = new CompletableFuture<>();
+    jobs.schedule(
+        DAILY.maxAttempts(1),
+        run -> {
+          shard.call(write);
+          Runnable wake = coordinator.pause(run.leadership().election().value());
+          rejection.complete(catchThrowable(() -> shard.call(write)));
+          wake.run();
+        });
+
+    setClock(day(1));
+
+    assertThat(rejection)
+        .succeedsWithin(Duration.ofMinutes(1))
+        .isInstanceOf(StaleTokenException.class);
+    assertThat(effects()).containsExactly("nested");
+  }
+
+  String stateOfNestedQueryAtTimeout(String query) throws Exception {
+    FencedDataSource database = database();
+    Jobs jobs = replica("a", database, it -> it);
+    Leadership shard = leadShard(database);
+    CompletableFuture<String> state = new CompletableFuture<>();
+    Callable<Boolean> hang =
+        () -> {
+          try (var connection = database.getConnection();
+              var statement = connection.createStatement()) {
+            return statement.execute(query);
+          } catch (SQLException e) {
+            return state.complete(e.getSQLState());
+          }
+        };
+    jobs.schedule(DAILY.timeout(Duration.ofSeconds(3)).maxAttempts(1), run -> shard.call(hang));
+
+    setClock(day(1));
+
+    return state.get(1, TimeUnit.MINUTES);
   }
 
   @Test

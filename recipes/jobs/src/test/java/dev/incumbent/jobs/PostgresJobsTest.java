@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
-import dev.incumbent.LeadOptions;
-import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.spi.ClientConfig;
@@ -21,7 +19,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -376,31 +373,7 @@ class PostgresJobsTest extends JobControlContract {
 
   @Test
   void aTimeoutCancelsAStatementUnderANestedLeadership() throws Exception {
-    FencedDataSource database = database();
-    Jobs jobs = replica("a", database, it -> it);
-    database.create();
-    coordinator
-        .connect()
-        .lead(
-            "shard",
-            LeadOptions.defaults().fencedBy(database.fence()),
-            leadership -> leadership.stopSignal().await());
-    Leadership shard = coordinator.awaitLeadership("shard");
-    CompletableFuture<String> state = new CompletableFuture<>();
-    Callable<Boolean> hang =
-        () -> {
-          try (var connection = database.getConnection();
-              var statement = connection.createStatement()) {
-            return statement.execute("SELECT pg_sleep(3600)");
-          } catch (SQLException e) {
-            return state.complete(e.getSQLState());
-          }
-        };
-    jobs.schedule(DAILY.timeout(Duration.ofSeconds(3)).maxAttempts(1), run -> shard.call(hang));
-
-    setClock(day(1));
-
-    assertThat(state).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("57014");
+    assertThat(stateOfNestedQueryAtTimeout("SELECT pg_sleep(3600)")).isEqualTo("57014");
   }
 
   @Test
