@@ -165,6 +165,8 @@ final class WatchedConnection extends FailoverWatch.Waiter {
       if (cause instanceof SQLException e && servers.canFailOver()) {
         if (SqlStates.isConnectionLost(e)) {
           servers.forget(driver());
+          physical = null;
+          server = null;
           // Some pools do not look at errors, and would lend it again.
           boolean unused = ApplicationPool.evict(connection);
         } else if (SqlStates.isReadOnly(e)

@@ -223,12 +223,9 @@ public final class ApplicationPool {
     }
   }
 
-  private static boolean isReturned(Object wrapper) {
-    try {
-      return ((Connection) wrapper).unwrap(Connection.class) == null;
-    } catch (SQLException e) {
-      return true;
-    }
+  private static boolean isReturned(Object wrapper) throws SQLException {
+    Object raw = call(wrapper, "getHandler.rawConnection");
+    return OptionalTypes.read(wrapper, "wrappedConnection").filter(it -> it != raw).isPresent();
   }
 
   /**

@@ -145,7 +145,7 @@ public final class DriverConnections {
     if (physical != connection) {
       quietly(() -> closeEmbedded(physical));
     }
-    if (!evicted && physical != connection) {
+    if (!evicted && isClosed(physical) && !isUnpooled(connection)) {
       // Other pools learn from an error that the connection is dead.
       quietly(() -> connection.createStatement().execute("SELECT 1"));
     }
@@ -163,12 +163,24 @@ public final class DriverConnections {
 
   /** MariaDB's own pool would take the connection back if it were closed instead of its client. */
   private static void closeDriver(Connection physical) throws Exception {
+    if (!isUnpooled(physical) && isClosed(physical)) {
+      // PostgreSQL's driver cannot be unwrapped once it is closed, so this may be a pool's wrapper.
+      return;
+    }
     if (!isOf(physical, MARIADB)) {
       physical.abort(Runnable::run);
     } else if (OptionalTypes.read(physical, "client").orElse(null) instanceof AutoCloseable it) {
       it.close();
     } else {
       physical.close();
+    }
+  }
+
+  private static boolean isClosed(Connection connection) {
+    try {
+      return connection.isClosed();
+    } catch (SQLException | RuntimeException e) {
+      return true;
     }
   }
 
