@@ -150,7 +150,7 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- CellGroup puts these before Agroal 3 on a cell's class path. -->
+          <!-- AgroalTwoLoader loads these instead of Agroal 3. -->
           <execution>
             <id>agroal-2</id>
             <phase>process-test-resources</phase>

@@ -5,12 +5,15 @@ import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.lab.servers.MysqlCommands;
 import dev.incumbent.lab.servers.Readiness;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A real MariaDB or MySQL server with its own data directory and port. {@link #stop} kills it;
@@ -32,6 +35,8 @@ public final class MysqlServer implements StoreServer {
       CREATE DATABASE IF NOT EXISTS elections;
       CREATE DATABASE IF NOT EXISTS nowhere;
       """;
+
+  private static final Map<Path, Path> TEMPLATES = new ConcurrentHashMap<>();
 
   private final MysqlCommands commands;
   private final String scheme;
@@ -78,9 +83,27 @@ public final class MysqlServer implements StoreServer {
     return new MysqlServer(program.path(), scheme, data, options);
   }
 
+  /** Copies a template data directory, because initializing one takes many seconds. */
   private void initializeData() throws Exception {
-    if (start(commands.initialize()).waitFor() != 0) {
-      throw new IllegalStateException("no data folder could be made: see " + DIRECTORY);
+    Path template = TEMPLATES.computeIfAbsent(commands.program(), MysqlServer::newTemplate);
+    run(List.of("cp", "-a", template.toString(), commands.data().toString()));
+    // MySQL keeps its UUID there, which must differ between servers.
+    Files.deleteIfExists(commands.data().resolve("auto.cnf"));
+  }
+
+  private static Path newTemplate(Path program) {
+    Path template = DIRECTORY.resolve("template-" + UUID.randomUUID());
+    try {
+      run(new MysqlCommands(program, template).initialize());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return template;
+  }
+
+  private static void run(List<String> command) throws IOException {
+    if (start(command).onExit().join().exitValue() != 0) {
+      throw new IllegalStateException(command + " failed: see " + DIRECTORY);
     }
   }
 

@@ -1,18 +1,20 @@
 package dev.incumbent.lab.database;
 
+import com.p6spy.engine.spy.P6DataSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import javax.sql.DataSource;
 import org.springframework.boot.jdbc.DatabaseDriver;
 
 /** One stack of the compatibility matrix. */
 record Cell(Pool pool, Wrapper wrapper, Driver driver, boolean tls) {
   enum Wrapper {
-    PLAIN("none", "", ""),
+    PLAIN("no wrapper", "", ""),
     P6SPY_DRIVER("P6Spy's driver", "p6spy:", ""),
     P6SPY_DATA_SOURCE("`P6DataSource`", "", ""),
     /** An empty list turns off the default plugins too, so the wrapper contacts only the server. */
-    AWS("AWS", "aws-wrapper:", "&wrapperPlugins=&enableTelemetry=false");
+    AWS("AWS wrapper", "aws-wrapper:", "&wrapperPlugins=&enableTelemetry=false");
 
     final String title;
     private final String prefix;
@@ -80,6 +82,10 @@ record Cell(Pool pool, Wrapper wrapper, Driver driver, boolean tls) {
             USER,
             Database.PASSWORD,
             wrapper.parameters);
+  }
+
+  DataSource wrap(DataSource source) {
+    return wrapper == Wrapper.P6SPY_DATA_SOURCE ? new P6DataSource(source) : source;
   }
 
   String driverClass() {

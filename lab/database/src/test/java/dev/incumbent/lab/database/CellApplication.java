@@ -3,7 +3,6 @@ package dev.incumbent.lab.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.p6spy.engine.spy.P6DataSource;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.CurrentLeadership;
@@ -15,8 +14,7 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.lab.database.Cell.Driver;
-import dev.incumbent.lab.database.Cell.Wrapper;
-import dev.incumbent.lab.harness.StdinCommands;
+import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,55 +26,46 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The process of one cell: a leader whose elections, claims and writes share one pool. It takes
- * commands on stdin, and answers each with a line that starts with {@link #ANSWER}.
+ * The application of one cell: a leader whose elections, claims and writes share one pool. It is
+ * public, and takes its commands as text, because Agroal 2's cells have their own class loader.
  */
-final class CellApplication {
-  static final String ANSWER = "answer: ";
-  static final String OK = "ok";
-
+public final class CellApplication implements ThrowingConsumer<String> {
   private static final String ELECTION = "relay";
+
+  /** Longer than the default, so that a busy machine ends no leadership. */
+  private static final Duration TTL = Duration.ofSeconds(15);
+
   private static final Duration PERIOD = Duration.ofMillis(500);
+
+  /** With {@code -Dremedies=false}, the cells that need one show it by failing. */
+  private static final boolean WITH_REMEDIES = !"false".equals(System.getProperty("remedies"));
 
   /** Stops the leader inside a transaction, after its write. */
   private record Hold(CompletableFuture<Leadership> reached, CompletableFuture<Void> released) {}
 
   private final Cell cell;
-  private final DataSource pool;
-  private final FencedDataSource database;
+  private final int port;
   private final AtomicLong commits = new AtomicLong();
-  private Incumbent incumbent;
+  private volatile DataSource plain;
+  private volatile DataSource pool;
+  private volatile FencedDataSource database;
+  private volatile Incumbent incumbent;
   private volatile Hold hold;
 
-  private CellApplication(Cell cell, int port) throws SQLException {
-    this.cell = cell;
-    DataSource plain = cell.pool().open(cell.url(port), cell.driverClass());
-    pool = cell.wrapper() == Wrapper.P6SPY_DATA_SOURCE ? new P6DataSource(plain) : plain;
-    database = FencedDataSource.of(pool);
+  public CellApplication(String name, int port) {
+    this.cell = Cell.named(name);
+    this.port = port;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    var application = new CellApplication(Cell.named(arguments[0]), Integer.parseInt(arguments[1]));
-    StdinCommands.read(command -> application.answer(command[0]));
-    Runtime.getRuntime().halt(0);
-  }
-
-  private void answer(String command) {
-    System.out.println(Instant.now() + " command: " + command);
-    try {
-      execute(command);
-      System.out.println(ANSWER + OK);
-    } catch (Exception | AssertionError e) {
-      e.printStackTrace();
-      System.out.println(ANSWER + e.toString().replaceAll("\\s+", " "));
-    }
-  }
-
-  private void execute(String command) throws Exception {
+  @Override
+  public void accept(String command) throws Exception {
     switch (command) {
       case "start" -> start();
       case "hold" -> {
@@ -91,11 +80,15 @@ final class CellApplication {
         incumbent.close();
         borrow(Pool.SIZE);
       }
-      default -> throw StdinCommands.unknown(command);
+      case "stop" -> stop();
+      default -> throw new IllegalArgumentException("unknown command " + command);
     }
   }
 
   private void start() throws SQLException {
+    plain = cell.pool().open(cell.url(port), cell.driverClass(), WITH_REMEDIES);
+    pool = cell.wrap(plain);
+    database = FencedDataSource.of(pool);
     JdbcTemplate jdbc = new JdbcTemplate(pool);
     String cipher =
         cell.driver() == Driver.POSTGRESQL
@@ -105,7 +98,7 @@ final class CellApplication {
     assertThat(encrypted).as("the connection uses TLS").isEqualTo(cell.tls());
     jdbc.execute("CREATE TABLE entry (token BIGINT)");
     database.create();
-    incumbent = Incumbent.connect(pool);
+    incumbent = Incumbent.connect(pool, ClientConfig.of(cell.name()).withTtl(TTL));
     incumbent.lead(
         ELECTION, LeadOptions.defaults().fencedBy(database.fence()).fastFailover(), this::work);
   }
@@ -117,25 +110,47 @@ final class CellApplication {
   }
 
   private void work(Leadership leadership) throws InterruptedException {
+    var transactions = new TransactionTemplate(new DataSourceTransactionManager(database));
     while (!leadership.stopSignal().await(PERIOD)) {
-      try (Connection connection = database.getConnection()) {
-        connection.setAutoCommit(false);
-        try {
-          insert(connection, leadership.token().value());
-          Hold current = hold;
-          if (current != null && current.reached().complete(leadership)) {
-            current.released().join();
-          }
-          connection.commit();
-          commits.incrementAndGet();
-        } catch (SQLException | RuntimeException e) {
-          System.out.println(Instant.now() + " the write failed: " + e);
-          connection.rollback();
-        }
-      } catch (SQLException | RuntimeException e) {
-        System.out.println(Instant.now() + " the connection failed: " + e);
+      try {
+        transactions.executeWithoutResult(status -> writeAndHold(leadership));
+        commits.incrementAndGet();
+      } catch (StaleTokenException e) {
+        throw e;
+      } catch (RuntimeException e) {
+        System.out.println(
+            Instant.now()
+                + " "
+                + cell.name()
+                + " could not write: "
+                + e
+                + ", from "
+                + e.getCause());
       }
     }
+  }
+
+  private void writeAndHold(Leadership leadership) {
+    write(leadership);
+    Hold current = hold;
+    if (current != null && current.reached().complete(leadership)) {
+      current.released().join();
+    }
+  }
+
+  private int write(Leadership leadership) {
+    return new JdbcTemplate(database)
+        .update("INSERT INTO entry VALUES (?)", leadership.token().value());
+  }
+
+  private void stop() throws Exception {
+    if (hold != null) {
+      hold.released().complete(null);
+    }
+    if (incumbent != null) {
+      incumbent.close();
+    }
+    Pool.close(plain);
   }
 
   /** A successor claims the fence while the leader, whose lease is valid, is in a transaction. */
@@ -147,11 +162,7 @@ final class CellApplication {
             new Claim(
                 stale.space(), new FencingToken(token + 1), new GrantId(1, 1), stale::remaining));
 
-    assertThatThrownBy(
-            () ->
-                CurrentLeadership.call(
-                    stale,
-                    () -> new JdbcTemplate(database).update("INSERT INTO entry VALUES (?)", token)))
+    assertThatThrownBy(() -> CurrentLeadership.call(stale, () -> write(stale)))
         .isInstanceOf(StaleTokenException.class);
     hold.released().complete(null);
     awaitWork();
@@ -176,18 +187,19 @@ final class CellApplication {
         Connection connection = pool.getConnection();
         borrowed.add(connection);
         assertThat(connection.getAutoCommit()).as("autocommit").isTrue();
-        insert(connection, 0);
+        insert(connection);
       }
+    } catch (SQLException e) {
+      throw new SQLException("after borrowing " + borrowed.size() + " of " + count + ": " + e, e);
     } finally {
-      System.out.println("borrowed " + borrowed.size() + " of " + count);
       borrowed.forEach(JdbcUtils::closeConnection);
     }
   }
 
   /** Has no query timeout, because the driver would send {@code KILL} for it. */
-  private static void insert(Connection connection, long token) throws SQLException {
+  private static void insert(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.executeUpdate("INSERT INTO entry VALUES (" + token + ")");
+      statement.executeUpdate("INSERT INTO entry VALUES (0)");
     }
   }
 }

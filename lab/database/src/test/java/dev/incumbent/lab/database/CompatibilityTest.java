@@ -3,6 +3,9 @@ package dev.incumbent.lab.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import com.p6spy.engine.spy.appender.Slf4JLogger;
 import dev.incumbent.lab.database.Cell.Driver;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,16 +19,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the contract on all cells together, or on those whose name the property {@code cells} finds.
  */
 @Tag("pools")
 class CompatibilityTest {
+  /** P6Spy would write every statement to a file, and Logback's default level is DEBUG. */
+  @BeforeAll
+  static void logOnlyWarnings() {
+    System.setProperty("p6spy.config.appender", Slf4JLogger.class.getName());
+    ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
+  }
+
   @TestFactory
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   Stream<DynamicTest> everyStackKeepsTheContract() throws Exception {

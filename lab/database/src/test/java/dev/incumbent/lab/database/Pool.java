@@ -10,33 +10,51 @@ import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
+import org.apache.tomcat.jdbc.pool.DataSourceProxy;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The pools of the matrix, with the settings that Spring Boot or Quarkus gives them. */
+/**
+ * The pools of the matrix. They validate connections as Spring Boot or Quarkus makes them, and wait
+ * for one at least as long as HikariCP.
+ */
 enum Pool {
-  HIKARI("HikariCP"),
-  AGROAL_2("Agroal 2"),
-  AGROAL_3("Agroal 3"),
-  DBCP("DBCP 2"),
-  TOMCAT("Tomcat"),
-  NONE("none");
+  HIKARI("HikariCP", ""),
+  AGROAL_2("Agroal 2", ""),
+  AGROAL_3("Agroal 3", ""),
+  DBCP("DBCP 2", "validationQueryTimeout"),
+  TOMCAT("Tomcat", "validationQueryTimeout"),
+  NONE("no pool", "");
 
   static final int SIZE = 10;
 
+  private static final int VALIDATION_SECONDS = 3;
+
   final String title;
 
-  Pool(String title) {
+  /** The setting without which the pool fails the contract, if there is one. */
+  final String remedy;
+
+  Pool(String title, String remedy) {
     this.title = title;
+    this.remedy = remedy;
   }
 
-  DataSource open(String url, String driverClass) throws SQLException {
+  DataSource open(String url, String driverClass, boolean withRemedy) throws SQLException {
     return switch (this) {
       case HIKARI -> hikari(url);
       case AGROAL_2, AGROAL_3 -> agroal(url, driverClass);
-      case DBCP -> dbcp(url);
-      case TOMCAT -> tomcat(url, driverClass);
+      case DBCP -> dbcp(url, withRemedy);
+      case TOMCAT -> tomcat(url, driverClass, withRemedy);
       case NONE -> new DriverManagerDataSource(url);
     };
+  }
+
+  static void close(DataSource pool) throws Exception {
+    if (pool instanceof AutoCloseable closeable) {
+      closeable.close();
+    } else if (pool instanceof DataSourceProxy tomcat) {
+      tomcat.close(true);
+    }
   }
 
   private static DataSource hikari(String url) {
@@ -56,7 +74,7 @@ enum Pool {
     settings
         .connectionPoolConfiguration()
         .maxSize(SIZE)
-        .acquisitionTimeout(Duration.ofSeconds(5))
+        .acquisitionTimeout(Duration.ofSeconds(30))
         .validationTimeout(Duration.ofMinutes(2))
         .connectionValidator(ConnectionValidator.defaultValidator())
         .exceptionSorter(
@@ -69,14 +87,18 @@ enum Pool {
     return AgroalDataSource.from(settings);
   }
 
-  private static DataSource dbcp(String url) {
+  private static DataSource dbcp(String url, boolean withRemedy) {
     BasicDataSource pool = new BasicDataSource();
     pool.setUrl(url);
     pool.setMaxTotal(SIZE);
+    pool.setMaxIdle(SIZE);
+    if (withRemedy) {
+      pool.setValidationQueryTimeout(Duration.ofSeconds(VALIDATION_SECONDS));
+    }
     return pool;
   }
 
-  private static DataSource tomcat(String url, String driverClass) {
+  private static DataSource tomcat(String url, String driverClass, boolean withRemedy) {
     var pool = new org.apache.tomcat.jdbc.pool.DataSource();
     pool.setUrl(url);
     pool.setDriverClassName(driverClass);
@@ -84,6 +106,9 @@ enum Pool {
     pool.setMaxIdle(SIZE);
     pool.setTestOnBorrow(true);
     pool.setValidationQuery(url.contains("postgresql:") ? "SELECT 1" : "/* ping */ SELECT 1");
+    if (withRemedy) {
+      pool.setValidationQueryTimeout(VALIDATION_SECONDS);
+    }
     return pool;
   }
 }

@@ -133,7 +133,7 @@ final class Postgres extends Database {
 
   @Override
   String bulkInsert() {
-    return "INSERT INTO ledger (work) SELECT 'import' FROM generate_series(1, 1000000)";
+    return "INSERT INTO ledger (token) SELECT generate_series(1, 1000000)";
   }
 
   /** The server panics and closes all connections if the write needs a new WAL segment. */

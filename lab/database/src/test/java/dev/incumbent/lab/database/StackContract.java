@@ -26,12 +26,12 @@ final class StackContract {
     Path directory = Files.createDirectories(parent.resolve(driver.title)).toAbsolutePath();
     Database database = startWithTls(driver, directory);
     try (Network network = new Network(database.primary().port());
-        CellGroup group = new CellGroup(directory)) {
+        CellGroup group = new CellGroup(driver, directory)) {
       database.createUser(Cell.USER);
       database.replicate();
       for (Cell cell : cells) {
         database.createSchema(cell.name(), Cell.USER);
-        group.launch(cell, network.newAddress().port());
+        group.launch(cell, network.newAddress());
       }
       new StackContract(database, network, group).run();
       return group.failures();
@@ -96,7 +96,7 @@ final class StackContract {
   }
 
   /** The borrowing also leaves the pool full of idle connections for the next fault. */
-  private void requireRecovery(String step) throws InterruptedException {
+  private void requireRecovery(String step) throws Exception {
     cells.require(step, "resume");
     cells.require(step, "borrow");
     requireNoHarm(step);
@@ -108,7 +108,7 @@ final class StackContract {
     }
   }
 
-  private static Database startWithTls(Driver driver, Path directory) throws Exception {
+  static Database startWithTls(Driver driver, Path directory) throws Exception {
     String key = directory.resolve("server.key").toString();
     String certificate = directory.resolve("server.crt").toString();
     Shell.run(
@@ -127,7 +127,12 @@ final class StackContract {
         "-out",
         certificate);
     Disks disks = new Disks(directory, false);
-    String[] options = {"--ssl-key=" + key, "--ssl-cert=" + certificate, "--max-connections=400"};
+    String[] options = {
+      "--ssl-key=" + key,
+      "--ssl-cert=" + certificate,
+      "--max-connections=400",
+      "--connect-timeout=60"
+    };
     return switch (driver) {
       case POSTGRESQL ->
           new Postgres(

@@ -1,0 +1,81 @@
+package dev.incumbent.lab.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.lab.database.Cell.Driver;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The fence warns of exactly the settings that the manual's table requires. */
+@Tag("pools")
+@Isolated
+class StartupWarningTest {
+  @ParameterizedTest
+  @EnumSource
+  void warnsOnlyIfTheRemedyIsMissing(Driver driver) throws Exception {
+    CompatibilityTest.logOnlyWarnings();
+    Path directory =
+        Files.createTempDirectory(Files.createDirectories(Path.of("target")), "warnings-");
+    Database database = StackContract.startWithTls(driver, directory.toAbsolutePath());
+    try {
+      database.createUser(Cell.USER);
+      for (Cell cell : Cell.all()) {
+        // Agroal 2 needs its own class loader, and no remedy.
+        if (cell.driver() == driver && cell.pool() != Pool.AGROAL_2) {
+          database.createSchema(cell.name(), Cell.USER);
+          check(cell, database.primary().port());
+        }
+      }
+    } finally {
+      database.close();
+    }
+  }
+
+  private static void check(Cell cell, int port) throws Exception {
+    assertThat(warnings(cell, port, true)).as(cell.name()).isEmpty();
+    if (!cell.pool().remedy.isEmpty()) {
+      assertThat(warnings(cell, port, false))
+          .as(cell.name())
+          .singleElement()
+          .asString()
+          .contains(cell.pool().remedy);
+    }
+  }
+
+  private static List<String> warnings(Cell cell, int port, boolean withRemedy) throws Exception {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Thread starter = Thread.currentThread();
+    var handler =
+        new StreamHandler() {
+          @Override
+          public void publish(LogRecord record) {
+            // An earlier test's fence may still log on other threads.
+            if (record.getLevel() == Level.WARNING && Thread.currentThread() == starter) {
+              warnings.add(record.getMessage());
+            }
+          }
+        };
+    Logger log = Logger.getLogger("dev.incumbent.fence.jdbc");
+    log.addHandler(handler);
+    DataSource pool = cell.pool().open(cell.url(port), cell.driverClass(), withRemedy);
+    try {
+      FencedDataSource.of(cell.wrap(pool)).create();
+    } finally {
+      log.removeHandler(handler);
+      Pool.close(pool);
+    }
+    return warnings;
+  }
+}
