@@ -17,8 +17,11 @@ public interface SqlFence {
    * @param statements to be sent one by one, which is how they detect autocommit
    * @param abort to be sent after a failed check, up to the first error. Afterwards the transaction
    *     cannot commit any write
+   * @param abortPrepared replaces {@code abort} if its first statement fails, which it does if the
+   *     driver prepares it
    */
-  record Check(String dialect, List<String> statements, List<String> abort) {}
+  record Check(
+      String dialect, List<String> statements, List<String> abort, List<String> abortPrepared) {}
 
   /**
    * Returns the check for a leadership that has claimed this fence, if its database has one. Does
@@ -27,6 +30,12 @@ public interface SqlFence {
    * @param idleLimit ends an idle transaction whose session a claim could not terminate
    */
   Optional<Check> findCheck(Leadership leadership, Duration idleLimit);
+
+  /**
+   * Returns whose transactions the check's idle limit ends, and the remedy. Queries the database,
+   * and is empty if that fails.
+   */
+  Optional<String> findIdleLimitCause();
 
   /**
    * On PostgreSQL, returns the check as a query for a {@code MATERIALIZED} common table expression.

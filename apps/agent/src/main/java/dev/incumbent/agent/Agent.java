@@ -54,7 +54,10 @@ public final class Agent {
         agent
             .timer()
             .scheduleWithFixedDelay(Daemon.lasting(sweep), period, period, TimeUnit.NANOSECONDS);
-    server.start(new AgentRoutes(agent, candidacies, leaders).endpoints(), agent.output()::redact);
+    server.start(
+        new AgentRoutes(agent, candidacies, leaders).endpoints(),
+        agent.output()::redact,
+        why -> agent.reject("an application was rejected: " + why));
   }
 
   /** Asks all leaders to stop, and abandons those that have not confirmed within the grace. */

@@ -15,6 +15,7 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.output.Output;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -92,27 +93,29 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
 
   /** Adds a fence's SQL, if it has any, to the replies that carry this leadership. */
   synchronized void addSql(
-      String name, Fence fence, Leadership leadership, Optional<String> completion) {
+      String name, Fence fence, Leadership leadership, List<String> completion) {
     if (fence instanceof SqlFence database) {
       database
-          .findCheck(leadership, Duration.ofNanos(agent.timeoutNanos()))
+          .findCheck(leadership, Duration.ofNanos(remote.timeoutNanos()))
           .ifPresent(it -> sql.add(name, json(it, completion)));
+      agent.idleLimits().checkOnce(name, database, agent.workers());
     }
   }
 
-  private static JsonObject json(SqlFence.Check check, Optional<String> completion) {
-    JsonArray fence = new JsonArray();
-    check.statements().forEach(fence::add);
-    JsonArray complete = new JsonArray();
-    completion.ifPresent(complete::add);
-    JsonArray abort = new JsonArray();
-    check.abort().forEach(abort::add);
+  private static JsonObject json(SqlFence.Check check, List<String> completion) {
     JsonObject json = new JsonObject();
     json.addProperty("dialect", check.dialect());
-    json.add("fence", fence);
-    json.add("complete", complete);
-    json.add("abort", abort);
+    json.add("fence", array(check.statements()));
+    json.add("complete", array(completion));
+    json.add("abort", array(check.abort()));
+    json.add("abortPrepared", array(check.abortPrepared()));
     return json;
+  }
+
+  private static JsonArray array(List<String> statements) {
+    JsonArray array = new JsonArray();
+    statements.forEach(array::add);
+    return array;
   }
 
   /** Acts on a change of state, and returns the state. */
@@ -218,7 +221,7 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
     Runnable forget = () -> update(it -> it.confirm(token, WorkResult.NONE));
     if (request.allEffectsFenced()
         && !isRevoking
-        && remote.silenceNanos() >= agent.timings().ttl().toNanos()) {
+        && remote.silenceNanos() >= agent.ttlNanos(remote.timeoutNanos())) {
       // Under ON_SUSPICION this ends it immediately. If it fails, the lease still runs out.
       isRevoking = true;
       var unused =

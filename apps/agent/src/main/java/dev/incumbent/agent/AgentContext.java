@@ -4,6 +4,7 @@ import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
+import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -26,6 +27,7 @@ record AgentContext(
     Executor replies,
     Executor workers,
     AgentRejections rejections,
+    IdleLimits idleLimits,
     LongAdder grants,
     LongAdder losses) {
   private static final int THREADS = 16;
@@ -44,13 +46,26 @@ record AgentContext(
         Daemon.pool(THREADS, it -> Daemon.thread("incumbent-agent-reply", it)),
         Daemon.pool(THREADS, it -> Daemon.thread("incumbent-agent-worker", it)),
         rejections,
+        new IdleLimits(output),
         new LongAdder(),
         new LongAdder());
   }
 
-  /** The heartbeat timeout, which is also the longest validity: what one renewal earns. */
+  /** The heartbeat timeout, unless a job has a longer lease: what one renewal earns. */
   long timeoutNanos() {
     return timings.deadlineNanos(0);
+  }
+
+  /** The TTL of a lease whose renewals earn that validity. */
+  long ttlNanos(long validNanos) {
+    return (long) ((validNanos + timings.margin().toNanos()) / (1 - timings.clockRateBound()));
+  }
+
+  /** Reports and logs that an application's work runs nowhere. */
+  void reject(String cause) {
+    if (rejections.add("agent", cause)) {
+      output.warn(Secrets.mask(cause).replaceAll("\\p{Cc}+", " "));
+    }
   }
 
   /** The tolerance of the wall-clock check of S-7. */

@@ -7,6 +7,7 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.Jobs;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -35,6 +36,12 @@ public interface AgentFences {
     void close();
   }
 
-  /** Jobs, the fence that their leaders claim, and what removes its secrets from a message. */
-  record Database(Jobs jobs, Fence fence, UnaryOperator<String> redactor) {}
+  /**
+   * Jobs, the fence that their leaders claim, and what removes its secrets from a message.
+   *
+   * @param isExhaustedBy asks the database whether it is out of connections, and whether that many
+   *     runs are a notable part of them
+   */
+  record Database(
+      Jobs jobs, Fence fence, UnaryOperator<String> redactor, IntPredicate isExhaustedBy) {}
 }

@@ -2,18 +2,23 @@ package dev.incumbent.agent;
 
 import dev.incumbent.client.Daemon;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.fencing.Fence;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Keeps exactly those jobs of one database scheduled that have a live worker, each as its newest
@@ -24,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class AgentJobs {
   private static final long RETRY_SECONDS = 2;
   private static final long SHUTDOWN_MILLIS = 3_000;
+  private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final AgentContext agent;
   private final AgentFences.Database database;
@@ -32,20 +38,52 @@ final class AgentJobs {
   private final List<JobWorker> workers = new CopyOnWriteArrayList<>();
   private final Map<String, JobRequest> scheduled = new ConcurrentHashMap<>();
   private final AtomicBoolean isQueued = new AtomicBoolean();
+  private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_NANOS);
   private volatile Optional<String> problem = Optional.empty();
+  private volatile Set<String> contested = Set.of();
 
   AgentJobs(AgentContext agent, AgentFences.Database database) {
     this.agent = agent;
     this.database = database;
-    var unused =
-        agent
-            .coordinator()
-            .reportProblems(
-                () ->
-                    problem
-                        .map(it -> new WorkProblem(WorkProblem.Kind.CANNOT_START, "jobs", it))
-                        .stream()
-                        .toList());
+    var unused = agent.coordinator().reportProblems(this::problems);
+    // Also if no attempt fails, because only the agent's own claims find no connection.
+    var unusedCheck =
+        thread.scheduleWithFixedDelay(
+            Daemon.lasting(() -> checkConnections(0)), 1, 1, TimeUnit.SECONDS);
+  }
+
+  private List<WorkProblem> problems() {
+    return Stream.concat(
+            problem.stream().map(it -> new WorkProblem(Kind.CANNOT_START, "jobs", it)),
+            contested.stream()
+                .map(it -> new WorkProblem(Kind.CANNOT_START, "job/" + it, conflict(it))))
+        .toList();
+  }
+
+  private static String conflict(String job) {
+    return "workers describe the job '%s' differently, and only those like the newest get runs. Unless this is a rolling deployment, give each application's job its own name"
+        .formatted(job);
+  }
+
+  /**
+   * Returns a warning if the runs exhaust the database's connections, and logs it at intervals.
+   *
+   * @param ended further runs, which have just ended
+   */
+  Optional<String> checkConnections(int ended) {
+    int runs = ended + (int) workers.stream().filter(JobWorker::isRunning).count();
+    if (!database.isExhaustedBy().test(runs)) {
+      return Optional.empty();
+    }
+    String warning =
+        "The database is running out of connections during %d concurrent runs. Lower the agent's --max-concurrent-runs."
+            .formatted(runs);
+    long lastNanos = warnedNanos.get();
+    long nowNanos = System.nanoTime();
+    if (nowNanos - lastNanos >= WARNING_NANOS && warnedNanos.compareAndSet(lastNanos, nowNanos)) {
+      agent.output().warn(warning);
+    }
+    return Optional.of(warning);
   }
 
   void add(JobWorker worker) {
@@ -70,9 +108,11 @@ final class AgentJobs {
     return database.fence();
   }
 
-  /** Why the workers with this description get no runs. */
+  /** Why workers of this job get no runs. */
   Optional<String> findProblem(JobRequest job) {
-    return scheduled.containsKey(job.name()) ? Optional.empty() : problem;
+    return problem
+        .filter(it -> !scheduled.containsKey(job.name()))
+        .or(() -> Optional.of(job.name()).filter(contested::contains).map(AgentJobs::conflict));
   }
 
   private void reconcileIn(long seconds) {
@@ -84,7 +124,15 @@ final class AgentJobs {
   private void reconcile() {
     isQueued.set(false);
     Map<String, JobRequest> wanted = new HashMap<>();
-    workers.forEach(it -> wanted.put(it.job().name(), it.job()));
+    Set<String> differing = new HashSet<>();
+    for (JobWorker worker : workers) {
+      JobRequest older = wanted.put(worker.job().name(), worker.job());
+      boolean isNew = older != null && !older.equals(worker.job()) && differing.add(older.name());
+      if (isNew && !contested.contains(worker.job().name())) {
+        agent.output().warn(conflict(worker.job().name()));
+      }
+    }
+    contested = differing;
     for (JobRequest job : List.copyOf(scheduled.values())) {
       if (!wanted.remove(job.name(), job)) {
         database.jobs().unschedule(job.name());

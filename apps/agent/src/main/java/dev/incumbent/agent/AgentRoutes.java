@@ -59,10 +59,7 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     try {
       return ok(candidacies.campaign(request.get()).call(remote -> {}));
     } catch (IllegalArgumentException e) {
-      String cause = "a " + kind + " was rejected: " + e.getMessage();
-      if (agent.rejections().add("agent", cause)) {
-        agent.output().warn(Secrets.mask(cause).replaceAll("\\p{Cc}+", " "));
-      }
+      agent.reject("a " + kind + " was rejected: " + e.getMessage());
       throw e;
     }
   }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -62,8 +63,14 @@ public final class ApiServer implements AutoCloseable {
     server = bind.get();
   }
 
-  /** Starts answering. The redactor removes secrets from error messages. */
-  void start(List<Endpoint> endpoints, UnaryOperator<String> redactor) {
+  /**
+   * Starts answering.
+   *
+   * @param redactor removes secrets from error messages
+   * @param onUnauthorized receives the error of each POST that lacks the token
+   */
+  void start(
+      List<Endpoint> endpoints, UnaryOperator<String> redactor, Consumer<String> onUnauthorized) {
     List<Map.Entry<Pattern, Endpoint>> routes =
         endpoints.stream()
             .map(it -> Map.entry(Pattern.compile(it.path().replaceAll("\\{.*}", "([^/]+)")), it))
@@ -75,7 +82,15 @@ public final class ApiServer implements AutoCloseable {
           var unused =
               CompletableFuture.completedFuture(body)
                   .thenCompose(it -> route(routes, exchange, it))
-                  .exceptionally(failure -> errorOf(failure).page(redactor))
+                  .exceptionally(
+                      failure -> {
+                        ApiException error = errorOf(failure);
+                        HttpPage page = error.page(redactor);
+                        if (page.status() == 401 && exchange.getRequestMethod().equals("POST")) {
+                          onUnauthorized.accept(String.valueOf(error.getMessage()));
+                        }
+                        return page;
+                      })
                   .thenAccept(page -> send(exchange, page));
         });
     server.setExecutor(threads);

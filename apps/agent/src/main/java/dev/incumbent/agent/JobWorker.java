@@ -6,7 +6,9 @@ import dev.incumbent.agent.RemoteCandidacy.Reason;
 import dev.incumbent.agent.RemoteCandidacy.State;
 import dev.incumbent.agent.RemoteCandidacy.WorkResult;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.JobRun;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,8 @@ final class JobWorker extends AgentCandidacy {
 
   private final AgentJobs jobs;
   private JsonObject run = new JsonObject();
+  private long assignedNanos;
+  private volatile Optional<String> advice = Optional.empty();
 
   JobWorker(AgentContext agent, CampaignRequest request, AgentJobs jobs) {
     super(agent, request);
@@ -48,7 +52,7 @@ final class JobWorker extends AgentCandidacy {
 
   @Override
   Optional<String> findOwnProblem() {
-    return jobs.findProblem(job());
+    return jobs.findProblem(job()).or(() -> advice);
   }
 
   @Override
@@ -74,7 +78,9 @@ final class JobWorker extends AgentCandidacy {
   }
 
   /** Lets replies carry the leadership, together with its attempt. */
-  synchronized void assign(JobRun attempt, Optional<String> completion) {
+  synchronized void assign(JobRun attempt, List<String> completion) {
+    assignedNanos = System.nanoTime();
+    advice = Optional.empty();
     run = new JsonObject();
     run.addProperty("job", attempt.job());
     run.addProperty("scheduledFor", attempt.scheduledFor().toString());
@@ -84,6 +90,43 @@ final class JobWorker extends AgentCandidacy {
     run.addProperty("manual", attempt.isManual());
     addSql(job().database(), jobs.fence(), attempt.leadership(), completion);
     update(RemoteCandidacy::reveal);
+  }
+
+  /** Whether it has an attempt. */
+  boolean isRunning() {
+    State state = refresh();
+    return state == State.LEADING || state == State.STOPPING;
+  }
+
+  synchronized Optional<String> findLoss() {
+    if (remote.wasSilent()) {
+      return Optional.of(
+          "The worker %s lost its lease of %d s, because it sent no heartbeat. Its process died or was blocked, probably by synchronous code on the event loop or a call that holds the GIL."
+              .formatted(candidate, Math.round(agent.ttlNanos(remote.timeoutNanos()) / 1e9)));
+    }
+    return remote
+        .findReason()
+        .filter(Reason.LEASE_LOST::equals)
+        .map(
+            it ->
+                "The agent of "
+                    + candidate
+                    + " lost its lease, probably because it or the coordinator stalled.");
+  }
+
+  /** Adds what the agent knows about the cause of an error. It waits for the database. */
+  String explain(String error) {
+    Optional<String> found = jobs.checkConnections(1);
+    if (found.isEmpty() && mayHaveIdled() && jobs.fence() instanceof SqlFence fence) {
+      found = agent.idleLimits().check(job().database(), fence);
+    }
+    advice = found;
+    return found.map(it -> error + " (" + it + ")").orElse(error);
+  }
+
+  /** The limit was set at the start, when the lease may have been a renewal shorter. */
+  private synchronized boolean mayHaveIdled() {
+    return System.nanoTime() - assignedNanos > remote.timeoutNanos() * 3 / 4;
   }
 
   /** Asks the attempt to stop, and abandons it unless the worker confirms within the grace. */

@@ -66,7 +66,9 @@ final class RemoteCandidacy {
       State state, Optional<Reason> reason, Optional<Leadership> leadership, long validNanos) {}
 
   private final MonotonicClock clock;
-  private final long timeoutNanos;
+  private final long minTimeoutNanos;
+  private long leaseNanos;
+  private long gapNanos;
   private long heartbeatNanos;
   private long validCallNanos;
   private long reportedToken;
@@ -80,11 +82,12 @@ final class RemoteCandidacy {
   private @Nullable Reason end;
 
   /**
-   * @param timeoutNanos how long one call keeps the candidacy alive
+   * @param minTimeoutNanos how long one call keeps the candidacy alive, unless it holds a
+   *     leadership with a longer lease
    */
-  RemoteCandidacy(MonotonicClock clock, long timeoutNanos) {
+  RemoteCandidacy(MonotonicClock clock, long minTimeoutNanos) {
     this.clock = clock;
-    this.timeoutNanos = timeoutNanos;
+    this.minTimeoutNanos = minTimeoutNanos;
     heartbeatNanos = clock.nanos();
     validCallNanos = heartbeatNanos;
   }
@@ -95,6 +98,8 @@ final class RemoteCandidacy {
       return CompletableFuture.completedFuture(WorkResult.NONE);
     }
     held = leadership;
+    leaseNanos = leadership.remaining().toNanos();
+    gapNanos = 0;
     work = new CompletableFuture<>();
     return work;
   }
@@ -122,6 +127,7 @@ final class RemoteCandidacy {
     check();
     heartbeatNanos = clock.nanos();
     if (end == null) {
+      gapNanos = held == null ? gapNanos : heartbeatNanos - validCallNanos;
       validCallNanos = heartbeatNanos;
     }
     fetched.complete(true);
@@ -142,9 +148,19 @@ final class RemoteCandidacy {
     return stopping == null ? State.LEADING : State.STOPPING;
   }
 
-  /** How long a long poll that has just arrived may wait. */
+  /**
+   * The heartbeat timeout, which is also the longest validity. It follows the longest validity that
+   * the leadership has had, because the coordinator may have granted a shorter lease than a job
+   * asked for. It never shrinks during a leadership.
+   */
+  long timeoutNanos() {
+    return Math.max(minTimeoutNanos, leaseNanos);
+  }
+
+  /** How long a long poll may wait. A longer lease is kept in reserve for the application. */
   long maxWaitNanos() {
-    return Math.min(timeoutNanos, held == null ? timeoutNanos : held.remaining().toNanos()) / 3;
+    return Math.min(minTimeoutNanos, held == null ? minTimeoutNanos : held.remaining().toNanos())
+        / 3;
   }
 
   /** Builds a reply. From here on, the application may be working under the leadership in it. */
@@ -159,7 +175,7 @@ final class RemoteCandidacy {
     long validNanos = 0;
     if (held != null && state != State.LOST) {
       reportedToken = held.token().value();
-      validNanos = Math.min(timeoutNanos, waitedNanos + leftNanos);
+      validNanos = Math.min(timeoutNanos(), waitedNanos + leftNanos);
     }
     return new Status(state, findReason(), Optional.ofNullable(held), validNanos);
   }
@@ -240,9 +256,17 @@ final class RemoteCandidacy {
     return clock.nanos() - validCallNanos;
   }
 
+  /**
+   * Whether the newest leadership ended because the application did not call. The application's
+   * validity ends before the timeout does, so it can be the first to report that.
+   */
+  boolean wasSilent() {
+    return end == Reason.NO_HEARTBEAT || (held == null && gapNanos > timeoutNanos() * 2 / 3);
+  }
+
   /** Whether the application has stopped calling for so long that it no longer expects a reply. */
   boolean isForgotten() {
-    return end != null && held == null && clock.nanos() - heartbeatNanos > 3 * timeoutNanos;
+    return end != null && held == null && clock.nanos() - heartbeatNanos > 3 * minTimeoutNanos;
   }
 
   private void check() {
@@ -254,9 +278,10 @@ final class RemoteCandidacy {
       }
     }
     if (held != null) {
+      leaseNanos = Math.max(leaseNanos, held.remaining().toNanos());
       held.stopSignal().cause().map(RemoteCandidacy::reasonOf).ifPresent(this::stop);
     }
-    if (clock.nanos() - heartbeatNanos >= timeoutNanos) {
+    if (clock.nanos() - heartbeatNanos >= (held == null ? minTimeoutNanos : timeoutNanos())) {
       end(Reason.NO_HEARTBEAT);
     }
     if (!fetched.isDone() && clock.nanos() - announcedNanos >= FETCH_NANOS) {

@@ -94,7 +94,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
     CompletionStage<WorkResult> work = take(leadership);
     List<String> names = request().fences();
     for (int i = 0; i < names.size(); i++) {
-      addSql(names.get(i), fences.orElseThrow().opened(i), leadership, Optional.empty());
+      addSql(names.get(i), fences.orElseThrow().opened(i), leadership, List.of());
     }
     if (request().announce()) {
       var unused = announce().thenRun(remote::reveal);

@@ -36,7 +36,7 @@ final class WorkerTask implements RemoteTask {
   }
 
   @Override
-  public void start(JobRun run, Optional<String> completion) {
+  public void start(JobRun run, List<String> completion) {
     reserved.orElseThrow().worker().assign(run, completion);
   }
 
@@ -44,11 +44,21 @@ final class WorkerTask implements RemoteTask {
   public void run(JobRun run) throws Exception {
     JobWorker.Offer offer = reserved.orElseThrow();
     WorkResult result = offer.work().get();
+    JobWorker worker = offer.worker();
+    if (result.error().isPresent()) {
+      boolean isInterruption = worker.isShuttingDown();
+      String error = result.error().get();
+      throw new WorkerException(isInterruption ? error : worker.explain(error), isInterruption);
+    }
     if (!result.returned()) {
       throw new WorkerException(
-          result.error().orElse("The attempt on " + offer.worker().candidate + " was interrupted."),
-          result.error().isEmpty() || offer.worker().isShuttingDown());
+          findLoss().orElse("The attempt on " + worker.candidate + " was interrupted."), true);
     }
+  }
+
+  @Override
+  public Optional<String> findLoss() {
+    return reserved.flatMap(it -> it.worker().findLoss());
   }
 
   @Override

@@ -23,11 +23,12 @@ class RemoteCandidacyTest {
   private static final long TIMEOUT = 900;
 
   private long now = -500;
+  private long lease = TIMEOUT;
   private RemoteCandidacy remote = new RemoteCandidacy(() -> now, TIMEOUT);
 
   /** A leadership whose lease the test moves. */
   private final class Grant {
-    long deadline = now + TIMEOUT;
+    long deadline = now + lease;
     Optional<Cause> cause = Optional.empty();
     boolean isGivenUp;
     final CompletableFuture<?> released;
@@ -76,6 +77,43 @@ class RemoteCandidacyTest {
   }
 
   @Test
+  void theTimeoutFollowsALongerLeaseAndLongPollsDoNot() {
+    lease = 3 * TIMEOUT;
+    Grant grant = lead(1);
+    grant.deadline = now + 4 * TIMEOUT;
+    assertThat(call().validNanos()).isEqualTo(4 * TIMEOUT);
+    assertThat(remote.maxWaitNanos()).isEqualTo(TIMEOUT / 3);
+
+    now += 4 * TIMEOUT - 1;
+    grant.deadline = now + TIMEOUT;
+    assertThat(remote.state()).isEqualTo(State.LEADING);
+    now++;
+    assertLost(Reason.NO_HEARTBEAT);
+    assertThat(remote.wasSilent()).isTrue();
+    assertThat(remote.timeoutNanos()).as("what a revocation waits for").isEqualTo(4 * TIMEOUT);
+  }
+
+  @Test
+  void aStandbyHasTheShortTimeoutAgain() {
+    lease = 4 * TIMEOUT;
+    lead(1);
+    remote.confirm(1, WorkResult.NONE);
+    assertThat(remote.wasSilent()).isFalse();
+    now += TIMEOUT;
+    assertLost(Reason.NO_HEARTBEAT);
+  }
+
+  @Test
+  void noticesASilenceThatTheApplicationReportsBeforeTheTimeout() {
+    lead(1);
+    now += TIMEOUT - 1;
+    remote.heartbeat();
+    remote.leave(true, Optional.empty(), WorkResult.NONE);
+    remote.heartbeat();
+    assertThat(remote.wasSilent()).isTrue();
+  }
+
+  @Test
   void computesValidityAgainForEachReply() {
     lead(1);
     now += 200;
@@ -101,8 +139,8 @@ class RemoteCandidacyTest {
   void theReplyToALongPollIsNoHeartbeat() {
     Grant grant = lead(1);
     long arrival = remote.heartbeat();
-    grant.deadline = now + 10 * TIMEOUT;
     now += TIMEOUT - 1;
+    grant.deadline = now + TIMEOUT;
     assertThat(remote.report(arrival).state()).isEqualTo(State.LEADING);
     now++;
 

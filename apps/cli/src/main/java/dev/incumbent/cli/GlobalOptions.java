@@ -247,6 +247,11 @@ public final class GlobalOptions {
         coordinatorUri(), new ClientConfig(timings, ProcessLabel.ofThisProcess(), callTimeout));
   }
 
+  /** Connects with this configuration. */
+  public Coordinator connect(ClientConfig config) {
+    return connect(coordinatorUri(), config);
+  }
+
   private Coordinator connect(String address, ClientConfig config) {
     String uri = coordinator().text();
     MariadbDriver.requireFor(uri);

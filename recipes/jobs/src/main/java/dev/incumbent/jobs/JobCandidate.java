@@ -71,7 +71,7 @@ final class JobCandidate {
     this.dueNanos = dueNanos;
     CampaignConfig config = kind == Kind.STANDBY ? runner.campaign() : runner.campaignIfVacant();
     candidacy =
-        runner.plan().needsShorterLease(Instant.now(), TTL)
+        runner.plan().needsShorterLease(Instant.now(), TTL.multipliedBy(runner.leasesToTakeOver()))
             ? settings.coordinator().campaign(config, this::lead)
             : settings.coordinator().campaign(config, this::lead, TTL);
     finished =

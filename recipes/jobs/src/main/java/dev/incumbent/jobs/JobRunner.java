@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the leader of a job's election does after it has claimed the fence: it reads the job's row,
  * records the start (J-3), runs one attempt and records how that ended. So every attempt has its
- * own token, and every write here is fenced.
+ * own token, and every write here is fenced, except the record of a remote attempt's lost lease.
  */
 final class JobRunner {
   /** This replica stops campaigning for a job that has left so many threads behind. */
@@ -139,6 +139,11 @@ final class JobRunner {
     return plan.job().name();
   }
 
+  /** How many leases pass until a dead runner is replaced: an agent first waits for a heartbeat. */
+  int leasesToTakeOver() {
+    return task instanceof RemoteTask ? 2 : 1;
+  }
+
   boolean hasTooManyHungThreads() {
     return hungThreads() >= MAX_HUNG_THREADS;
   }
@@ -238,8 +243,9 @@ final class JobRunner {
     if (task instanceof RemoteTask remote) {
       JobTable table =
           new JobTable(SqlDialect.POSTGRESQL, settings.database().schema(), Optional.empty());
-      String completion = table.completionSql(run.record(), run.leadership().grant());
-      remote.start(run, Optional.of(completion).filter(it -> transactional));
+      List<String> completion =
+          CompletionStatements.of(table, run.record(), run.leadership().grant());
+      remote.start(run, transactional ? completion : List.of());
     }
     Ending ending = attempt.run(plan.job().timeout());
     if (task instanceof RemoteTask remote) {
@@ -288,8 +294,8 @@ final class JobRunner {
       case TIMED_OUT -> plan.timedOut(started, now);
       case STOPPED -> {
         String cause = shuttingDown ? "a shutdown" : "the end of its leadership";
-        yield plan.interrupted(
-            started, now, "The attempt on " + started.runner() + " was stopped by " + cause + ".");
+        String why = "The attempt on " + started.runner() + " was stopped by " + cause + ".";
+        yield plan.interrupted(started, now, findLoss().orElse(why));
       }
     };
   }
@@ -341,11 +347,17 @@ final class JobRunner {
   }
 
   private boolean update(JobRun run, RunRecord result) throws SQLException {
-    return settings
-        .store()
-        .transaction(
-            settings.database(),
-            (table, connection) -> table.updateRun(connection, run.record(), result));
+    JobStore.TableWork<Boolean> update =
+        (table, connection) -> table.updateRun(connection, run.record(), result);
+    // Only this runner knows the cause of a loss. Like a cancellation, that write needs no fence:
+    // it ends only its own attempt, and only while that is running.
+    return (result.state() != RunState.SUCCEEDED && findLoss().isPresent())
+        ? settings.store().autoCommit(update)
+        : settings.store().transaction(settings.database(), update);
+  }
+
+  private Optional<String> findLoss() {
+    return task instanceof RemoteTask remote ? remote.findLoss() : Optional.empty();
   }
 
   private void report(RunRecord run, @Nullable Throwable error) {

@@ -2,7 +2,6 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.SqlDialect;
-import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobRow.Request;
@@ -177,7 +176,7 @@ final class JobTable {
     return dialect == SqlDialect.MYSQL || dialect == SqlDialect.MARIADB;
   }
 
-  private String sql(String template) {
+  String sql(String template) {
     return template
         .replace("{table}", schema.map(it -> it + "." + NAME).orElse(NAME))
         .replace("{now}", clock);
@@ -465,36 +464,6 @@ final class JobTable {
       deleteRun(connection, before.job(), before.number());
     }
     return existed.contains(true);
-  }
-
-  /**
-   * {@link #complete} on PostgreSQL, as one statement for another process. It raises an error
-   * unless the transaction is fenced and the attempt is still running (J-5). A transaction that its
-   * application never commits would block the write of the failure, so it is ended.
-   */
-  String completionSql(RunRecord run, GrantId grant) {
-    return sql("""
-        DO $incumbent$ DECLARE completed text; BEGIN
-          IF current_setting('{setting}', true) IS DISTINCT FROM '{grant}' THEN
-            RAISE 'This transaction is not fenced. Call fence before complete.' USING ERRCODE = '25P01';
-          END IF;
-          INSERT INTO {table} AS r (run, job) VALUES ({run}, '{job}') ON CONFLICT (run, job) DO UPDATE
-            SET state = 'succeeded', finished_at = GREATEST(r.started_at, {now}), retry_at = NULL
-            WHERE r.state = 'running' AND r.token = {token} AND r.attempts = {attempt}
-            RETURNING state INTO completed;
-          IF completed IS NULL THEN
-            RAISE 'Attempt {attempt} of job {job} was cancelled or has ended.' USING ERRCODE = 'IN002';
-          END IF;
-          PERFORM set_config('idle_in_transaction_session_timeout', CAST(LEAST(15000, NULLIF(CAST(
-            1000 * EXTRACT(EPOCH FROM CAST(current_setting('idle_in_transaction_session_timeout')
-            AS interval)) AS bigint), 0)) AS text), true);
-        END $incumbent$""")
-        .replace("{setting}", SqlFence.SETTING)
-        .replace("{grant}", grant.toString())
-        .replace("{run}", Long.toString(run.number()))
-        .replace("{token}", Long.toString(run.token()))
-        .replace("{attempt}", Integer.toString(run.attempts()))
-        .replace("{job}", JobDefinition.requireName(run.job()));
   }
 
   private static @Nullable Object[] runValues(RunRecord before, RunRecord after) {

@@ -5,11 +5,13 @@ import dev.incumbent.agent.ApiServer;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.ProcessLabel;
 import dev.incumbent.cli.http.ApiOptions;
 import dev.incumbent.cli.run.Signals;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
+import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +31,7 @@ import picocli.CommandLine.Option;
     footer = "Guide: docs/guides/other-languages.md%nAPI: docs/reference/agent.md")
 public final class AgentCommand implements Callable<Integer> {
   private static final int MAX_CANDIDACIES = 10_000;
+  private static final int MAX_CONCURRENT_RUNS = 1_000;
 
   @Mixin private final ApiOptions http = new ApiOptions();
 
@@ -38,7 +41,7 @@ public final class AgentCommand implements Callable<Integer> {
       converter = DurationConverter.class,
       description =
           "The session's time to live. An application must call about this often to keep its "
-              + "candidacy. Default: the coordinator's, usually 5s.")
+              + "candidacy. Default: the coordinator's, usually 5s, and 20s for most jobs.")
   private @Nullable Duration ttl;
 
   @Option(
@@ -65,6 +68,14 @@ public final class AgentCommand implements Callable<Integer> {
   private int maxCandidacies = 2_000;
 
   @Option(
+      names = "--max-concurrent-runs",
+      paramLabel = "N",
+      description =
+          "Run at most this many of a database's jobs at a time. Keep it below the connections "
+              + "that the database can spare. Maximum: 1000. Default: 100.")
+  private int maxConcurrentRuns = 100;
+
+  @Option(
       names = "--secondary",
       description =
           "Start a job's run only if no other replica has after a delay of up to 2s. Elections "
@@ -79,18 +90,20 @@ public final class AgentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (maxCandidacies < 1 || maxCandidacies > MAX_CANDIDACIES) {
-      throw new IllegalArgumentException(
-          "--max-candidacies " + maxCandidacies + " is out of range: expected 1 to 10000");
-    }
-    NamedFences named = NamedFences.parse(fences, options, secondary);
+    requireRange("--max-candidacies", maxCandidacies, MAX_CANDIDACIES);
+    requireRange("--max-concurrent-runs", maxConcurrentRuns, MAX_CONCURRENT_RUNS);
+    NamedFences named =
+        NamedFences.parse(
+            fences, options, it -> it.maxConcurrentRuns(maxConcurrentRuns).secondary(secondary));
     LeaseTimings timings =
         LeaseTimings.ofTtl(
             Objects.requireNonNullElseGet(
                 ttl, () -> Coordinators.defaultTtl(options.coordinatorUri())));
     Duration timeout = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
+    ClientConfig config =
+        new ClientConfig(timings, ProcessLabel.ofThisProcess(), Optional.of(timeout), ttl != null);
     try (ApiServer server = http.bind(Agent.maxConnections(maxCandidacies));
-        Coordinator coordinator = options.connect(Optional.of(timeout), timings)) {
+        Coordinator coordinator = options.connect(config)) {
       Output output = options.output();
       Agent agent = new Agent(coordinator, timings, grace, output, named, maxCandidacies);
       CountDownLatch terminated = new CountDownLatch(1);
@@ -101,5 +114,12 @@ public final class AgentCommand implements Callable<Integer> {
       agent.shutDown();
     }
     return ExitCode.DONE;
+  }
+
+  private static void requireRange(String option, int value, int max) {
+    if (value < 1 || value > max) {
+      throw new IllegalArgumentException(
+          option + " " + value + " is out of range: expected 1 to " + max);
+    }
   }
 }

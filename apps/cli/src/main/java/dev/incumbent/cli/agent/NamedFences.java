@@ -9,22 +9,26 @@ import dev.incumbent.cli.run.RunFences;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.jobs.Jobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The fences of {@code --fence}, by name. Immutable.
  *
- * @param secondary whether the agent is a secondary replica of the jobs in their databases
+ * @param jobs configures the jobs in their databases
  */
-record NamedFences(Map<String, String> uris, GlobalOptions options, boolean secondary)
+record NamedFences(
+    Map<String, String> uris, GlobalOptions options, UnaryOperator<Jobs.Builder> jobs)
     implements AgentFences {
   /** Opens each fence once, which checks its URI without contacting its store. */
-  static NamedFences parse(List<String> fences, GlobalOptions options, boolean secondary) {
+  static NamedFences parse(
+      List<String> fences, GlobalOptions options, UnaryOperator<Jobs.Builder> jobs) {
     Map<String, String> uris = new TreeMap<>();
     for (String fence : fences) {
       String[] pair = fence.split("=", 2);
@@ -35,7 +39,7 @@ record NamedFences(Map<String, String> uris, GlobalOptions options, boolean seco
       }
       RunFences.open(List.of(pair[1]), new ElectionName("agent"), options).close();
     }
-    return new NamedFences(uris, options, secondary);
+    return new NamedFences(uris, options, jobs);
   }
 
   @Override
@@ -66,7 +70,7 @@ record NamedFences(Map<String, String> uris, GlobalOptions options, boolean seco
 
   @Override
   public Database openJobs(String name, Coordinator coordinator) {
-    return FencedJobs.open(location(name), coordinator, options, secondary);
+    return FencedJobs.open(location(name), coordinator, options, jobs);
   }
 
   @Override

@@ -8,17 +8,27 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.spi.FenceSettings;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /** Opens the agent's jobs in the database of a JDBC fence. */
 public final class FencedJobs {
   private static final int MAX_CONNECTIONS = 8;
   private static final long CONNECTION_WAIT_MILLIS = 10_000;
-
-  /** A remote attempt holds two threads of the agent, and none of its connections. */
-  private static final int MAX_CONCURRENT_RUNS = 100;
+  private static final int QUERY_TIMEOUT_MILLIS = 5_000;
+  private static final String POSTGRES_CONNECTIONS =
+      "SELECT sum(numbackends), current_setting('max_connections')::int"
+          + " - current_setting('superuser_reserved_connections')::int FROM pg_stat_database";
+  private static final String MYSQL_CONNECTIONS =
+      "SELECT VARIABLE_VALUE, @@max_connections FROM %s.global_status"
+          + " WHERE VARIABLE_NAME = 'THREADS_CONNECTED'";
 
   private FencedJobs() {}
 
@@ -29,7 +39,10 @@ public final class FencedJobs {
 
   /** Does not connect. The connections end with the process. */
   public static AgentFences.Database open(
-      FenceLocation location, Coordinator coordinator, GlobalOptions options, boolean secondary) {
+      FenceLocation location,
+      Coordinator coordinator,
+      GlobalOptions options,
+      UnaryOperator<Jobs.Builder> settings) {
     DataSource direct = location.database(options);
     HikariDataSource pool = new HikariDataSource();
     pool.setPoolName("incumbent-jobs");
@@ -42,14 +55,33 @@ public final class FencedJobs {
     location.findOption(FenceSettings.SCHEMA).ifPresent(builder::schema);
     location.findName().ifPresent(builder::name);
     FencedDataSource database = builder.build();
-    Jobs jobs =
-        Jobs.builder(Incumbent.with(coordinator), database)
-            .maxConcurrentRuns(MAX_CONCURRENT_RUNS)
-            .secondary(secondary)
-            .build();
+    Jobs jobs = settings.apply(Jobs.builder(Incumbent.with(coordinator), database)).build();
     return new AgentFences.Database(
         jobs,
         database.fence(),
-        message -> location.redact(Failure.of(FailureCode.UNAVAILABLE, message)).message());
+        message -> location.redact(Failure.of(FailureCode.UNAVAILABLE, message)).message(),
+        runs -> runs > 1 && isExhausted(pool, runs));
+  }
+
+  /** Whether nine tenths of the connections are in use, with a run for at least one in ten. */
+  private static boolean isExhausted(DataSource pool, int runs) {
+    try (Connection connection = pool.getConnection();
+        Statement sql = connection.createStatement()) {
+      connection.setNetworkTimeout(Runnable::run, QUERY_TIMEOUT_MILLIS);
+      String query =
+          switch (SqlDialect.of(connection)) {
+            case POSTGRESQL -> POSTGRES_CONNECTIONS;
+            case MYSQL -> MYSQL_CONNECTIONS.formatted("performance_schema");
+            case MARIADB -> MYSQL_CONNECTIONS.formatted("information_schema");
+            case H2, SQLITE -> "SELECT 0, 1";
+          };
+      try (ResultSet row = sql.executeQuery(query)) {
+        return row.next()
+            && 10 * row.getLong(1) >= 9 * row.getLong(2)
+            && 10L * runs >= row.getLong(2);
+      }
+    } catch (SQLException e) {
+      return false; // The jobs' poll reports a database that is unavailable.
+    }
   }
 }

@@ -258,7 +258,15 @@ class AgentApiTest {
     Await.until(() -> guarded.send("GET", "/ready", "").join().statusCode() == 200);
     assertThat(guarded.send("GET", "/health", "").join().statusCode()).isEqualTo(200);
     assertThat(guarded.get("/openapi.json")).isEqualTo(OpenApiFile.ROOT);
-    assertThat(guarded.output()).doesNotContain("secret-token");
+    assertThat(guarded.metrics()).doesNotContain("cannot-start\"} 1");
+
+    for (int i = 0; i < 2; i++) {
+      assertError(guarded.send("POST", CAMPAIGN, "{'election':'e'}", first), 401, "unauthorized");
+    }
+    assertThat(guarded.metrics()).contains("cannot-start\"} 1");
+    assertThat(guarded.output())
+        .containsOnlyOnce("token is missing or wrong")
+        .doesNotContain("secret-token");
   }
 
   @Test
@@ -270,6 +278,8 @@ class AgentApiTest {
             "--fence=jdbc:postgresql://127.0.0.1/db?password=planted",
             "--fence=db=unknown://app:planted@127.0.0.1/db",
             "--max-candidacies=0",
+            "--max-concurrent-runs=0",
+            "--max-concurrent-runs=1001",
             "--ttl=1ms")) {
       CommandLineRun run = CommandLineRun.at(uri, "agent", option);
       assertThat(run.exitCode()).as(option).isEqualTo(2);

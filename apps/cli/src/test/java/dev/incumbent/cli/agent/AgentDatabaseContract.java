@@ -18,6 +18,8 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The agent's SQL and its jobs, on a real database that is also the coordinator. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AgentDatabaseContract {
+  /** What the servers allow, so that a few runs are a notable part of it. */
+  static final int MAX_CONNECTIONS = 50;
+
   StoreServer server;
   ChildProcesses children;
   String url;
@@ -107,11 +112,12 @@ abstract class AgentDatabaseContract {
             .formatted(election.replace("'", "\\u0027")));
   }
 
-  /** Registers a worker, waits until its job is stored, and returns its path. */
+  /** Registers a worker, sends heartbeats until its job is stored, and returns its path. */
   String worker(AgentProcess at, String job, String options) {
     JsonObject reply = at.post("/v1/workers", "{'job':'" + job + "'" + options + "}");
-    Await.until(() -> at.output().contains("Job '" + job + "' runs"));
-    return "/v1/candidacies/" + reply.get("id").getAsString();
+    String path = "/v1/candidacies/" + reply.get("id").getAsString();
+    Await.until(() -> at.get(path).has("id") && at.output().contains("Job '" + job + "' runs"));
+    return path;
   }
 
   /** Requests a run while the worker polls, and returns the reply that carries it. */
@@ -179,6 +185,55 @@ abstract class AgentDatabaseContract {
       execute(connection, "INSERT INTO effect VALUES ('autocommit is unaffected')");
     }
     assertThat(query("SELECT COUNT(*) FROM effect WHERE name = 'aborted'")).isEqualTo("0");
+  }
+
+  /** Whether the write commits, if the caller ignores every error. */
+  boolean commitsAfterwards(Connection connection, String name) throws SQLException {
+    for (String sql : List.of("INSERT INTO effect VALUES ('" + name + "')", "COMMIT")) {
+      var unused = catchThrowable(() -> execute(connection, sql));
+    }
+    return !query("SELECT name FROM effect WHERE name = '" + name + "'").isEmpty();
+  }
+
+  /** Sends the statements as a driver does that prepares them on a MySQL or MariaDB server. */
+  static void prepare(Connection connection, JsonObject reply, String step) throws SQLException {
+    for (JsonElement sql :
+        reply.getAsJsonObject("sql").getAsJsonObject("db").getAsJsonArray(step)) {
+      execute(connection, "PREPARE one FROM '" + sql.getAsString().replace("'", "''") + "'");
+      execute(connection, "EXECUTE one");
+    }
+  }
+
+  @Test
+  void namesMaxConcurrentRunsIfRunsExhaustTheConnections() throws Exception {
+    AgentProcess own = start("--ttl=60s", "--max-concurrent-runs=5");
+    List<String> workers = new ArrayList<>();
+    List<JsonObject> runs = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      workers.add(worker(own, "many" + i, ""));
+      runs.add(run(own, "many" + i, workers.get(i)));
+    }
+    String sixth = worker(own, "many5", "");
+    command("jobs", "run", "many5", "--wait=0s");
+    assertThat(own.get(sixth + "?while=standby&waitMillis=3000").get("state").getAsString())
+        .isEqualTo("standby");
+    own.post(sixth + "/leave", "{'stopped':true}");
+
+    List<Connection> open = new ArrayList<>();
+    try {
+      while (catchThrowable(() -> open.add(transaction())) == null) {
+        assertThat(open).hasSizeLessThan(MAX_CONNECTIONS + 2);
+      }
+      own.post(workers.get(0) + "/stopped", token(runs.get(0), ",'error':'no connection'"));
+      Await.until(() -> own.output().contains("no connection (The database is running out"));
+      assertThat(own.get(workers.get(0)).get("problem").getAsString())
+          .contains("--max-concurrent-runs");
+    } finally {
+      for (Connection connection : open) {
+        connection.close();
+      }
+      own.child().signal("KILL");
+    }
   }
 
   /** The privileges on the fence's table that the reference lists. */

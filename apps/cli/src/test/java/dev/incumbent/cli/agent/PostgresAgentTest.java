@@ -12,6 +12,8 @@ import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,7 +33,9 @@ final class PostgresAgentTest extends AgentDatabaseContract {
 
   @Override
   protected StoreServer begin() throws Exception {
-    return PostgresServer.begin();
+    return PostgresServer.begin(
+        List.of(
+            "shared_preload_libraries=pg_stat_statements", "max_connections=" + MAX_CONNECTIONS));
   }
 
   private JsonObject show(String election) {
@@ -59,6 +63,63 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     worker = worker(agent, "forgetful", TRANSACTIONAL);
     agent.post(worker + "/stopped", token(run(agent, "forgetful", worker), ",'returned':true"));
     awaitRow("forgetful", "failed 1 1 The job returned, but");
+  }
+
+  @Test
+  void furtherRunsAddNoEntriesToPgStatStatements() throws Exception {
+    update("CREATE EXTENSION pg_stat_statements");
+    String count =
+        "SELECT count(*) FROM pg_stat_statements WHERE query ~ '^DO|incumbent[.]|set_config'";
+    List<String> entries = new ArrayList<>();
+    for (String job : List.of("counted", "recounted")) {
+      String worker = worker(agent, job, TRANSACTIONAL);
+      JsonObject run = run(agent, job, worker);
+      commit(run);
+      agent.post(worker + "/leave", token(run, ",'stopped':true,'returned':true"));
+      entries.add(query(count));
+    }
+    assertThat(entries.get(1)).isEqualTo(entries.get(0)).isNotEqualTo("0");
+  }
+
+  @Test
+  void aJobHasALeaseOf20SecondsUnlessTwoOfThemCouldCostARun() throws Exception {
+    AgentProcess own = start("--grace=0s", "--max-candidacies=10");
+    String patient = worker(own, "patient", ",'skipAfterMillis':41000");
+    assertThat(run(own, "patient", patient).get("validMillis").getAsLong()).isGreaterThan(10_000);
+    long startNanos = System.nanoTime();
+    String urgent = worker(own, "urgent", ",'cron':'* * * * * *','zone':'UTC','catchUp':40");
+    assertThat(own.await(urgent, "leading").get("validMillis").getAsLong()).isLessThan(5_000);
+
+    awaitRow("urgent", "retrying 1 0 The worker");
+    assertThat(row("urgent")).contains("lost its lease of 5 s", "event loop", "GIL");
+    Await.until(() -> System.nanoTime() - startNanos > Duration.ofSeconds(6).toNanos());
+    assertThat(own.get(patient).get("state").getAsString()).isEqualTo("leading");
+    own.child().signal("KILL");
+  }
+
+  @Test
+  void namesTheMissingPrivilegeIfItCannotEndTheApplicationsSessions() throws Exception {
+    update("CREATE USER keeper PASSWORD 'not-to-be-shown'; CREATE SCHEMA AUTHORIZATION keeper");
+    update(
+        "CREATE USER shop; ALTER DEFAULT PRIVILEGES FOR USER keeper GRANT ALL ON TABLES TO shop");
+    String fence = url.replace("user=postgres", "user=keeper") + "#schema=keeper";
+    AgentProcess own =
+        AgentProcess.start(
+            children, Ports.free(), "--coordinator=" + url, "--fence=db=" + fence, "--ttl=5s");
+    String worker = worker(own, "idle", ",'cron':'* * * * * *','zone':'UTC'" + TRANSACTIONAL);
+    JsonObject run = own.await(worker, "leading");
+    String remedy = "user may not terminate the sessions of shop. Grant it pg_signal_backend";
+    long startNanos = System.nanoTime();
+    Await.until(
+        () ->
+            own.get(worker).has("run")
+                && System.nanoTime() - startNanos > Duration.ofSeconds(5).toNanos());
+    assertThat(own.output()).containsOnlyOnce(remedy);
+
+    own.post(worker + "/stopped", token(run, ",'error':'connection lost'"));
+    Await.until(
+        () -> query("SELECT detail FROM keeper.incumbent_job WHERE failures > 0").contains(remedy));
+    own.child().signal("KILL");
   }
 
   @Test
@@ -264,10 +325,13 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   @Test
   void followsTheNewestLiveWorkersDefinition() {
     String schedule = "SELECT schedule FROM incumbent_job WHERE run = 0 AND job = 'rolling'";
-    worker(agent, "rolling", ",'cron':'0 2 29 2 *','zone':'UTC'");
+    String older = worker(agent, "rolling", ",'cron':'0 2 29 2 *','zone':'UTC'");
     String newer = worker(agent, "rolling", ",'cron':'0 3 29 2 *','zone':'UTC'");
     Await.until(() -> query(schedule).contains("3 29"));
+    assertThat(agent.get(older).get("problem").getAsString()).contains("'rolling' differently");
+    assertThat(agent.send("GET", "/health", "").join().body()).contains("job/rolling: workers");
     agent.post(newer + "/leave", "{}");
+    Await.until(() -> agent.get(older).get("problem").isJsonNull());
     Await.until(() -> query(schedule).contains("2 29"));
   }
 

@@ -30,6 +30,7 @@ final class ClaimSurvey {
   private final AtomicBoolean warnedOfPeers = new AtomicBoolean();
 
   private volatile boolean done;
+  private volatile boolean hasSnapshotIsolation;
   private volatile @Nullable EvictionReach reach;
 
   /** The user for which {@link #reach} was determined. */
@@ -63,6 +64,10 @@ final class ClaimSurvey {
       if (config.schema().isEmpty()) {
         claimedSchema = dialect.tableSchema(claims);
         warnOfRivals(dialect.rivalSchemas(claims));
+      }
+      if (dialect instanceof MysqlFenceDialect mysql && mysql.isMariadb()) {
+        String variable = "SHOW VARIABLES LIKE 'innodb_snapshot_isolation'";
+        hasSnapshotIsolation = !UnnamedStatements.column(claims, variable).isEmpty();
       }
       done = true;
       // Last, and not repeated after an error: access to the list of sessions may be revoked.
@@ -134,6 +139,41 @@ final class ClaimSurvey {
   String evictableCondition() {
     EvictionReach known = reach;
     return known == null || config.keepIdleTimeout() ? EvictionReach.NO_SESSION : known.condition();
+  }
+
+  /** Whether the server has MariaDB's {@code innodb_snapshot_isolation}, on or off. */
+  boolean hasSnapshotIsolation() {
+    return hasSnapshotIsolation;
+  }
+
+  /** The writers are in other processes, so it judges each ordinary role that may use the fence. */
+  Optional<String> findIdleLimitCause() {
+    if (!(dialects.known().orElse(null) instanceof PostgresFenceDialect dialect)) {
+      return Optional.empty();
+    }
+    try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
+      EvictionReach found = learnReach(claims.connection());
+      if (found.condition().equals(EvictionReach.NO_SESSION)) {
+        return Optional.of(found.obstacle() + ". " + found.remedy());
+      }
+      String query =
+          "SELECT rolname FROM pg_roles WHERE rolcanlogin AND NOT rolsuper AND NOT (%s) AND"
+              + " has_column_privilege(oid, to_regclass('{table}'), 'claimed_at', 'UPDATE')"
+              + " ORDER BY 1 LIMIT 3";
+      List<String> roles =
+          UnnamedStatements.column(
+              claims.connection(),
+              dialect
+                  .table()
+                  .sql(query.formatted(found.condition().replace("session_user", "oid"))));
+      return Optional.of(
+              "the agent's database user may not terminate the sessions of %s. Grant it pg_signal_backend."
+                  .formatted(String.join(", ", roles)))
+          .filter(it -> !roles.isEmpty());
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "The connection of a claim could not be examined", e);
+      return Optional.empty();
+    }
   }
 
   private EvictionReach learnReach(Connection claims) throws SQLException {

@@ -249,6 +249,11 @@ public final class FencedDataSource implements DataSource {
     }
 
     @Override
+    public Optional<String> findIdleLimitCause() {
+      return table.findIdleLimitCause();
+    }
+
+    @Override
     public Optional<String> findLockQuery() {
       return table
           .knownDialect()

@@ -365,6 +365,10 @@ public final class JdbcFence implements Fence {
     return FenceStatements.find(database, scope, leadership, idleLimit);
   }
 
+  Optional<String> findIdleLimitCause() {
+    return database.survey().findIdleLimitCause();
+  }
+
   /** The transactions of a writer under another row of the same table. */
   FencedTransaction transactions(String scope, FencedWriter writer) {
     JdbcFenceConfig scoped = config.withScope(scope);

@@ -59,6 +59,11 @@ public final class JdbcFenceProvider implements FenceProvider {
     }
 
     @Override
+    public Optional<String> findIdleLimitCause() {
+      return fence.findIdleLimitCause();
+    }
+
+    @Override
     public String name() {
       return fence.name();
     }

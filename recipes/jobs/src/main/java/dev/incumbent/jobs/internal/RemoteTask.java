@@ -3,6 +3,7 @@ package dev.incumbent.jobs.internal;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,13 +20,16 @@ public interface RemoteTask extends JobTask {
    *
    * @param completion the SQL that completes a transactional job on PostgreSQL
    */
-  void start(JobRun run, Optional<String> completion);
+  void start(JobRun run, List<String> completion);
 
   /** Asks the worker to stop, without waiting. */
   void cancel(boolean timedOut);
 
   /** Whether the attempt has ended, and its code is known not to have started. */
   boolean isDeclined();
+
+  /** Why the attempt has lost its lease, if it has, as a sentence for the history. */
+  Optional<String> findLoss();
 
   /** Returns once the leadership can be released. */
   void release();
