@@ -18,10 +18,19 @@ spec:
       terminationGracePeriodSeconds: 30
       # Kubernetes' own process 1 then collects the processes that the job leaves behind.
       shareProcessNamespace: true
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: nightly
           image: registry.example/nightly:1
           command: ["incumbent", "run", "nightly", "--coordinator", "kubernetes:/", "--", "./job.sh"]
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           env:
             # Tells fencing actions which pod a leader of before ran in.
             - name: INCUMBENT_POD_UID

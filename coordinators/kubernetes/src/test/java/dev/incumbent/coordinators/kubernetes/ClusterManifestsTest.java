@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A real API server accepts the manifests of the built-in cluster. */
+/** A real API server accepts the built-in cluster's manifests and the manual's examples. */
 @Tag("packages")
 final class ClusterManifestsTest {
   private static final Path FILE = Path.of("../../apps/cli/src/dist/kubernetes/incumbent.yaml");
@@ -71,6 +71,21 @@ final class ClusterManifestsTest {
     assertThat(set.getPodManagementPolicy()).isEqualTo("Parallel");
     var secret = pod.getSpec().getVolumes().stream().filter(it -> it.getSecret() != null).toList();
     assertThat(secret).singleElement().matches(it -> it.getSecret().getDefaultMode() == 0440);
+  }
+
+  @Test
+  void acceptsTheManualsExamplesWithoutWarnings() throws Exception {
+    String guide = Files.readString(Path.of("../../docs/guides/other-languages.md"));
+    String spec = guide.split("## On Kubernetes", -1)[1].split("```(yaml)?\n", -1)[1];
+    String sidecar =
+        "apiVersion: v1\nkind: Pod\nmetadata: {name: sidecar}\nspec:\n" + spec.indent(2);
+    Path deployment = Path.of("../../docs/coordinators/kubernetes/deployment.yaml");
+
+    for (String manifest : List.of(sidecar, Files.readString(deployment))) {
+      HttpResponse<String> response = create(manifest);
+      assertThat(response.code()).as(response.body()).isEqualTo(201);
+      assertThat(response.headers("Warning")).isEmpty();
+    }
   }
 
   @Test
