@@ -138,6 +138,7 @@
     <druid.version>1.2.27</druid.version>
     <hibernate.test.version>6.6.53.Final</hibernate.test.version>
     <hikari.version>7.1.0</hikari.version>
+    <context-propagation.version>1.1.4</context-propagation.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <curator.version>5.9.0</curator.version>
     <fabric8.version>7.8.0</fabric8.version>
@@ -152,6 +153,8 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <kafka.version>4.4.0</kafka.version>
+    <kotlin.version>2.3.21</kotlin.version>
+    <kotlin-coroutines.version>1.10.2</kotlin-coroutines.version>
     <lincheck.version>3.7</lincheck.version>
     <mariadb.driver.version>4.0.0</mariadb.driver.version>
     <mysql.driver.version>26.10.0</mysql.driver.version>
@@ -164,11 +167,14 @@
     <playwright.version>1.62.0</playwright.version>
     <postgresql.version>42.7.15</postgresql.version>
     <ratis.version>3.3.0</ratis.version>
+    <reactor.version>3.7.19</reactor.version>
     <slf4j.version>2.0.20</slf4j.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <!-- The starter's tests run under both. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.1.3</spring-boot-4.version>
+    <!-- For the snippets of the manual. The starter uses the version that Spring Boot manages. -->
+    <spring-kafka.version>3.3.16</spring-kafka.version>
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <zookeeper.version>3.9.7</zookeeper.version>
     <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
