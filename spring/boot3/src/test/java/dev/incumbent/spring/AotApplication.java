@@ -10,12 +10,14 @@ import java.util.Map;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.transaction.annotation.Transactional;
 
 /** The application of {@link AotTest}. It runs each kind of method once, and exits. */
 @EnableAutoConfiguration
-@Import(AotApplication.Work.class)
+@Import({AotApplication.Work.class, AotApplication.Feed.class})
 public class AotApplication {
   public static void main(String[] args) {
     SpringApplication application = new SpringApplication(AotApplication.class);
@@ -31,7 +33,33 @@ public class AotApplication {
       Await.until(() -> shards.owned().size() == shards.count());
       context.getBean(Work.class).perShard();
       context.getBean(Work.class).leaderOnly();
+      Await.until(context.getBean(Feed.class)::isRunning);
       JobTester.run(context.getBean(Jobs.class), "job", Instant.EPOCH);
+    }
+  }
+
+  @Bean
+  LeaderLifecycle feedOnLeader(Feed feed) {
+    return LeaderLifecycle.of("feed", feed);
+  }
+
+  static class Feed implements Lifecycle {
+    private volatile boolean running;
+
+    @Override
+    public void start() {
+      running = true;
+    }
+
+    @Override
+    public void stop() {
+      System.out.println("stopped feed");
+      running = false;
+    }
+
+    @Override
+    public boolean isRunning() {
+      return running;
     }
   }
 

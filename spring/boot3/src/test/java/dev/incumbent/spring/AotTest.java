@@ -37,6 +37,7 @@ class AotTest {
 
     assertThat(java("-Dspring.aot.enabled=true", main, TENANTS + 2))
         .contains("AOT-processed", "ran shard 0", "ran shard 1", "ran leader", "ran job")
+        .contains("stopped feed")
         .endsWith("exit 0");
     assertThat(java("-Dspring.aot.enabled=true", main, TENANTS + 2, "--incumbent.shards.x.count=1"))
         .contains("Set incumbent.shards.x.count in the build");

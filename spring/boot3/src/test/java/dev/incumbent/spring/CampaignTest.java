@@ -188,7 +188,7 @@ class CampaignTest {
     start(List.of(Orders.class), "a").close();
     assertThat(log.text())
         .containsOnlyOnce("Orders.on() has @KafkaListener and @LeaderOnly")
-        .contains("start it on LeadershipStarted and stop it on LeadershipEnded");
+        .contains("bind the container to the election with a LeaderLifecycle bean");
   }
 
   @Test

@@ -53,6 +53,7 @@ final class ClusterJobMethod {
       ClusterJob annotation) {
     label = ClassUtils.getUserClass(type).getSimpleName() + "." + method.getName() + "()";
     placeholders = new EmbeddedValueResolver(beans);
+    LeaderOnlyMethod.requireNotSuspending(method, "@ClusterJob");
     LeaderOnlyMethod.requireOverridable(method, "@ClusterJob");
     try {
       requireRunnable(type, method);

@@ -24,6 +24,7 @@ import dev.incumbent.internal.ServiceErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,6 +67,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
   private final PendingAnswer answer;
   private final boolean isGuest;
   private final Runnable onLeading;
+  private final List<BoundComponent> components;
   private final RenewalDetector renewals = new RenewalDetector();
   private final AtomicBoolean seeksSuccessor = new AtomicBoolean();
   private final CompletableFuture<Candidacy> candidacy = new CompletableFuture<>();
@@ -92,7 +94,9 @@ final class ElectionCampaign implements AsyncLeaderTask {
       String election,
       PendingAnswer answer,
       boolean isGuest,
-      Runnable onLeading) {
+      Runnable onLeading,
+      List<BoundComponent> components) {
+    this.components = components;
     this.onLeading = onLeading;
     this.environment = environment;
     this.election = election;
@@ -194,7 +198,12 @@ final class ElectionCampaign implements AsyncLeaderTask {
     // On another thread: a TaskDecorator must not pass this one's leadership on.
     later(0, onLeading);
     // When this completes, the client keeps renewing until the running calls have returned (S-5).
-    return leadership.stopSignal().asStage();
+    return components.isEmpty()
+        ? leadership.stopSignal().asStage()
+        : CompletableFuture.allOf(
+            components.stream()
+                .map(it -> it.lead(leadership, environment.timer()))
+                .toArray(CompletableFuture<?>[]::new));
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.spring.ElectionCampaign.Environment;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   private final FailureStreaks failures;
   private final SkippedCalls skippedCalls;
   private final Set<LeaderOnlyMethod> methods = new CopyOnWriteArraySet<>();
+  private final List<BoundComponent> components = new CopyOnWriteArrayList<>();
 
   /** Methods whose skipped call was logged since this replica last knew of a leader. */
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
@@ -81,11 +84,24 @@ final class ElectionCandidate implements WorkWatch.Duty {
       LOG.log(
           Level.WARNING,
           "{0} has @{1} and @LeaderOnly: a standby receives its share of the messages and drops"
-              + " them. Remove @LeaderOnly, turn the container''s auto-startup off, start it on"
-              + " LeadershipStarted and stop it on LeadershipEnded.",
+              + " them. Remove @LeaderOnly, and bind the container to the election with a"
+              + " LeaderLifecycle bean.",
           method.name(),
           method.listener().get());
     }
+  }
+
+  void add(BoundComponent component) {
+    components.add(component);
+  }
+
+  List<BoundComponent> components() {
+    return components;
+  }
+
+  @Override
+  public List<WorkProblem> problems(long nowNanos) {
+    return components.stream().flatMap(it -> it.findProblem(nowNanos).stream()).toList();
   }
 
   SkippedCalls skippedCalls() {
@@ -130,9 +146,9 @@ final class ElectionCandidate implements WorkWatch.Duty {
     }
   }
 
-  /** Whether the election has scheduled methods, of which this replica schedules none. */
+  /** Whether the election has scheduled methods, but this replica has no work for it. */
   private boolean isGuest() {
-    return !names(Schedule.OFF).isEmpty() && names(Schedule.ON).isEmpty();
+    return !names(Schedule.OFF).isEmpty() && names(Schedule.ON).isEmpty() && components.isEmpty();
   }
 
   private List<String> names(Schedule schedule) {
@@ -151,7 +167,8 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   private synchronized void startCampaign(Environment shared) {
     ElectionCampaign next =
-        new ElectionCampaign(shared, election, answer, isGuest(), skippedCalls::catchUp);
+        new ElectionCampaign(
+            shared, election, answer, isGuest(), skippedCalls::catchUp, components);
     answer.expect();
     if (!mustRejoin) {
       next.start();

@@ -47,6 +47,13 @@ public class IncumbentAutoConfiguration {
     return new LeaderOnlyPostProcessor(beans);
   }
 
+  /** Not conditional on its property, which ahead-of-time processing would fix. */
+  @Bean
+  static LeadershipPropagation incumbentLeadershipPropagation(
+      ConfigurableListableBeanFactory beans, Environment environment) {
+    return new LeadershipPropagation(beans, environment);
+  }
+
   @Bean
   LeaderElections leaderElections(
       ObjectProvider<Incumbent> incumbent,

@@ -7,13 +7,16 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.spring.ElectionCampaign.Environment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -26,7 +29,8 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /**
- * The elections that {@link LeaderOnly} methods name, for as long as the application context runs.
+ * The elections that {@link LeaderOnly} methods and {@link LeaderLifecycle} beans name, for as long
+ * as the application context runs.
  *
  * <p>Shutdown has two steps. {@link EarlyRelease} tells the elections to stop before the web server
  * drains. This bean then waits for the busy ones in the phase in which Spring waits for its
@@ -50,7 +54,9 @@ final class LeaderElections
   /** The first method of each election, whose fences all others must name too. */
   private final Map<String, LeaderOnlyMethod> firstMethods = new ConcurrentSkipListMap<>();
 
-  private final ScheduledExecutorService timer = newTimer();
+  private final ScheduledExecutorService timer = newTimer("incumbent-elections-");
+  private final List<BoundComponent> components = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean hasBound = new AtomicBoolean();
   private final WorkWatch watch;
   private volatile Optional<ScheduledTaskRegistrar> registrar = Optional.empty();
   private volatile boolean hasUnfenced;
@@ -73,8 +79,8 @@ final class LeaderElections
     watch = new WorkWatch(this::findScheduler, campaign::wasSwitchedOff);
   }
 
-  private static ScheduledExecutorService newTimer() {
-    CustomizableThreadFactory threads = new CustomizableThreadFactory("incumbent-elections-");
+  static ScheduledExecutorService newTimer(String prefix) {
+    CustomizableThreadFactory threads = new CustomizableThreadFactory(prefix);
     threads.setDaemon(true);
     return Daemon.timer(threads);
   }
@@ -87,6 +93,27 @@ final class LeaderElections
     if (running) {
       startCandidates();
     }
+  }
+
+  /** The first call binds the components, which exist only when all singletons do. */
+  List<BoundComponent> bindComponents() {
+    if (!hasBound.getAndSet(true)) {
+      beans.getBeansOfType(LeaderLifecycle.class).forEach(this::bind);
+    }
+    return components;
+  }
+
+  private void bind(String bean, LeaderLifecycle binding) {
+    LeaderOnlyMethod method = LeaderOnlyMethod.of(bean, binding, beans);
+    BoundComponent bound = new BoundComponent(method.name(), method.election(), binding);
+    boolean isTaken = components.stream().anyMatch(it -> it.controls(bound.component()));
+    components.add(bound);
+    if (isTaken) {
+      throw new IllegalStateException(
+          method.name() + " has the same component as another one. Remove one of them.");
+    }
+    candidate(method.election()).add(bound);
+    register(List.of(method));
   }
 
   WorkWatch watch() {
@@ -156,6 +183,7 @@ final class LeaderElections
 
   @Override
   public void start() {
+    var unused = bindComponents();
     stopped = false;
     running = true;
     startCandidates();
@@ -264,21 +292,32 @@ final class LeaderElections
   @Override
   public void destroy() {
     timer.shutdownNow();
+    components.forEach(BoundComponent::close);
   }
 
-  /** The first step of the shutdown. It does not wait. */
+  /** The first step of the shutdown. It waits only for components, which need the other beans. */
   record EarlyRelease(LeaderElections elections) implements SmartLifecycle {
     @Override
     public void start() {}
 
-    /** A message listener would drop what arrives before its container has stopped. */
     @Override
     public void stop() {
+      stop(() -> {});
+    }
+
+    /** A message listener would drop what arrives before its container has stopped. */
+    @Override
+    public void stop(Runnable callback) {
+      List<CompletableFuture<Void>> components = new ArrayList<>();
       for (ElectionCandidate candidate : elections.candidates.values()) {
         if (!candidate.hasListener()) {
           var unused = candidate.stop(SHUTDOWN);
+          candidate.components().forEach(it -> components.add(it.settled()));
         }
       }
+      var unused =
+          CompletableFuture.allOf(components.toArray(CompletableFuture<?>[]::new))
+              .thenRun(callback);
     }
 
     @Override

@@ -107,6 +107,7 @@ record LeaderOnlyMethod(
     if (annotation == null) {
       return Optional.empty();
     }
+    requireNotSuspending(method, "@LeaderOnly");
     requireOverridable(method, "@LeaderOnly");
     requireDoneOnReturn(method, beans);
     String election =
@@ -149,6 +150,21 @@ record LeaderOnlyMethod(
         fences);
   }
 
+  /** Describes a {@link LeaderLifecycle} bean, which takes part in its election like a method. */
+  static LeaderOnlyMethod of(
+      String bean, LeaderLifecycle binding, ConfigurableListableBeanFactory beans) {
+    return new LeaderOnlyMethod(
+        "LeaderLifecycle '" + bean + "'",
+        Objects.requireNonNullElse(beans.resolveEmbeddedValue(binding.election), binding.election),
+        Schedule.NONE,
+        true,
+        false,
+        CatchUp.NEVER,
+        "",
+        Optional.empty(),
+        FenceBeans.names(binding.fences.toArray(String[]::new), beans));
+  }
+
   static String name(Method method) {
     return method.getDeclaringClass().getSimpleName() + "." + method.getName() + "()";
   }
@@ -165,12 +181,20 @@ record LeaderOnlyMethod(
     }
   }
 
+  static void requireNotSuspending(Method method, String annotation) {
+    if (KotlinDetector.isSuspendingFunction(method)) {
+      throw new IllegalStateException(
+          "%s on %s would end at its first suspension. Remove 'suspend', and call the coroutine in runBlocking, with the leadership in its context."
+              .formatted(annotation, name(method)));
+    }
+  }
+
   private static void requireDoneOnReturn(Method method, ConfigurableListableBeanFactory beans) {
     Class<?> returned = method.getReturnType();
     boolean isAsync =
         AnnotatedElementUtils.hasAnnotation(method, Async.class)
             || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
-    if (KotlinDetector.isSuspendingFunction(method) || (!isAsync && isDeferred(returned))) {
+    if (!isAsync && isDeferred(returned)) {
       throw new IllegalStateException(
           "@LeaderOnly on "
               + name(method)

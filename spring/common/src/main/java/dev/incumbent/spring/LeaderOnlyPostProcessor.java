@@ -1,5 +1,7 @@
 package dev.incumbent.spring;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.Lifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
@@ -31,6 +34,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  */
 final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
   private static final long serialVersionUID = 1L;
+  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
   private final transient ConfigurableListableBeanFactory beans;
   private final transient LeaderOnlyInterceptor interceptor;
@@ -74,12 +78,26 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     List<LeaderOnlyMethod> methods = new ArrayList<>();
     for (Method method : MethodIntrospector.selectMethods(type, LeaderOnlyPostProcessor::isOurs)) {
       interceptor.find(method).ifPresent(methods::add);
+      interceptor.find(method).ifPresent(it -> warnOfStart(type, method));
       if (AnnotatedElementUtils.hasAnnotation(method, Unfenced.class)) {
         LeaderOnlyMethod.requireOverridable(method, "@Unfenced");
         elections.registerUnfenced();
       }
     }
     elections.register(methods);
+  }
+
+  private static void warnOfStart(Class<?> type, Method method) {
+    if (Lifecycle.class.isAssignableFrom(type)
+        && method.getName().equals("start")
+        && method.getParameterCount() == 0) {
+      LOG.log(
+          Level.WARNING,
+          "@LeaderOnly on {0} does not follow the leader: Spring calls it once, so a standby never"
+              + " starts, and a former leader never stops. Remove the annotation, and bind the"
+              + " bean to the election with a LeaderLifecycle bean.",
+          LeaderOnlyMethod.name(method));
+    }
   }
 
   private static boolean isOurs(Method method) {

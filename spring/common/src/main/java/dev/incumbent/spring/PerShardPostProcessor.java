@@ -76,6 +76,7 @@ final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
   }
 
   private String validate(Method method) {
+    LeaderOnlyMethod.requireNotSuspending(method, "@PerShard");
     LeaderOnlyMethod.requireOverridable(method, "@PerShard");
     if (method.getReturnType() != void.class
         || AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)

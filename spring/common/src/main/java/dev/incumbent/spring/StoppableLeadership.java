@@ -37,7 +37,16 @@ final class StoppableLeadership extends ForwardingLeadership {
   /** Sets the stop signal and rejects new calls. */
   void stop(String why) {
     granted.endsAs(EndReason.CLOSED, why);
-    StopSignal.Cause cause = signal.cause().orElse(StopSignal.Cause.CLOSING);
+    setSignal(StopSignal.Cause.CLOSING);
+  }
+
+  /** The same after a failure of the work, which does not finish the candidacy. */
+  void fail() {
+    setSignal(StopSignal.Cause.UNHEALTHY);
+  }
+
+  private void setSignal(StopSignal.Cause own) {
+    StopSignal.Cause cause = signal.cause().orElse(own);
     ownCause = Optional.of(cause);
     publish(cause);
   }

@@ -58,6 +58,11 @@ final class WorkWatch {
     void publishError(Optional<String> error);
 
     void setSuspended(boolean suspended);
+
+    /** The problems that are not those of a method. */
+    default List<WorkProblem> problems(long nowNanos) {
+      return List.of();
+    }
   }
 
   private final Supplier<Optional<TaskScheduler>> scheduler;
@@ -240,6 +245,7 @@ final class WorkWatch {
     void addProblems(List<WorkProblem> problems, long nowNanos) {
       errors().forEach(it -> problems.add(new WorkProblem(Kind.FAILING, name, it)));
       all().forEach(it -> problems.addAll(it.hungCalls(nowNanos)));
+      problems.addAll(duty.problems(nowNanos));
       if (vacantReads.get() >= VACANT_READS) {
         problems.add(new WorkProblem(Kind.CANNOT_START, name, UNSERVED.formatted(name)));
       }

@@ -1,0 +1,28 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import kotlin.Metadata;
+import kotlin.Unit;
+import kotlin.coroutines.Continuation;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+
+class SuspendFunctionTest {
+  @Test
+  void isRejectedWithTheAdviceToUseRunBlocking() throws Exception {
+    var method = Relay.class.getDeclaredMethod("relay", Continuation.class);
+
+    assertThatThrownBy(() -> LeaderOnlyMethod.of(method, new DefaultListableBeanFactory()))
+        .hasMessageContainingAll("@LeaderOnly on Relay.relay()", "Remove 'suspend'", "runBlocking");
+  }
+
+  /** What the Kotlin compiler generates for {@code suspend fun relay()}. */
+  @Metadata
+  static class Relay {
+    @LeaderOnly("relay")
+    public Object relay(Continuation<? super Unit> continuation) {
+      return Unit.INSTANCE;
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package dev.incumbent.spring;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.context.Lifecycle;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.kafka.listener.AbstractMessageListenerContainer;
+import org.springframework.kafka.listener.ContainerProperties;
+
+/**
+ * Runs the consumer threads of a Kafka listener container under the leadership. Between leaderships
+ * the container is paused, so that it delivers nothing if other code starts it.
+ */
+final class KafkaContainerControl extends ComponentControl {
+  /** The field of Spring Integration's Kafka endpoints. It has no getter. */
+  private static final String CONTAINER_FIELD = "messageListenerContainer";
+
+  private final AbstractMessageListenerContainer<?, ?> container;
+  private final Executor threads;
+
+  private KafkaContainerControl(
+      Lifecycle component, AbstractMessageListenerContainer<?, ?> container) {
+    super(component);
+    this.container = container;
+    ContainerProperties properties = container.getContainerProperties();
+    Executor own = properties.getListenerTaskExecutor();
+    threads = own != null ? own : new SimpleAsyncTaskExecutor(container.getListenerId() + "-C-");
+    properties.setListenerTaskExecutor(this::execute);
+    RejectedRecordHandler.install(container);
+    container.pause();
+  }
+
+  static Optional<ComponentControl> find(Lifecycle component) {
+    Object target =
+        Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(component), component);
+    if (target.getClass().getName().startsWith("org.springframework.integration.kafka.")) {
+      DirectFieldAccessor fields = new DirectFieldAccessor(target);
+      if (fields.isReadableProperty(CONTAINER_FIELD)) {
+        target = fields.getPropertyValue(CONTAINER_FIELD);
+      }
+    }
+    return target instanceof AbstractMessageListenerContainer<?, ?> container
+        ? Optional.of(new KafkaContainerControl(component, container))
+        : Optional.empty();
+  }
+
+  /** A task is the whole life of one consumer. */
+  private void execute(Runnable consumer) {
+    Executor bound = findLeadership().map(it -> it.executor(threads)).orElse(threads);
+    taskStarted();
+    try {
+      bound.execute(
+          () -> {
+            try {
+              consumer.run();
+            } finally {
+              taskEnded();
+            }
+          });
+    } catch (RuntimeException | Error e) {
+      taskEnded();
+      throw e;
+    }
+  }
+
+  @Override
+  void doStart() {
+    container.resume();
+    super.doStart();
+  }
+
+  @Override
+  boolean isWorking() {
+    return container.isRunning() && container.isChildRunning();
+  }
+
+  /** The container does not run its callback if its consumers are already stopping. */
+  @Override
+  void doStop() throws InterruptedException {
+    do {
+      if (container.isRunning()) {
+        container.stop(() -> {});
+      }
+    } while (!awaitIdle());
+    container.pause();
+    super.doStop();
+  }
+}
