@@ -287,8 +287,17 @@ abstract class MysqlFastFailoverContract {
   final void aLeaderBehindAProxyWarnsAndIsReplacedByItsLease() throws Exception {
     int port = closing(new GreetingProxy(server().port())).port();
     Process leader = startLeader(port, SHORT, true);
-    awaitLine(leader, "Fast failover is not available: the connection goes through a proxy");
-    Await.until("it leads", () -> record().view().flatMap(it -> it.holder()).isPresent());
+    // In any order. A grant is not enough: a kill would then fail the promotion.
+    String warning = "Fast failover is not available: the connection goes through a proxy";
+    assertThat(
+            leader
+                .inputReader()
+                .lines()
+                .filter(it -> it.equals("leads") || it.contains(warning))
+                .limit(2)
+                .toList())
+        .hasSize(2)
+        .contains("leads");
     assertThatItsLeaseReplaces(leader);
   }
 

@@ -87,6 +87,21 @@ final class MariadbCancellationTest {
   }
 
   @Test
+  void cancelsAStatementOfMysqlsDriverToo() throws Exception {
+    String url =
+        first.url().replace("jdbc:mariadb:", "jdbc:mysql:").replace("=disable", "=DISABLED");
+    source = FencedDataSource.of(new DriverManagerDataSource(url));
+    source.fence().claim(Scene.claim(5));
+    Leadership leadership = new TestLeadership(Scene.writer(5));
+    LeaderConnections connections = LeaderConnections.track(leadership);
+    Future<?> work = sleep(leadership);
+
+    connections.cancelStatements();
+
+    Await.until("the server has cancelled it", () -> work.isDone() && !runs(SLEEP));
+  }
+
+  @Test
   void givesUpAClaimWithoutAKillOnTheNewPrimary() throws Exception {
     try (Connection blocker = DriverManager.getConnection(first.url())) {
       UnnamedStatements.execute(blocker, "LOCK TABLES incumbent_fence READ");
