@@ -9,13 +9,29 @@ groups:
           severity: warning
         annotations:
           summary: 'The candidates of {{ $labels.instance }} cannot lead.'
+          elections: &elections >-
+            {{ range query (printf "topk(8, count by (election) (last_over_time(incumbent_leading{instance=%q}[1d])))"
+            $labels.instance) | sortByLabel "election" }}[{{ .Labels.election }}]{{ end }}
+      - alert: IncumbentReplicaDown
+        expr: >-
+          up == 0 and on (job, instance)
+          (last_over_time(incumbent_can_lead[1d]) or last_over_time(incumbent_coordinator_available[1d]))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Replica {{ $labels.instance }} cannot be scraped, so its problems raise no alert.'
+          elections: *elections
+      # Replicas before 0.6 do not name the work.
       - alert: IncumbentWorkProblem
-        expr: incumbent_problems > 0
+        expr: incumbent_work_problem > 0 or (incumbent_problems > 0 unless ignoring (name) incumbent_work_problem > 0)
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: 'Work at {{ $labels.instance }} has the problem "{{ $labels.problem }}". Its health names the cause.'
+          summary: >-
+            {{ or $labels.name "Work" }} at {{ $labels.instance }} has the problem "{{ $labels.problem }}".
+            Its health names the cause.
       # A hand-over between two scrapes briefly shows two leaders.
       - alert: IncumbentTwoLeaders
         expr: sum by (election) (incumbent_leading) > 1
@@ -29,4 +45,4 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'A write of a former leader was rejected at {{ $labels.instance }}.'
+          summary: 'A write of a former leader{{ with $labels.election }} of {{ . }}{{ end }} was rejected at {{ $labels.instance }}.'

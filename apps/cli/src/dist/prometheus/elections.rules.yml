@@ -2,25 +2,44 @@
 groups:
   - name: incumbent-elections
     rules:
+      # What the exporter cannot read keeps its last known problems, so that an outage resolves no alert.
+      - record: last:incumbent_election_problem
+        expr: >-
+          incumbent_election_problem
+          or (last:incumbent_election_problem and on (job, instance) incumbent_exporter_coordinator_up == 0)
+          or (last:incumbent_election_problem{election=~"job/.*", problem=~"overdue|unreadable|failed|slow"}
+            and on (job, instance) incumbent_exporter_job_table_up == 0)
       - alert: IncumbentJobOverdue
-        expr: incumbent_election_problem{problem="overdue"}
+        expr: last:incumbent_election_problem{problem="overdue"}
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: 'Job {{ $labels.election }} was due and has not succeeded.'
+          error: &error >-
+            {{ with query (printf "incumbent_election_error{election=%q} or incumbent_election_error{group=%q, group!=''}"
+            $labels.election $labels.group) }}{{ . | first | label "cause" }}{{ end }}
+      - alert: IncumbentJobUnreadable
+        expr: last:incumbent_election_problem{problem="unreadable"}
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The exporter cannot read the schedule of job {{ $labels.election }}, and would miss an overdue run.'
       - alert: IncumbentJobFailed
-        expr: incumbent_election_problem{problem="failed"}
+        expr: last:incumbent_election_problem{problem="failed"}
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: 'The latest run of job {{ $labels.election }} did not succeed.'
+          error: *error
           description: >-
-            For a job in the job table, find the instant with `incumbent jobs history {{ $labels.election }}`,
-            and repeat it with `incumbent jobs run {{ $labels.election }} --for INSTANT`.
+            {{ $job := printf "'%s'" (reReplaceAll "'" "'\\''" $labels.election) -}}
+            For a job in the job table, find the instant with `incumbent jobs history {{ $job }}`,
+            and repeat it with `incumbent jobs run {{ $job }} --for INSTANT`.
       - alert: IncumbentJobSlow
-        expr: incumbent_election_problem{problem="slow"}
+        expr: last:incumbent_election_problem{problem="slow"}
         for: 1m
         labels:
           severity: warning
@@ -29,22 +48,24 @@ groups:
       # Failing work moves between replicas. The range bridges the time until it fails on the next one.
       - alert: IncumbentWorkFailing
         expr: >-
-          count without (election) (max_over_time(incumbent_election_problem{problem="failing", group!=""}[1m]))
-          or max_over_time(incumbent_election_problem{problem="failing", group=""}[1m])
+          count without (election) (max_over_time(last:incumbent_election_problem{problem="failing", group!=""}[1m]))
+          or max_over_time(last:incumbent_election_problem{problem="failing", group=""}[1m])
         for: 2m
         labels:
           severity: warning
         annotations:
           summary: 'The work of {{ $labels.election }}{{ $labels.group }} is failing. The dashboard shows the error.'
+          error: *error
       - alert: IncumbentElectionNoLeader
-        expr: incumbent_election_problem{problem="no-leader"}
+        expr: last:incumbent_election_problem{problem="no-leader"}
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: 'Election {{ $labels.election }} has no leader.'
+          error: *error
       - alert: IncumbentElectionNoStandby
-        expr: incumbent_election_problem{problem="no-standby"}
+        expr: last:incumbent_election_problem{problem="no-standby"}
         for: 10m
         labels:
           severity: warning
@@ -54,33 +75,36 @@ groups:
       - alert: IncumbentShardsUnowned
         expr: >-
           count without (election) (
-            incumbent_election_problem{problem="no-owner"}
-            and incumbent_election_problem{problem="no-owner"} offset 30s)
+            last:incumbent_election_problem{problem="no-owner"}
+            and last:incumbent_election_problem{problem="no-owner"} offset 30s)
         for: 30s
         labels:
           severity: critical
         annotations:
           summary: '{{ $value }} shards of group {{ $labels.group }} have no owner.'
+          error: *error
       - alert: IncumbentElectionFlapping
         expr: >-
-          count without (election) (incumbent_election_problem{problem="flapping", group!=""})
-          or incumbent_election_problem{problem="flapping", group=""}
+          count without (election) (last:incumbent_election_problem{problem="flapping", group!=""})
+          or last:incumbent_election_problem{problem="flapping", group=""}
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: 'The leaders of {{ $labels.election }}{{ $labels.group }} keep failing.'
+          error: *error
       - alert: IncumbentElectionBlocked
         expr: >-
-          count without (election) (incumbent_election_problem{problem="blocked", group!=""})
-          or incumbent_election_problem{problem="blocked", group=""}
+          count without (election) (last:incumbent_election_problem{problem="blocked", group!=""})
+          or last:incumbent_election_problem{problem="blocked", group=""}
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: 'A lock delay, a failed promotion or a restore blocks {{ $labels.election }}{{ $labels.group }}.'
+          error: *error
       - alert: IncumbentElectionPaused
-        expr: incumbent_election_problem{problem="paused"}
+        expr: last:incumbent_election_problem{problem="paused"}
         for: 1h
         labels:
           severity: warning
@@ -100,7 +124,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'The exporter at {{ $labels.instance }} cannot read the elections.'
+          summary: 'The exporter at {{ $labels.instance }} cannot read the elections. Their alerts stay as they were.'
       - alert: IncumbentExporterMissing
         expr: absent(incumbent_exporter_coordinator_up)
         for: 5m

@@ -1,7 +1,8 @@
 # Unit tests of the shipped alert rules, for `promtool test rules`. A check without exp_alerts expects none.
 rule_files:
   - ../../../dist/prometheus/elections.rules.yml
-evaluation_interval: 1m
+  - ../../../dist/prometheus/candidates.rules.yml
+evaluation_interval: 30s
 tests:
   - name: a failed job fires after a minute, and ends with the problem
     interval: 1m
@@ -17,9 +18,10 @@ tests:
           - exp_labels: {election: backup, problem: failed, severity: warning}
             exp_annotations:
               summary: The latest run of job backup did not succeed.
+              error: ''
               description: >-
-                For a job in the job table, find the instant with `incumbent jobs history backup`,
-                and repeat it with `incumbent jobs run backup --for INSTANT`.
+                For a job in the job table, find the instant with `incumbent jobs history 'backup'`,
+                and repeat it with `incumbent jobs run 'backup' --for INSTANT`.
       - eval_time: 17m
         alertname: IncumbentJobFailed
   - name: shards that move one after another are not unowned, and those that stay vacant are one alert
@@ -36,7 +38,7 @@ tests:
         alertname: IncumbentShardsUnowned
         exp_alerts:
           - exp_labels: {group: mail, problem: no-owner, severity: critical}
-            exp_annotations: {summary: 2 shards of group mail have no owner.}
+            exp_annotations: {summary: 2 shards of group mail have no owner., error: ''}
   - name: work that fails across hand-overs fires, and a single failure does not
     interval: 30s
     input_series:
@@ -49,7 +51,7 @@ tests:
         alertname: IncumbentWorkFailing
         exp_alerts:
           - exp_labels: {election: outbox, problem: failing, severity: warning}
-            exp_annotations: {summary: The work of outbox is failing. The dashboard shows the error.}
+            exp_annotations: {summary: The work of outbox is failing. The dashboard shows the error., error: ''}
       - eval_time: 6m
         alertname: IncumbentWorkFailing
   - name: the coordinator fails and then the exporter
@@ -64,7 +66,7 @@ tests:
         alertname: IncumbentCoordinatorUnreachable
         exp_alerts:
           - exp_labels: {instance: 'x:9481', severity: critical}
-            exp_annotations: {summary: 'The exporter at x:9481 cannot read the elections.'}
+            exp_annotations: {summary: 'The exporter at x:9481 cannot read the elections. Their alerts stay as they were.'}
       - eval_time: 9m
         alertname: IncumbentExporterMissing
       - eval_time: 16m
@@ -72,3 +74,47 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations: {summary: No Incumbent exporter is being scraped.}
+  - name: an alert names its error, quotes its job, and outlasts an outage of the coordinator
+    interval: 1m
+    input_series:
+      - series: 'incumbent_election_problem{instance="x",election="o''clock $(id)",problem="failed"}'
+        values: 1x4 stale
+      - series: 'incumbent_election_error{instance="x",election="o''clock $(id)",cause="No space left"}'
+        values: 1x20
+      - series: 'incumbent_exporter_coordinator_up{instance="x"}'
+        values: 1x4 0x9 1x5
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: IncumbentJobFailed
+        exp_alerts:
+          - exp_labels: {instance: x, election: o'clock $(id), problem: failed, severity: warning}
+            exp_annotations:
+              summary: The latest run of job o'clock $(id) did not succeed.
+              error: No space left
+              description: >-
+                For a job in the job table, find the instant with `incumbent jobs history 'o'\''clock $(id)'`,
+                and repeat it with `incumbent jobs run 'o'\''clock $(id)' --for INSTANT`.
+      - eval_time: 16m
+        alertname: IncumbentJobFailed
+  - name: a replica names its work, and is missed when it cannot be scraped
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop",instance="a"}', values: 1x4 0x60}
+      - {series: 'up{job="other",instance="b"}', values: 0x60}
+      - {series: 'incumbent_can_lead{job="shop",instance="a"}', values: 1x4 stale}
+      - {series: 'incumbent_leading{job="shop",instance="a",election="outbox"}', values: 1x4 stale}
+      - {series: 'incumbent_problems{instance="a",problem="slow"}', values: 1x4 stale}
+      - {series: 'incumbent_work_problem{instance="a",problem="slow",name="outbox"}', values: 1x4 stale}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: IncumbentWorkProblem
+        exp_alerts:
+          - exp_labels: {instance: a, problem: slow, name: outbox, severity: warning}
+            exp_annotations: {summary: outbox at a has the problem "slow". Its health names the cause.}
+      - eval_time: 50m
+        alertname: IncumbentReplicaDown
+        exp_alerts:
+          - exp_labels: {job: shop, instance: a, severity: warning}
+            exp_annotations:
+              summary: Replica a cannot be scraped, so its problems raise no alert.
+              elections: '[outbox]'

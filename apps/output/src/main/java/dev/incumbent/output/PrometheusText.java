@@ -91,6 +91,17 @@ public final class PrometheusText {
       gauge(
           "incumbent_problems", "Problems of this process's work.", count, "problem", kind.label());
     }
+    for (List<String> it :
+        problems.stream().map(it -> List.of(it.kind().label(), it.name())).distinct().toList()) {
+      gauge(
+          "incumbent_work_problem",
+          "1 while this work has this problem.",
+          1,
+          "problem",
+          it.get(0),
+          "name",
+          it.get(1));
+    }
     return this;
   }
 

@@ -15,6 +15,7 @@ import java.util.Optional;
  */
 final class RecordStep {
   private final RandomSource random;
+  private final FutureStamps futureStamps = new FutureStamps();
   private final StoreCapabilities capabilities;
   private final AdvertisedLock lock = new AdvertisedLock(this);
   private ClockReading now;
@@ -92,5 +93,9 @@ final class RecordStep {
 
   void warn(String message) {
     act(new StoreAction.Log(false, message));
+  }
+
+  FutureStamps futureStamps() {
+    return futureStamps;
   }
 }

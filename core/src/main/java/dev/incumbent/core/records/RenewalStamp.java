@@ -34,8 +34,14 @@ final class RenewalStamp {
       return OptionalLong.of(watchedMillis);
     }
     return state.holderHint(HINT).filter(text -> text.matches("-?[0-9]{1,18}")).stream()
-        .mapToLong(text -> Math.max(watchedMillis, step.wallMillis() - Long.parseLong(text)))
+        .mapToLong(text -> Math.max(watchedMillis, ageMillis(Long.parseLong(text))))
         .findFirst();
+  }
+
+  private long ageMillis(long stampMillis) {
+    return step.futureStamps()
+        .ageMillis(
+            state.view().orElseThrow().election(), stampMillis, step.wallMillis(), step.nanos());
   }
 
   /**

@@ -70,6 +70,11 @@ public final class ServiceErrors {
     leadership.annotateEnd((note + text + " " + record).strip());
   }
 
+  /** Records why the leader of a job in the table could not start or record a run. */
+  public static void annotateError(Leadership leadership, Throwable error) {
+    leadership.annotateEnd(PREFIX + shorten(describe(error), MAX_DETAIL_BYTES));
+  }
+
   /** The metadata of a leader that has none of its own. */
   public static Bytes metadata(Optional<String> error) {
     return error.isEmpty() ? Bytes.EMPTY : Bytes.utf8("[job" + field(error) + "]");
@@ -98,9 +103,8 @@ public final class ServiceErrors {
   public static Optional<String> of(ElectionView.Past past) {
     String detail = JobRecord.strip(past.detail());
     int at = detail.indexOf(PREFIX);
-    return JobRecord.runOf(past)
-        .filter(run -> at >= 0)
-        .map(run -> detail.substring(at + PREFIX.length()));
+    boolean isError = at == 0 || (at > 0 && JobRecord.runOf(past).isPresent());
+    return isError ? Optional.of(detail.substring(at + PREFIX.length())) : Optional.empty();
   }
 
   /** One line without passwords. */

@@ -4,6 +4,7 @@ import dev.incumbent.client.Daemon;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.internal.ServiceErrors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,6 +113,7 @@ final class JobCandidate {
       }
     } catch (SQLException | RuntimeException e) {
       error = e;
+      ServiceErrors.annotateError(leadership, e);
     } finally {
       if (hasSlot) {
         load.release();

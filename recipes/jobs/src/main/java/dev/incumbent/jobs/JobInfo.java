@@ -22,6 +22,9 @@ import java.util.Optional;
  *     the longest success among the newest 100 runs, apart from a single one that took longer than
  *     the job's interval; false if there is no such success. It is only a warning, and stops
  *     nothing
+ * @param unreadableSchedule the stored schedule if this process cannot read it, for example because
+ *     its JDK does not know the time zone. {@code schedule} is then empty, and no scheduled run
+ *     counts as due
  */
 public record JobInfo(
     String name,
@@ -33,7 +36,35 @@ public record JobInfo(
     Optional<Instant> lastSuccess,
     boolean failed,
     Optional<RunRecord> lastRun,
-    boolean slow) {
+    boolean slow,
+    Optional<String> unreadableSchedule) {
+
+  /** A job whose schedule could be read. */
+  public JobInfo(
+      String name,
+      Optional<CronSchedule> schedule,
+      boolean paused,
+      boolean runRequested,
+      Optional<Instant> nextRun,
+      Duration overdue,
+      Optional<Instant> lastSuccess,
+      boolean failed,
+      Optional<RunRecord> lastRun,
+      boolean slow) {
+    this(
+        name,
+        schedule,
+        paused,
+        runRequested,
+        nextRun,
+        overdue,
+        lastSuccess,
+        failed,
+        lastRun,
+        slow,
+        Optional.empty());
+  }
+
   /** A job that is not slow. */
   public JobInfo(
       String name,
@@ -58,7 +89,7 @@ public record JobInfo(
         false);
   }
 
-  JobInfo withSlow(boolean value) {
+  JobInfo with(boolean isSlow, Optional<String> unreadable) {
     return new JobInfo(
         name,
         schedule,
@@ -69,6 +100,7 @@ public record JobInfo(
         lastSuccess,
         failed,
         lastRun,
-        value);
+        isSlow,
+        unreadable);
   }
 }

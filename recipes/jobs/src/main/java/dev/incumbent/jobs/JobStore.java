@@ -100,7 +100,9 @@ public final class JobStore {
     for (JobRow row : reading.rows().values()) {
       SlowAttempts.RunHistory history = run -> table.longestSuccesses(connection, row.job(), run);
       boolean slow = new SlowAttempts().isSlow(row, reading.now(), history);
-      jobs.add(JobPlan.info(row.parseSchedule(), row, reading.now()).withSlow(slow));
+      JobInfo job = JobPlan.info(row.parseSchedule(), row, reading.now());
+      boolean isUnreadable = job.schedule().isEmpty() && !row.schedule().isEmpty();
+      jobs.add(job.with(slow, isUnreadable ? Optional.of(row.schedule()) : Optional.empty()));
     }
     return List.copyOf(jobs);
   }

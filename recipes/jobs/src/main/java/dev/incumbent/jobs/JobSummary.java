@@ -66,7 +66,13 @@ public record JobSummary(
   public static JobSummary of(JobInfo job, Instant now, Duration leaderless) {
     boolean isIdle = job.lastRun().map(it -> isIdleAfter(it, now, leaderless)).orElse(true);
     return new JobSummary(
-        job.schedule().map(JobSummary::text).orElse("on request"),
+        job.schedule()
+            .map(JobSummary::text)
+            .or(
+                () ->
+                    job.unreadableSchedule()
+                        .map(it -> "unreadable: " + it.replaceAll("\\p{Cc}", " ")))
+            .orElse("on request"),
         job.nextRun(),
         Optional.of(now.minus(job.overdue())).filter(now::isAfter),
         job.lastRun()

@@ -77,12 +77,34 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
   /** Gauge: the number of {@link WorkProblem}s, with their kind as the tag {@code problem}. */
   public static final String PROBLEMS = "incumbent.problems";
 
+  /** Gauge: 1 while the work in the tag {@code name} has the tag's {@code problem}, then 0. */
+  public static final String WORK_PROBLEM = "incumbent.work.problem";
+
   private final Incumbent incumbent;
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
 
   /** Creates the metrics for {@code incumbent}. No meter is registered before {@link #bindTo}. */
   public IncumbentMetrics(Incumbent incumbent) {
     this.incumbent = incumbent;
+  }
+
+  /** Problems have no listener, so reading their number registers a gauge for each new one. */
+  private double countProblems(MeterRegistry registry, WorkProblem.Kind kind) {
+    List<String> names = namesWith(kind);
+    for (String name : names) {
+      Gauge.builder(WORK_PROBLEM, incumbent, it -> namesWith(kind).contains(name) ? 1 : 0)
+          .description("1 while this work has this problem")
+          .tags("problem", kind.label(), "name", name)
+          .register(registry);
+    }
+    return names.size();
+  }
+
+  private List<String> namesWith(WorkProblem.Kind kind) {
+    return incumbent.coordinator().problems().stream()
+        .filter(it -> it.kind() == kind)
+        .map(WorkProblem::name)
+        .toList();
   }
 
   /** Registers meters for each candidate that joins an election after this call. */
@@ -92,14 +114,7 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
         .description("1 while the coordinator is available and no candidate is kept from leading")
         .register(registry);
     for (WorkProblem.Kind kind : WorkProblem.Kind.values()) {
-      Gauge.builder(
-              PROBLEMS,
-              incumbent,
-              it ->
-                  (double)
-                      it.coordinator().problems().stream()
-                          .filter(one -> one.kind() == kind)
-                          .count())
+      Gauge.builder(PROBLEMS, incumbent, it -> countProblems(registry, kind))
           .description("Problems of this process's services, jobs and shards")
           .tag("problem", kind.label())
           .register(registry);

@@ -256,6 +256,18 @@ class AlertRulesTest {
   }
 
   @Test
+  @Order(3)
+  void aJobHasAnUnknownTimeZone() throws Exception {
+    jobs.schedule(JobDefinition.of("abroad", "0 4 29 2 *", ZoneOffset.UTC), run -> {});
+    jobs.unschedule("abroad");
+    fires(
+        () ->
+            execute(
+                "UPDATE incumbent_job SET schedule = '0 * * * * Mars/Base' WHERE job = 'abroad'"),
+        "JobUnreadable election='job/abroad'");
+  }
+
+  @Test
   @Order(4)
   void aServiceOrAShardLosesItsCandidates() throws Exception {
     fires(
@@ -348,6 +360,7 @@ class AlertRulesTest {
               "900");
         },
         "TwoLeaders election='orders'");
+    fires(() -> started.pop().close(), "ReplicaDown instance='" + addresses.get(6) + "'");
     fires(
         () -> {
           JsonObject past =

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,17 @@ class ExporterTest {
       promtool("", "check", "rules", "src/dist/prometheus/" + file + ".rules.yml");
     }
     promtool("", "test", "rules", "src/test/resources/prometheus/elections.rules.test.yml");
+  }
+
+  @Test
+  void troubleshootingHasASectionForEachAlert() throws Exception {
+    String page = Files.readString(Path.of("../../docs/operations/troubleshooting.md"));
+    for (String file : List.of("elections", "nodes", "candidates")) {
+      String rules = Files.readString(Path.of("src/dist/prometheus/" + file + ".rules.yml"));
+      assertThat(Pattern.compile("alert: (\\w+)").matcher(rules).results().map(it -> it.group(1)))
+          .isNotEmpty()
+          .allSatisfy(alert -> assertThat(page).containsPattern("\n### .*\\b" + alert + "\\b"));
+    }
   }
 
   private Node node() throws Exception {

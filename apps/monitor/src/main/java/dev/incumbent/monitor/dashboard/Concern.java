@@ -1,11 +1,12 @@
 package dev.incumbent.monitor.dashboard;
 
+import dev.incumbent.monitor.health.RecentError;
 import dev.incumbent.output.ShellWords;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,24 +16,42 @@ import java.util.stream.Stream;
  *
  * @param subject the name of an election, or the address of a node
  * @param dueAt since when a run is due; the page shows it in the reader's time zone
+ * @param cause see {@code RecentError.cause}; empty if no error explains it
  */
 record Concern(
-    Kind kind, String subject, String detail, List<Remedy> remedies, Optional<Instant> dueAt) {
+    Kind kind,
+    String subject,
+    String detail,
+    List<Remedy> remedies,
+    Optional<Instant> dueAt,
+    Optional<String> cause) {
   Concern(Kind kind, String subject, String detail, List<Remedy> remedies) {
-    this(kind, subject, detail, remedies, Optional.empty());
+    this(kind, subject, detail, remedies, Optional.empty(), Optional.empty());
   }
 
   Concern dueSince(Instant at) {
-    return new Concern(kind, subject, detail, remedies, Optional.of(at));
+    return new Concern(kind, subject, detail, remedies, Optional.of(at), cause);
   }
 
-  /** Groups the items whose concerns have the same kind and detail, the most urgent first. */
+  /** Adds the error that explains it. */
+  Concern causedBy(RecentError error) {
+    String text = ElectionConcerns.shorten(error.text());
+    String full = detail.contains(text) ? detail : detail + " Last error: " + text;
+    return new Concern(kind, subject, full, remedies, dueAt, Optional.of(error.cause()));
+  }
+
+  /** Groups the items with the same error, or else the same kind and detail; the urgent first. */
   static <T> List<List<T>> byCause(Stream<T> items, Function<T, Concern> concern) {
-    Comparator<Concern> cause = Comparator.comparing(Concern::kind).thenComparing(Concern::detail);
+    Comparator<Concern> urgency =
+        Comparator.comparing(Concern::kind).thenComparing(Concern::detail);
+    Function<Concern, List<?>> key =
+        it -> it.cause().isPresent() ? List.of(it.cause().get()) : List.of(it.kind(), it.detail());
     return List.copyOf(
         items
+            .sorted(Comparator.comparing(concern, urgency))
             .collect(
-                Collectors.groupingBy(concern, () -> new TreeMap<>(cause), Collectors.toList()))
+                Collectors.groupingBy(
+                    concern.andThen(key), LinkedHashMap::new, Collectors.toList()))
             .values());
   }
 
@@ -45,6 +64,7 @@ record Concern(
     NO_LEADER("No leader", true),
     NO_OWNER("No owner", true),
     OVERDUE("Overdue", true),
+    UNREADABLE("Unreadable schedule", true),
     FAILED("Failed", false),
     FAILING("Failing", false),
     FLAPPING("Flapping", false),

@@ -15,11 +15,13 @@ import dev.incumbent.output.Output;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -90,7 +92,9 @@ final class DashboardViews {
   }
 
   /** The remedies are those of the first subject. */
-  private static JsonObject cause(List<Affected> affected) {
+  private static JsonObject cause(List<Affected> all) {
+    Set<String> names = new HashSet<>();
+    List<Affected> affected = all.stream().filter(it -> names.add(it.row().name())).toList();
     JsonObject object = concern(affected.get(0).concern());
     object.addProperty("affected", affected.size());
     object.addProperty(

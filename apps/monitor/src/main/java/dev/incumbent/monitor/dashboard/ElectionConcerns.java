@@ -10,6 +10,7 @@ import dev.incumbent.monitor.dashboard.Concern.Remedy;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionHealth.Kind;
 import dev.incumbent.monitor.health.ElectionHealth.Problem;
+import dev.incumbent.monitor.health.RecentError;
 import dev.incumbent.monitor.read.JobSource;
 import dev.incumbent.output.ShellWords;
 import dev.incumbent.periodic.JobRecord;
@@ -35,18 +36,26 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
 
   /** The most urgent first. */
   List<Concern> concerns() {
-    return election.problems().stream().map(this::explain).toList();
+    return election.problems().stream().map(it -> addError(it, explain(it))).toList();
+  }
+
+  private Optional<RecentError> recentError() {
+    return RecentError.of(election, now);
+  }
+
+  private Concern addError(Problem problem, Concern concern) {
+    return switch (problem) {
+      case BLOCKED, NO_LEADER, NO_OWNER, OVERDUE, FAILED, FAILING, FLAPPING, RETRYING ->
+          recentError().map(concern::causedBy).orElse(concern);
+      case UNREADABLE, SLOW, PAUSED, NO_STANDBY -> concern;
+    };
   }
 
   private Concern explain(Problem problem) {
     return switch (problem) {
       case BLOCKED -> blocked(election.view().conditions());
-      case NO_LEADER ->
-          concern(
-              problem,
-              vacancy(),
-              run("Start the service, or for a command", "-- <command>"),
-              command("If it is no longer used", "delete-election", ""));
+      case NO_LEADER -> noLeader();
+      case UNREADABLE -> unreadable();
       case NO_OWNER ->
           concern(
               problem,
@@ -109,6 +118,25 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
             command("", "fence retire", "").command() + " <fence>"));
   }
 
+  /** Work that has just failed is still in use, so no deletion is offered. */
+  private Concern noLeader() {
+    return recentError().isPresent()
+        ? concern(Problem.NO_LEADER, vacancy(), command("Fix the error, then check", "show", ""))
+        : concern(
+            Problem.NO_LEADER,
+            vacancy(),
+            run("Start the service, or for a command", "-- <command>"),
+            command("If it is no longer used", "delete-election", ""));
+  }
+
+  private Concern unreadable() {
+    return concern(
+        Problem.UNREADABLE,
+        "The schedule %s cannot be read here, so no missing run is noticed."
+            .formatted(shorten(election.unreadableSchedule().orElseThrow())),
+        command("Update this host's JDK and Incumbent, then check", "show", ""));
+  }
+
   private String vacancy() {
     return election
         .view()
@@ -124,6 +152,12 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
     Concern concern;
     if (election.row().isEmpty()) {
       concern = concern(Problem.OVERDUE, "No run has succeeded in time.", runAgain());
+    } else if (job.runningOn().isEmpty() && recentError().isPresent()) {
+      concern =
+          concern(
+              Problem.OVERDUE,
+              "An error keeps the job from running.",
+              jobs("Fix the error, then check", "history"));
     } else if (job.runningOn().isEmpty() && !election.problems().contains(Problem.RETRYING)) {
       concern =
           concern(
@@ -186,9 +220,11 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
       return concern(
           Problem.FLAPPING,
           "The leadership has ended unexpectedly " + often + ".",
-          new Remedy(
-              "Check on each candidate's host whether the TTL is too short",
-              "incumbent doctor --ttl <ttl>"));
+          recentError().isPresent()
+              ? command("Fix the error. For the hosts and the times", "show", "")
+              : new Remedy(
+                  "Check on each candidate's host whether the TTL is too short",
+                  "incumbent doctor --ttl <ttl>"));
     }
     OptionalInt code = failed.get().exitCode();
     String error = ServiceErrors.of(election.recentFailures(now).get(0)).orElse("an exception");

@@ -4,6 +4,7 @@ import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.monitor.health.RecentError;
 import dev.incumbent.monitor.health.ShardName;
 import dev.incumbent.monitor.health.TimedRead;
 import dev.incumbent.monitor.read.ElectionMonitor;
@@ -80,6 +81,9 @@ public final class ElectionMetrics {
     for (ElectionHealth it : elections) {
       ElectionMetrics metrics = new ElectionMetrics(text, it.name());
       metrics.addJudgement(it);
+      RecentError.of(it, at)
+          .filter(any -> !it.problems().isEmpty())
+          .ifPresent(error -> metrics.addError(it, error));
       metrics.addElection(it);
       metrics.addJob(it);
     }
@@ -113,6 +117,19 @@ public final class ElectionMetrics {
           "problem",
           Output.word(problem));
     }
+  }
+
+  private void addError(ElectionHealth it, RecentError error) {
+    text.gauge(
+        "incumbent_election_error",
+        "1 for the recent error of an election that has a problem.",
+        1,
+        "election",
+        election,
+        "group",
+        it.shard().map(ShardName::group).orElse(""),
+        "cause",
+        error.cause());
   }
 
   private void addElection(ElectionHealth it) {

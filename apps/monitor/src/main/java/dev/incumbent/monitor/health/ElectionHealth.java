@@ -39,6 +39,9 @@ public record ElectionHealth(
   public static final int FLAPPING_ENDS = 3;
   public static final Duration FLAPPING_WINDOW = Duration.ofMinutes(15);
 
+  /** Longer than the longest backoff of failing work. */
+  private static final Duration STEADY = Duration.ofMinutes(2);
+
   /** The libraries' elections are recognized by their names. */
   public enum Kind {
     /** Should always have a leader and a standby. */
@@ -57,6 +60,7 @@ public record ElectionHealth(
     NO_LEADER,
     NO_OWNER,
     OVERDUE,
+    UNREADABLE,
     FAILED,
     FAILING,
     FLAPPING,
@@ -89,7 +93,7 @@ public record ElectionHealth(
 
   private static Kind kindOf(ElectionView view, JobStatus records) {
     String name = view.election().value();
-    if (records.schedule().isPresent()) {
+    if (records.schedule().isPresent() || CronTimes.findUnreadable(view).isPresent()) {
       return Kind.JOB;
     }
     Optional<Kind> sharded =
@@ -121,9 +125,10 @@ public record ElectionHealth(
               case NO_OWNER -> isVacant && kind == Kind.SHARD && !isRetired;
               case OVERDUE ->
                   summary.filter(JobSummary::overdue).isPresent() && !conditions.paused();
+              case UNREADABLE -> unreadableSchedule().isPresent();
               case FAILED -> summary.filter(JobSummary::failed).isPresent();
               case FAILING -> leader().flatMap(ServiceErrors::of).isPresent();
-              case FLAPPING -> recentFailures(now).size() >= FLAPPING_ENDS;
+              case FLAPPING -> isFlapping(now);
               case RETRYING -> row.filter(it -> !it.failed() && isRetrying(it)).isPresent();
               case SLOW ->
                   row.filter(JobInfo::slow).isPresent()
@@ -132,6 +137,18 @@ public record ElectionHealth(
               case NO_STANDBY -> kind == Kind.SERVICE && leader().isPresent() && standbys() == 0;
             };
     return Stream.of(Problem.values()).filter(applies).toList();
+  }
+
+  private boolean isFlapping(Instant now) {
+    List<ElectionView.Past> failures = recentFailures(now);
+    long steadySince = now.minus(STEADY).toEpochMilli();
+    return failures.size() >= FLAPPING_ENDS
+        && failures.stream().anyMatch(it -> it.endedAtMillis() >= steadySince);
+  }
+
+  /** The schedule, if this process cannot read it and so cannot tell when a run is due. */
+  public Optional<String> unreadableSchedule() {
+    return row.isPresent() ? row.get().unreadableSchedule() : CronTimes.findUnreadable(view());
   }
 
   private static boolean isRetrying(JobInfo job) {
@@ -230,6 +247,6 @@ public record ElectionHealth(
 
   /** Whether this is a job whose runs are in a table that was not read. */
   public boolean hasUnknownRuns() {
-    return kind == Kind.JOB && job.isEmpty();
+    return kind == Kind.JOB && job.isEmpty() && !problems.contains(Problem.UNREADABLE);
   }
 }

@@ -96,6 +96,15 @@ class AttentionRulesTest {
   }
 
   @Test
+  void flappingEndsAfterTwoSteadyMinutes() {
+    Listing listing = healthy();
+    for (int i = 3; i <= 5; i++) {
+      listing.ended(EndReason.CRASHED, ofMinutes(i), "");
+    }
+    assertThat(kinds(listing)).isEmpty();
+  }
+
+  @Test
   void aServiceThatKeepsExitingIsFlappingButAJobOrALockIsNot() {
     Listing service = healthy();
     Listing lock = new Listing("migrate");

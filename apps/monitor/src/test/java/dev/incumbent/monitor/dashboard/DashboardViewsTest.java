@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.google.gson.JsonObject;
 import dev.incumbent.election.Conditions;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.internal.ServiceErrors;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -48,6 +52,24 @@ class DashboardViewsTest {
         .containsExactly("tenant-9998");
     assertThat(VIEWS.elections(Map.of("q", "anna")).get("matches").getAsInt()).isEqualTo(9_999);
     assertThat(VIEWS.elections(Map.of("show", "jobs")).get("matches").getAsInt()).isZero();
+  }
+
+  @Test
+  void showsProblemsOfSeveralKindsWithOneErrorAsOneEntry() {
+    String full = "ERROR: could not extend file \"base/5/%d\": No space left on device";
+    Listing vacant = new Listing("mail");
+    for (int i = 0; i < 3; i++) {
+      vacant.ended(EndReason.PROMOTION_FAILED, Duration.ZERO, "claim: " + full.formatted(i));
+    }
+    String error = "PSQLException: " + full.formatted(77) + "; in DataAccessException: INSERT";
+    Listing failing =
+        new Listing("orders").metadata(ServiceErrors.metadata(Optional.of(error)).toUtf8());
+
+    JsonObject view = views(Stream.of(vacant, failing.led(1).standby())).attention();
+
+    assertThat(values(view, "concerns", "affected")).containsExactly("2");
+    assertThat(values(view, "concerns", "title")).containsExactly("No leader");
+    assertThat(values(view, "concerns", "detail").get(0)).endsWith("No space left on device");
   }
 
   @Test

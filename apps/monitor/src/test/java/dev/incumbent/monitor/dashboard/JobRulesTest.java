@@ -95,6 +95,34 @@ class JobRulesTest {
   }
 
   @Test
+  void anOverdueJobShowsItsRecentErrorAndIsNotOfferedForDeletion() {
+    JobInfo late = job(HOURLY, ofMinutes(5), false, null);
+    Listing failing = election();
+    for (int i = 0; i < 3; i++) {
+      failing.ended(EndReason.PROMOTION_FAILED, ofSeconds(i), "the server is read-only");
+    }
+
+    assertThat(concerns(late, failing))
+        .hasSize(2)
+        .allMatch(it -> it.detail().endsWith("Last error: the server is read-only"))
+        .flatMap(Concern::remedies)
+        .noneMatch(it -> it.command().contains("remove") || it.command().contains("--ttl"));
+    Listing retired = election().ended(EndReason.RESIGNED, ofHours(1), "error: long ago");
+    assertThat(concerns(late, retired).get(0).remedies())
+        .anyMatch(it -> it.command().contains("remove"));
+  }
+
+  @Test
+  void aCommandWithAnUnknownTimeZoneIsUnreadable() {
+    String record = "[job cron=1,%s,0_*_*_*_*]";
+    Listing known = new Listing("a").ended(EndReason.RESIGNED, ZERO, record.formatted("UTC"));
+    Listing newer = new Listing("a").ended(EndReason.RESIGNED, ZERO, record.formatted("Mars/Base"));
+
+    assertThat(known.concerns()).extracting(Concern::kind).containsExactly(Kind.OVERDUE);
+    assertThat(newer.concerns()).extracting(Concern::kind).containsExactly(Kind.UNREADABLE);
+  }
+
+  @Test
   void aJobThatIsCatchingUpIsNotOverdueUntilItStops() {
     RunRecord justEnded = run(RunState.SUCCEEDED, ofSeconds(1), 0);
     assertThat(kinds(job(HOURLY, ofMinutes(10), false, justEnded), election())).isEmpty();

@@ -1,0 +1,75 @@
+package dev.incumbent.monitor.health;
+
+import dev.incumbent.election.Conditions;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.RunState;
+import dev.incumbent.spi.Secrets;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The newest error of an election's work in the last 15 minutes, without passwords. */
+public record RecentError(String text, Instant at) {
+  private static final int MAX_CAUSE_LENGTH = 64;
+
+  public RecentError {
+    text = Secrets.mask(text);
+  }
+
+  /** Looks at the leader, at the ends of leaderships, and at the job's latest run. */
+  public static Optional<RecentError> of(ElectionHealth election, Instant now) {
+    Instant since = now.minus(ElectionHealth.FLAPPING_WINDOW);
+    Optional<String> current =
+        election
+            .leader()
+            .flatMap(ServiceErrors::of)
+            .or(
+                () ->
+                    election
+                        .view()
+                        .conditions()
+                        .failedPromotion()
+                        .filter(it -> election.problems().contains(ElectionHealth.Problem.BLOCKED))
+                        .map(Conditions.FailedPromotion::detail));
+    return Stream.of(
+            current.map(it -> new RecentError(it, now)).stream(),
+            election.view().history().stream().flatMap(it -> of(it).stream()),
+            election.row().flatMap(JobInfo::lastRun).flatMap(RecentError::of).stream())
+        .flatMap(it -> it)
+        .filter(it -> !it.text().isBlank() && !it.at().isBefore(since))
+        .max(Comparator.comparing(RecentError::at));
+  }
+
+  private static Optional<RecentError> of(ElectionView.Past past) {
+    return (past.reason() == EndReason.PROMOTION_FAILED
+            ? Optional.of(past.detail())
+            : ServiceErrors.of(past))
+        .map(it -> new RecentError(it, Instant.ofEpochMilli(past.endedAtMillis())));
+  }
+
+  private static Optional<RecentError> of(RunRecord run) {
+    return Optional.of(new RecentError(run.detail(), run.finishedAt().orElse(run.startedAt())))
+        .filter(it -> run.failures() > 0 && run.state() != RunState.SUCCEEDED)
+        .filter(it -> !run.isCancelled());
+  }
+
+  /**
+   * What errors with one cause have in common: the start of the innermost message, without the
+   * numbers, quoted names and SQL keywords in which they differ. It only groups errors for display.
+   */
+  public String cause() {
+    String cause =
+        text.replaceAll("\\s+", " ")
+            .replaceFirst("; in \\w+(: .*|…)?$", "")
+            .replaceFirst("^.*(Exception|Error|ERROR|FATAL): |^.*\\(conn=\\d+\\) ", "")
+            .replaceFirst("^\\(conn=\\d+\\) ", "")
+            .replaceAll("\"[^\"]*\"|'[^']*'|\\d+|\\b(INSERT|UPDATE|DELETE)\\b", "…");
+    int[] start = cause.codePoints().limit(MAX_CAUSE_LENGTH).toArray();
+    return new String(start, 0, start.length).strip();
+  }
+}

@@ -1,0 +1,25 @@
+package dev.incumbent.core.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.ElectionName;
+import org.junit.jupiter.api.Test;
+
+final class FutureStampsTest {
+  private static final ElectionName ORDERS = new ElectionName("orders");
+  private static final long HOUR = 3_600_000;
+
+  private final FutureStamps stamps = new FutureStamps();
+
+  private long age(long stampMillis, long nowMillis) {
+    return stamps.ageMillis(ORDERS, stampMillis, nowMillis, nowMillis * 1_000_000);
+  }
+
+  @Test
+  void aStampFromTheFutureAgesUntilItChanges() {
+    assertThat(age(HOUR, 0)).isNegative();
+    assertThat(age(HOUR, 6_000)).isEqualTo(6_000);
+    assertThat(age(HOUR, HOUR + 1)).isEqualTo(HOUR + 1);
+    assertThat(age(3 * HOUR, HOUR + 2)).isNegative();
+  }
+}
