@@ -202,8 +202,8 @@ def check_uwsgi() -> None:
         )
     if uwsgi.masterpid() == os.getpid():
         LOG.warning(
-            "incumbent: the work runs in uWSGI's master, which shares its connections with each "
-            "worker that it forks. Start uWSGI with --lazy-apps, or call start after the fork."
+            "incumbent: the work runs in uWSGI's master, which does not wait for it at shutdown. "
+            "Start uWSGI with --lazy-apps, or call start after the fork."
         )
 
 

@@ -117,6 +117,11 @@ class ClientExamplesTest {
     ChildProcess worker = shell.start("python3 worker.py");
     shipAndInvoice();
     assertReleasesAtSigterm(worker);
+
+    // uWSGI ignores SIGTERM while it loads the application. With --cheap, it forks no worker.
+    ChildProcess preloaded = shell.start(uwsgi.replace("--lazy-apps", "--cheap") + " --logto log");
+    shell.await("the warning", () -> Files.readString(log).contains("uWSGI with --lazy-apps"));
+    preloaded.crash();
   }
 
   @Test
