@@ -42,7 +42,7 @@ public final class CellApplication implements ThrowingConsumer<String> {
   /** Longer than the default, so that a busy machine ends no leadership. */
   private static final Duration TTL = Duration.ofSeconds(15);
 
-  private static final Duration PERIOD = Duration.ofMillis(500);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /** With {@code -Dremedies=false}, the cells that need one show it by failing. */
   private static final boolean WITH_REMEDIES = !"false".equals(System.getProperty("remedies"));

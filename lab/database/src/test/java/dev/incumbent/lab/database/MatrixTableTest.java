@@ -57,7 +57,7 @@ class MatrixTableTest {
       Cell.all().stream()
           .filter(it -> it.pool() == pool)
           .forEach(it -> row.add(it.driver().title + (it.tls() ? ", TLS" : "")));
-      lines.add(row.add(pool.remedy.isEmpty() ? "none" : "`" + pool.remedy + "`").toString());
+      lines.add(row.add(pool.remedy.isEmpty() ? "none" : pool.remedy).toString());
     }
     return lines;
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /**
@@ -166,7 +167,7 @@ abstract class MysqlFamily extends Database {
   }
 
   @Override
-  void failOver() throws SQLException {
+  void failOver() throws Exception {
     execute(standby, "STOP REPLICA IO_THREAD");
     awaitApplied((String) row(standby, "SHOW REPLICA STATUS").get(receivedColumn()));
     execute(standby, "STOP REPLICA", "RESET REPLICA ALL", "SET GLOBAL read_only = OFF");
@@ -177,7 +178,7 @@ abstract class MysqlFamily extends Database {
 
   /** The old primary becomes a replica of the new one. */
   @Override
-  void switchOver() throws SQLException {
+  void switchOver() throws Exception {
     awaitApplied(query(writtenQuery()).get(0));
     failOver();
     setSynchronous(former, false);
@@ -195,10 +196,13 @@ abstract class MysqlFamily extends Database {
     if (standby == null) {
       standby = startServer();
       follow(standby);
+    } else {
+      // After a restart of the primary, the replica would wait before it reconnects.
+      execute(standby, "STOP REPLICA", "START REPLICA");
     }
-    // After a restart of the primary, the replica would wait before it reconnects.
-    execute(standby, "STOP REPLICA", "START REPLICA");
+    execute(standby, "SET GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 2");
     awaitApplied(query(writtenQuery()).get(0));
+    execute(standby, "SET GLOBAL sync_binlog = 1, GLOBAL innodb_flush_log_at_trx_commit = 1");
     setSynchronous(primary, true);
     // A semi-synchronous commit proves that the replica has received all earlier ones.
     execute("CREATE DATABASE IF NOT EXISTS nowhere");
@@ -213,11 +217,16 @@ abstract class MysqlFamily extends Database {
         source, "SET GLOBAL rpl_semi_sync_%s_enabled = %s".formatted(sourceWord(), synchronous));
   }
 
-  private void awaitApplied(String gtids) {
+  /** Waits for as long as the replica advances, because a new one replays the whole history. */
+  private void awaitApplied(String gtids) throws Exception {
     String wait = "SELECT %s('%s', 1) AS result".formatted(waitFunction(), gtids);
-    Await.until(
-        "the replica has applied " + gtids,
-        () -> ((Number) row(standby, wait).get("result")).intValue() == 0);
+    Callable<Boolean> applied = () -> ((Number) row(standby, wait).get("result")).intValue() == 0;
+    while (!applied.call()) {
+      Map<String, Object> position = row(standby, writtenQuery());
+      Await.until(
+          "the replica advances from " + position + " to " + gtids,
+          () -> applied.call() || !row(standby, writtenQuery()).equals(position));
+    }
   }
 
   private static Map<String, Object> row(MysqlServer server, String sql) throws SQLException {

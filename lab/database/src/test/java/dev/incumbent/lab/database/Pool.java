@@ -11,6 +11,7 @@ import java.time.Duration;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
 import org.apache.tomcat.jdbc.pool.DataSourceProxy;
+import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
@@ -21,8 +22,8 @@ enum Pool {
   HIKARI("HikariCP", ""),
   AGROAL_2("Agroal 2", ""),
   AGROAL_3("Agroal 3", ""),
-  DBCP("DBCP 2", "validationQueryTimeout"),
-  TOMCAT("Tomcat", "validationQueryTimeout"),
+  DBCP("DBCP 2", "`validationQueryTimeout`, and no `validationQuery`"),
+  TOMCAT("Tomcat", "`validationQueryTimeout`, and no `validationQuery`"),
   NONE("no pool", "");
 
   static final int SIZE = 10;
@@ -31,7 +32,7 @@ enum Pool {
 
   final String title;
 
-  /** The setting without which the pool fails the contract, if there is one. */
+  /** The settings without which the pool fails the contract, in the manual's words; or empty. */
   final String remedy;
 
   Pool(String title, String remedy) {
@@ -105,9 +106,10 @@ enum Pool {
     pool.setMaxActive(SIZE);
     pool.setMaxIdle(SIZE);
     pool.setTestOnBorrow(true);
-    pool.setValidationQuery(url.contains("postgresql:") ? "SELECT 1" : "/* ping */ SELECT 1");
     if (withRemedy) {
       pool.setValidationQueryTimeout(VALIDATION_SECONDS);
+    } else {
+      pool.setValidationQuery(DatabaseDriver.fromJdbcUrl(url.replaceFirst("p6spy:|aws-wrapper:", "")).getValidationQuery());
     }
     return pool;
   }

@@ -50,7 +50,7 @@ class StartupWarningTest {
           .as(cell.name())
           .singleElement()
           .asString()
-          .contains(cell.pool().remedy);
+          .contains(cell.pool().remedy.replace("`", ""));
     }
   }
 
