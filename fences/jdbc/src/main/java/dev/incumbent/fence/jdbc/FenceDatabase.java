@@ -110,17 +110,14 @@ final class FenceDatabase {
           Level.WARNING,
           effect + "the fence cannot reach the driver's socket. Set the driver's socketTimeout.");
     }
-    Stream.of(config.writes(), config.claims())
-        .flatMap(it -> ApplicationPool.of(it).findMissingTimeout().stream())
-        .distinct()
-        .forEach(
-            it ->
-                LOG.log(
-                    Level.WARNING,
-                    effect
-                        + "the pool validates connections without a timeout. Set its "
-                        + it
-                        + "."));
+    if (Stream.of(config.writes(), config.claims())
+        .anyMatch(it -> ApplicationPool.of(it).validatesWithoutTimeout())) {
+      LOG.log(
+          Level.WARNING,
+          effect
+              + "the pool validates connections without a timeout. Set its"
+              + " validationQueryTimeout, and no validationQuery.");
+    }
   }
 
   /** A connection on which to raise a row. */

@@ -14,8 +14,9 @@ final class Mysql extends MysqlFamily {
   List<String> replicationOptions(int serverId) {
     return List.of(
         "--gtid-mode=ON",
-// These threads spin while they wait for each other.
-"--replica-parallel-workers=1", "--innodb-log-writer-threads=OFF",
+        // These threads spin while they wait for each other.
+        "--replica-parallel-workers=1",
+        "--innodb-log-writer-threads=OFF",
         "--enforce-gtid-consistency",
         "--plugin-load-add=semisync_source.so",
         "--plugin-load-add=semisync_replica.so",

@@ -109,7 +109,9 @@ enum Pool {
     if (withRemedy) {
       pool.setValidationQueryTimeout(VALIDATION_SECONDS);
     } else {
-      pool.setValidationQuery(DatabaseDriver.fromJdbcUrl(url.replaceFirst("p6spy:|aws-wrapper:", "")).getValidationQuery());
+      pool.setValidationQuery(
+          DatabaseDriver.fromJdbcUrl(url.replaceFirst("p6spy:|aws-wrapper:", ""))
+              .getValidationQuery());
     }
     return pool;
   }

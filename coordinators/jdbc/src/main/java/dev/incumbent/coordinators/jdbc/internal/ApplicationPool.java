@@ -157,17 +157,17 @@ public final class ApplicationPool {
     return Optional.ofNullable(RENEWALS.get(pool));
   }
 
-  /** Names a setting without which the pool itself can wait forever for a vanished primary. */
-  public Optional<String> findMissingTimeout() {
+  /**
+   * Whether it can wait forever for a vanished primary. A query's timeout does not end that wait.
+   */
+  public boolean validatesWithoutTimeout() {
     try {
-      boolean isMissing =
-          (product == Product.DBCP || product == Product.TOMCAT)
-              && call(pool, product == Product.DBCP ? "getTestOnBorrow" : "isTestOnBorrow")
-                  .equals(true)
-              && (Integer) call(pool, "getValidationQueryTimeout") <= 0;
-      return isMissing ? Optional.of("validationQueryTimeout") : Optional.empty();
+      return (product == Product.DBCP || product == Product.TOMCAT)
+          && call(pool, product == Product.DBCP ? "getTestOnBorrow" : "isTestOnBorrow").equals(true)
+          && ((Integer) call(pool, "getValidationQueryTimeout") <= 0
+              || call(pool, "getValidationQuery") instanceof String);
     } catch (SQLException | RuntimeException e) {
-      return Optional.empty();
+      return false;
     }
   }
 
