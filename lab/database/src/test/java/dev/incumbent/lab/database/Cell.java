@@ -29,7 +29,11 @@ record Cell(Pool pool, Wrapper wrapper, Driver driver, boolean tls) {
 
   /** Each driver runs against its own server. */
   enum Driver {
-    POSTGRESQL("PostgreSQL", "sslmode=require", "sslmode=disable"),
+    /** A busy machine can miss the default 5 s for the first answer. */
+    POSTGRESQL(
+        "PostgreSQL",
+        "sslmode=require&sslResponseTimeout=30000&connectTimeout=30",
+        "sslmode=disable"),
     MYSQL("MySQL", "sslMode=REQUIRED", "sslMode=DISABLED&allowPublicKeyRetrieval=true"),
     MARIADB("MariaDB", "sslMode=trust", "sslMode=disable");
 
