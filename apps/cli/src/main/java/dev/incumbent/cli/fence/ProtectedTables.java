@@ -4,7 +4,6 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.ProtectedTable;
@@ -133,9 +132,7 @@ public final class ProtectedTables {
     FailureCode code =
         state.matches("08.*|57P.*")
             ? ifLost
-            : SqlErrorKind.of(e) == SqlErrorKind.TEMPORARY
-                ? FailureCode.UNAVAILABLE
-                : FailureCode.REJECTED;
+            : state.matches("(40|53|57).*") ? FailureCode.UNAVAILABLE : FailureCode.REJECTED;
     return Failure.of(code, start + cause.replaceFirst("^ERROR: ", ""));
   }
 
