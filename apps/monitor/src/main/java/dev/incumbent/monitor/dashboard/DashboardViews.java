@@ -100,6 +100,7 @@ final class DashboardViews {
     object.addProperty(
         "dueAtMillis",
         affected.stream()
+            .filter(it -> it.concern().kind() == all.get(0).concern().kind())
             .flatMap(it -> it.concern().dueAt().stream())
             .min(Comparator.naturalOrder())
             .map(Instant::toEpochMilli)

@@ -113,9 +113,12 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         "The promotion of %s failed%s"
             .formatted(
                 failed.candidate(), failed.detail().isEmpty() ? "." : ": " + failed.detail()),
-        new Remedy(
-            "Repair the fence. If a predecessor's fence no longer exists",
-            command("", "fence retire", "").command() + " <fence>"));
+        // Only a predecessor that did not end cleanly leaves a fence to retire.
+        conditions.inherited().equals(Conditions.Inherited.NOTHING)
+            ? command("Fix the error, then check", "show", "")
+            : new Remedy(
+                "Fix the error. Only if a predecessor's fence no longer exists",
+                command("", "fence retire", "").command() + " <fence>"));
   }
 
   /** Work that has just failed is still in use, so no deletion is offered. */

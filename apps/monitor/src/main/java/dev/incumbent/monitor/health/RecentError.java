@@ -65,6 +65,7 @@ public record RecentError(String text, Instant at) {
   public String cause() {
     String cause =
         text.replaceAll("\\s+", " ")
+            .replaceFirst("^.*, token \\d+: (could not be \\w+: )?", "")
             .replaceFirst("; in \\w+(: .*|…)?$", "")
             .replaceFirst("^.*(Exception|Error|ERROR|FATAL): |^.*\\(conn=\\d+\\) ", "")
             .replaceFirst("^\\(conn=\\d+\\) ", "")

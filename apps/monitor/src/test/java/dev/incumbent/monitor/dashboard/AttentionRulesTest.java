@@ -72,8 +72,7 @@ class AttentionRulesTest {
                 "incumbent confirm-dead orders --token 7",
             new Listing("-x").conditions(false, false, delay, null),
                 "incumbent confirm-dead --token 7 -- -x",
-            new Listing("orders").conditions(false, false, null, failed),
-                "incumbent fence retire orders <fence>")
+            new Listing("orders").conditions(false, false, null, failed), "incumbent show orders")
         .forEach(
             (blocked, remedy) -> {
               assertThat(kinds(blocked)).containsExactly(Kind.BLOCKED);

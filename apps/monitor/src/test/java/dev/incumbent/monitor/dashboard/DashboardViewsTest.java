@@ -73,6 +73,21 @@ class DashboardViewsTest {
   }
 
   @Test
+  void showsFailedClaimsOnOneReadOnlyServerAsOneEntry() {
+    String error =
+        "fence 'database': fence scope '%1$s' of 4ba9/%1$s, token 10: could not be claimed: the"
+            + " server is read-only";
+    Stream<Listing> blocked =
+        Stream.of("mail", "orders")
+            .map(
+                it ->
+                    new Listing(it)
+                        .ended(EndReason.PROMOTION_FAILED, Duration.ZERO, error.formatted(it)));
+
+    assertThat(values(views(blocked).attention(), "concerns", "affected")).containsExactly("2");
+  }
+
+  @Test
   void groupsProblemsByCauseWithTheMostUrgentFirst() {
     assertThat(values(VIEWS.attention(), "concerns", "affected")).containsExactly("1", "9999");
     assertThat(VIEWS.counts().get("concerns").getAsInt()).isEqualTo(2);
