@@ -9,8 +9,9 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.springframework.beans.DirectFieldAccessor;
@@ -131,10 +132,14 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
   private static boolean propagates(TaskDecorator decorator) {
     SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("incumbent-probe-");
     threads.setDaemon(true);
-    return CompletableFuture.supplyAsync(() -> probe(decorator), threads)
-        .exceptionally(needsMoreContext -> false)
-        .completeOnTimeout(false, PROBE_SECONDS, TimeUnit.SECONDS)
-        .join();
+    try {
+      return threads.submit(() -> probe(decorator)).get(PROBE_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException needsMoreContext) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private static boolean probe(TaskDecorator decorator) {
