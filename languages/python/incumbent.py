@@ -86,7 +86,8 @@ def _first_line(error: BaseException) -> str:
 def _cause(error: BaseException) -> BaseException | None:
     if any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__):
         return next(iter(getattr(error, "exceptions", ())), None)
-    return error.__cause__ if error.__suppress_context__ else error.__context__
+    # Not `__context__`: a handler may have replaced that error because it contains a secret.
+    return error.__cause__
 
 
 # _common.py
@@ -399,7 +400,8 @@ def _submit(target: Any, statement: str) -> Any:
         raise _unsupported(target)
     if hasattr(target, "execute"):
         return target.execute(statement)
-    if callable(target):
+    # `connection.cursor` without its parentheses would take the statement for a cursor's name.
+    if callable(target) and getattr(target, "__name__", "") != "cursor":
         result = target(statement)
         # `transaction.atomic()` and `engine.begin()` are decorators too, and execute nothing.
         if inspect.isfunction(result) or isinstance(result, ContextDecorator):

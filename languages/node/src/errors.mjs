@@ -1,5 +1,8 @@
 const MAX_CAUSE_DEPTH = 10;
 
+/** Where Prisma's text continues with PostgreSQL's detail, which quotes rows. */
+const PRISMA_DETAIL = /\n(?:DETAIL|HINT):|, detail: Some\(|(?<=\))=\(|(?<=Failing row) contains/;
+
 /** A failed call. `status` is the HTTP status, or 0 if there was no reply. */
 export class AgentError extends Error {
   /**
@@ -54,9 +57,13 @@ function findCause(error) {
   }
   const message = `${root?.message ?? root}`.trim();
   // Prisma starts with the call and its source code.
-  if (`${root?.name}`.startsWith("PrismaClient")) return message.split("\n").at(-1)?.trim();
+  if (`${root?.name}`.startsWith("PrismaClient")) {
+    return message.split(PRISMA_DETAIL)[0]?.split("\n").at(-1)?.trim();
+  }
   // Knex puts the lines of the statement in front of the driver's message.
-  const afterStatement = root?.code && /\n.* - (?!detail: )(.+)/.exec(message);
+  const isFromDriver = root?.code && (root.severity || root.sqlMessage);
+  const afterStatement =
+    isFromDriver && /\n[^]* - (.+)/.exec(message.split(" - detail: ")[0] ?? "");
   if (afterStatement) return afterStatement[1];
   if (root === error) return undefined;
   return firstLine(`${root}` === "[object Object]" ? message : `${root}`);

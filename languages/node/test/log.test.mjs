@@ -84,3 +84,27 @@ test("an error is described with its root cause, and without its later lines", (
   cycle.cause = cycle;
   assert.equal(describe(cycle), "Error: a");
 });
+
+test("a Knex error keeps the driver's message, and no later line of the statement", () => {
+  const sql = "UPDATE account\nSET total = total - 4711, note = 'a - secret'\nWHERE id = 1";
+  const knex = (fields) => Object.assign(new Error(`${sql} - it failed`), fields);
+  const expected = "Error: UPDATE account (it failed)";
+  assert.equal(describe(knex({ code: "23514", severity: "ERROR" })), expected);
+  assert.equal(describe(knex({ code: "ER_DUP_ENTRY", sqlMessage: "it failed" })), expected);
+  const exec = new Error("Command failed: pay\n12:00 - DEBUG - key secret");
+  assert.equal(describe(Object.assign(exec, { code: 1 })), "Error: Command failed: pay");
+});
+
+test("a Prisma error keeps the driver's message, and no row", () => {
+  for (const [message, expected] of Object.entries({
+    "Message: `ERROR: violates positive\nDETAIL: Failing row (secret).`": "violates positive",
+    "Message: `ERROR: no such function\nHINT: Add casts.`": "no such function",
+    'PostgresError { message: "violates positive", detail: Some("secret") }': 'violates positive"',
+    "Code: `23505`. Message: `Key (email)=(secret) already exists.`": "Key (email)",
+    "Code: `23502`. Message: `Failing row contains (secret, null).`": "Failing row",
+  })) {
+    const error = new Error(`\nInvalid \`prisma.$executeRaw()\` invocation:\n\n\n${message}`);
+    error.name = "PrismaClientKnownRequestError";
+    assert.ok(describe(error).endsWith(`${expected})`), describe(error));
+  }
+});

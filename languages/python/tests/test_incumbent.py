@@ -66,7 +66,11 @@ class LeadershipTest(AgentCase):
         def begin(*_: object) -> Iterator[None]:
             yield
 
+        def cursor(_name: str) -> object:
+            return mock.Mock()
+
         unknown: list[Any] = [None, "password", object(), sqlite3.Connection, begin, begin()]
+        unknown.append(cursor)
         self.elect()
         with self.agent.lead("e") as leadership:
             for it in unknown:

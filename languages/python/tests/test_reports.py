@@ -82,7 +82,7 @@ class LogTest(AgentCase):
         self.assertEqual(self.rest_of_log(), "incumbent: another description")
 
 
-def caused(error: Exception, cause: Exception | None) -> Exception:
+def caused(error: Exception, cause: Exception) -> Exception:
     error.__cause__ = cause
     return error
 
@@ -98,14 +98,14 @@ class CauseTest(AgentCase):
 
     def test_keeps_the_first_line_of_each_cause(self) -> None:
         cause = OSError("\nrefused\nrow")
-        cause.__context__ = TimeoutError()
+        cause.__cause__ = TimeoutError()
         self.assertEqual(
             self.report(caused(ValueError("no invoice\nrow"), cause)),
             "ValueError: no invoice; caused by OSError: refused; caused by TimeoutError",
         )
 
-    def test_omits_a_suppressed_context(self) -> None:
-        error = caused(ValueError("a"), None)
+    def test_omits_an_error_that_was_handled_and_replaced(self) -> None:
+        error = ValueError("a")
         error.__context__ = OSError("secret")
         self.assertEqual(self.report(error), "ValueError: a")
 

@@ -54,4 +54,5 @@ def _first_line(error: BaseException) -> str:
 def _cause(error: BaseException) -> BaseException | None:
     if any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__):
         return next(iter(getattr(error, "exceptions", ())), None)
-    return error.__cause__ if error.__suppress_context__ else error.__context__
+    # Not `__context__`: a handler may have replaced that error because it contains a secret.
+    return error.__cause__

@@ -89,7 +89,8 @@ def _submit(target: Any, statement: str) -> Any:
         raise _unsupported(target)
     if hasattr(target, "execute"):
         return target.execute(statement)
-    if callable(target):
+    # `connection.cursor` without its parentheses would take the statement for a cursor's name.
+    if callable(target) and getattr(target, "__name__", "") != "cursor":
         result = target(statement)
         # `transaction.atomic()` and `engine.begin()` are decorators too, and execute nothing.
         if inspect.isfunction(result) or isinstance(result, ContextDecorator):
