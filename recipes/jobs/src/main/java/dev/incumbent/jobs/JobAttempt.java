@@ -48,6 +48,11 @@ final class JobAttempt {
   }
 
   private void execute(JobTask task) {
+    // After a shortage of threads, this one can start late, and before the signal's callback.
+    if (run.leadership().stopSignal().cause().filter(JobAttempt::endsAttempt).isPresent()) {
+      end(Ending.STOPPED);
+      return;
+    }
     try {
       end(
           CurrentLeadership.call(
@@ -60,6 +65,11 @@ final class JobAttempt {
       error = t;
       end(run.isStopping() ? Ending.STOPPED : Ending.THREW);
     }
+  }
+
+  /** A planned hand-over waits for the attempt. */
+  private static boolean endsAttempt(StopSignal.Cause cause) {
+    return cause != StopSignal.Cause.HANDOVER;
   }
 
   /** The first ending counts: code that returns after it was cancelled has not succeeded. */
@@ -77,8 +87,7 @@ final class JobAttempt {
             .asStage()
             .thenAccept(
                 cause -> {
-                  // A planned hand-over waits for the attempt.
-                  if (cause != StopSignal.Cause.HANDOVER) {
+                  if (endsAttempt(cause)) {
                     end(Ending.STOPPED);
                   }
                 });

@@ -1,0 +1,68 @@
+package dev.incumbent.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.jobs.JobAttempt.Ending;
+import java.lang.reflect.Proxy;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Test;
+
+/** After a shortage of threads, an attempt can get its thread before the stop signal's callback. */
+final class JobAttemptTest {
+  private final AtomicBoolean hasRun = new AtomicBoolean();
+
+  @Test
+  void doesNotStartTheCodeAfterItsLeadershipWasLost() throws Exception {
+    assertThat(attemptAfter(StopSignal.Cause.LOST)).isEqualTo(Ending.STOPPED);
+    assertThat(hasRun).isFalse();
+  }
+
+  @Test
+  void startsTheCodeDuringAPlannedHandOver() throws Exception {
+    assertThat(attemptAfter(StopSignal.Cause.HANDOVER)).isEqualTo(Ending.RETURNED);
+    assertThat(hasRun).isTrue();
+  }
+
+  private Ending attemptAfter(StopSignal.Cause cause) throws InterruptedException {
+    StopSignal signal =
+        stub(
+            StopSignal.class,
+            Map.of("cause", Optional.of(cause), "asStage", new CompletableFuture<>()));
+    Leadership leadership = stub(Leadership.class, Map.of("stopSignal", signal, "hashCode", 1));
+    RunRecord record =
+        new RunRecord(
+            "report",
+            1,
+            Instant.EPOCH,
+            Optional.empty(),
+            RunState.RUNNING,
+            1,
+            0,
+            Instant.EPOCH,
+            Optional.empty(),
+            Optional.empty(),
+            "a",
+            1,
+            "");
+    JobRun run = new JobRun(record, leadership, JobStore.of(new JdbcDataSource()), () -> false);
+    return new JobAttempt(run, it -> hasRun.set(true), null).run(Optional.empty());
+  }
+
+  private static <T> T stub(Class<T> type, Map<String, Object> answers) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, args) ->
+                method.getName().equals("equals")
+                    ? proxy == args[0]
+                    : answers.get(method.getName())));
+  }
+}
