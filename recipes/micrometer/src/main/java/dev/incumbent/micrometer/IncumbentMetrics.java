@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -89,9 +90,10 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
   }
 
   /** Problems have no listener, so reading their number registers a gauge for each new one. */
-  private double countProblems(MeterRegistry registry, WorkProblem.Kind kind) {
+  private double countProblems(MeterRegistry registry, WorkProblem.Kind kind, Set<String> known) {
     List<String> names = namesWith(kind);
-    for (String name : names) {
+    // Micrometer warns if a gauge is registered twice.
+    for (String name : names.stream().filter(known::add).toList()) {
       Gauge.builder(WORK_PROBLEM, incumbent, it -> namesWith(kind).contains(name) ? 1 : 0)
           .description("1 while this work has this problem")
           .tags("problem", kind.label(), "name", name)
@@ -114,7 +116,8 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
         .description("1 while the coordinator is available and no candidate is kept from leading")
         .register(registry);
     for (WorkProblem.Kind kind : WorkProblem.Kind.values()) {
-      Gauge.builder(PROBLEMS, incumbent, it -> countProblems(registry, kind))
+      Set<String> known = ConcurrentHashMap.newKeySet();
+      Gauge.builder(PROBLEMS, incumbent, it -> countProblems(registry, kind, known))
           .description("Problems of this process's services, jobs and shards")
           .tag("problem", kind.label())
           .register(registry);

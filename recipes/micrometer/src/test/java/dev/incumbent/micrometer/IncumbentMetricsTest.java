@@ -10,15 +10,21 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Observation;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.session.SessionId;
 import dev.incumbent.testing.Await;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +59,30 @@ class IncumbentMetricsTest {
           () -> registry.find(IncumbentMetrics.ENDS).tag("reason", "resigned").counter() != null);
       assertThat(gauge(IncumbentMetrics.LEADING)).isZero();
       assertThat(gauge(IncumbentMetrics.LEASE_LEFT)).isZero();
+    }
+  }
+
+  @Test
+  void registersTheGaugeOfAProblemOnceBecauseMicrometerWarnsOfARepetition() {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(MeterRegistry.class.getName());
+    log.setFilter(line -> warnings.add(line.getMessage()));
+    try (Incumbent incumbent = Incumbent.connect("jdbc:h2:mem:problems;DB_CLOSE_DELAY=-1");
+        IncumbentMetrics metrics = new IncumbentMetrics(incumbent)) {
+      metrics.bindTo(registry);
+      WorkProblem slow = new WorkProblem(WorkProblem.Kind.SLOW, "outbox", "A call waits.");
+      Observation reported = incumbent.coordinator().reportProblems(() -> List.of(slow));
+      Gauge count = registry.get(IncumbentMetrics.PROBLEMS).tag("problem", "slow").gauge();
+
+      assertThat(List.of(count.value(), count.value())).containsOnly(1.0);
+
+      Gauge named = registry.get(IncumbentMetrics.WORK_PROBLEM).tag("name", "outbox").gauge();
+      assertThat(named.value()).isEqualTo(1);
+      reported.close();
+      assertThat(named.value()).isZero();
+      assertThat(warnings).noneMatch(it -> it.contains(IncumbentMetrics.WORK_PROBLEM));
+    } finally {
+      log.setFilter(null);
     }
   }
 
