@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import static dev.incumbent.fence.jdbc.FenceDatabase.tryExecute;
 
+import dev.incumbent.coordinators.jdbc.internal.LateStarts;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.GrantId;
@@ -77,6 +78,7 @@ final class FailoverWatch {
   private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
   private final AtomicReference<@Nullable Refusal> refusal = new AtomicReference<>();
   private final AtomicBoolean running = new AtomicBoolean();
+  private final Runnable loopStart = this::startLoop;
   private final AtomicInteger probes = new AtomicInteger();
   private volatile long nextProbeNanos = System.nanoTime();
 
@@ -131,8 +133,6 @@ final class FailoverWatch {
 
   /** Describes a waiting call of the leadership that can be neither verified nor freed. */
   Optional<String> findProblem(GrantId grant) {
-    // The loop is missing if no thread could be started for it.
-    start();
     long limitNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(REPORT_SECONDS);
     return waiters.stream()
         .filter(it -> grant.equals(it.grant))
@@ -149,11 +149,19 @@ final class FailoverWatch {
   }
 
   private void start() {
-    if (!running.get()
-        && hasWork()
-        && running.compareAndSet(false, true)
-        && !tryExecute(threads, this::loop)) {
-      running.set(false);
+    if (!running.get()) {
+      LateStarts.attempt(loopStart);
+    }
+  }
+
+  private void startLoop() {
+    if (hasWork() && running.compareAndSet(false, true)) {
+      try {
+        threads.execute(this::loop);
+      } catch (OutOfMemoryError e) {
+        running.set(false);
+        throw e;
+      }
     }
   }
 
