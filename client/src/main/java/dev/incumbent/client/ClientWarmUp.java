@@ -17,6 +17,7 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.time.RandomSource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -2,6 +2,7 @@ package dev.incumbent.client;
 
 import dev.incumbent.fencing.FencingStep;
 import dev.incumbent.fencing.FencingTarget;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

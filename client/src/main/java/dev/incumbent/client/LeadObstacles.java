@@ -1,6 +1,7 @@
 package dev.incumbent.client;
 
 import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

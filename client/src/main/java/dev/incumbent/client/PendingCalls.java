@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.incumbent.client;
 
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.util.ArrayDeque;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package dev.incumbent.client;
 
+import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;

@@ -20,6 +20,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
+import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.time.RandomSource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

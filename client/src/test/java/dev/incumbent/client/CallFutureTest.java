@@ -7,6 +7,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.testing.Await;
+import dev.incumbent.threads.internal.Daemon;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -8,6 +8,7 @@ import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClientSettings;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.testing.Await;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.incumbent.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package dev.incumbent;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.coordinators.jdbc.JdbcProvider;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.Candidacy;
@@ -13,6 +12,7 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorSource;
 import dev.incumbent.spi.Coordinators;
+import dev.incumbent.threads.internal.Daemon;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

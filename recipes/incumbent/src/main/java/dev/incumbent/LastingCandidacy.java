@@ -1,6 +1,5 @@
 package dev.incumbent;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.CampaignConfig;
@@ -20,6 +19,7 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.OverdueWatch;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.incumbent.agent;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package dev.incumbent.agent;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
 import dev.incumbent.spi.Secrets;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,9 +1,9 @@
 package dev.incumbent.agent;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.threads.internal.Daemon;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package dev.incumbent.agent;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.incumbent.client.Daemon;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.output.HttpPage;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.util.List;

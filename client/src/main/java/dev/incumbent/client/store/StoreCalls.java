@@ -1,13 +1,13 @@
 package dev.incumbent.client.store;
 
 import dev.incumbent.client.Clocks;
-import dev.incumbent.client.Daemon;
 import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.incumbent.client.store;
 
 import dev.incumbent.client.Clocks;
-import dev.incumbent.client.Daemon;
 import dev.incumbent.client.SerialLoop;
 import dev.incumbent.client.Transport;
 import dev.incumbent.core.protocol.ClientMessage;
@@ -11,6 +10,7 @@ import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.LeaseStore;
+import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.time.RandomSource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

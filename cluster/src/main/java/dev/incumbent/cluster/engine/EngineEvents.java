@@ -1,6 +1,6 @@
 package dev.incumbent.cluster.engine;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;

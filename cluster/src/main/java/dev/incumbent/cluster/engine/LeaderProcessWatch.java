@@ -1,6 +1,6 @@
 package dev.incumbent.cluster.engine;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.incumbent.cluster.engine;
 
-import dev.incumbent.client.ThreadStarts;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

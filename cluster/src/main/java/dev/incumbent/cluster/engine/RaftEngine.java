@@ -1,10 +1,10 @@
 package dev.incumbent.cluster.engine;
 
-import dev.incumbent.client.Daemon;
-import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.cluster.engine.rpc.PeerIdentity;
 import dev.incumbent.cluster.engine.rpc.PeerTransport;
 import dev.incumbent.cluster.folder.DirectorySync;
+import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.InetSocketAddress;

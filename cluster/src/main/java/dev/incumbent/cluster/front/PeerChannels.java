@@ -1,6 +1,5 @@
 package dev.incumbent.cluster.front;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.membership.PeerCalls;
 import dev.incumbent.cluster.tls.TransportSecurity;
@@ -10,6 +9,7 @@ import dev.incumbent.cluster.wire.WireClient;
 import dev.incumbent.cluster.wire.WireLimits;
 import dev.incumbent.cluster.wire.WireService;
 import dev.incumbent.cluster.wire.WireStream;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,6 +1,5 @@
 package dev.incumbent.cluster.members;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.cluster.engine.Engine;
 import dev.incumbent.cluster.engine.EngineStatus;
 import dev.incumbent.cluster.engine.MemberState;
@@ -15,6 +14,7 @@ import dev.incumbent.core.access.Permission;
 import dev.incumbent.core.codec.CodecException;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.incumbent.cluster.node;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

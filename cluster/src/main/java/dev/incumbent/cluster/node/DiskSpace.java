@@ -1,8 +1,8 @@
 package dev.incumbent.cluster.node;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.spi.Counters;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.incumbent.cluster.node;
 
-import dev.incumbent.client.Daemon;
-import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.cluster.wire.WriteBatch;
+import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.ThreadStarts;
 import dev.incumbent.time.MonotonicClock;
 import java.util.PriorityQueue;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,6 +1,6 @@
 package dev.incumbent.cluster.tls;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.incumbent.cluster.tls;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.core.access.Principal;
 import dev.incumbent.core.access.SessionOwner;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;

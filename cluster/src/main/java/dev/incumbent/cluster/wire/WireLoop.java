@@ -1,7 +1,7 @@
 package dev.incumbent.cluster.wire;
 
-import dev.incumbent.client.Daemon;
-import dev.incumbent.client.ThreadStarts;
+import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 package dev.incumbent.jobs;
 
-import dev.incumbent.client.Daemon;
-import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.fence.jdbc.LeaderConnections;
+import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package dev.incumbent.jobs;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.threads.internal.Daemon;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

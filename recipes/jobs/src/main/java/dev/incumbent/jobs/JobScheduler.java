@@ -1,11 +1,11 @@
 package dev.incumbent.jobs;
 
-import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.jobs.JobCandidate.Kind;
 import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package dev.incumbent.shards;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Candidacy;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

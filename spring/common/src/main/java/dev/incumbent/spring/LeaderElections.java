@@ -2,11 +2,11 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.spring.ElectionCampaign.Environment;
+import dev.incumbent.threads.internal.Daemon;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.incumbent.spring;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.shards.Shards;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;

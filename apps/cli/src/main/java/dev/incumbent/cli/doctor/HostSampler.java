@@ -1,6 +1,6 @@
 package dev.incumbent.cli.doctor;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 

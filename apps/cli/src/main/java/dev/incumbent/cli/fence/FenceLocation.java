@@ -2,7 +2,6 @@ package dev.incumbent.cli.fence;
 
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.ProcessText;
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -13,6 +12,7 @@ import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
 import dev.incumbent.spi.Secrets;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

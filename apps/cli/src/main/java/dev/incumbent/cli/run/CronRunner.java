@@ -2,12 +2,12 @@ package dev.incumbent.cli.run;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.monitor.health.CronTimes;
 import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.OverdueWatch;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

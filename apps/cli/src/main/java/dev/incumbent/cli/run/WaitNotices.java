@@ -1,7 +1,6 @@
 package dev.incumbent.cli.run;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.Coordinator;
@@ -17,6 +16,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.output.Output;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.incumbent.cli.supervisor;
 
 import dev.incumbent.cli.ProcessText;
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import dev.incumbent.cli.supervisor.CommandEnd.Stuck;
 import dev.incumbent.cli.supervisor.CommandEnd.Unsupervised;
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.incumbent.monitor.dashboard;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;

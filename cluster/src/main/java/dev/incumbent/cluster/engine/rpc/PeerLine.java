@@ -1,11 +1,11 @@
 package dev.incumbent.cluster.engine.rpc;
 
-import dev.incumbent.client.Daemon;
-import dev.incumbent.client.ThreadStarts;
 import dev.incumbent.cluster.tls.PlainPeerException;
 import dev.incumbent.cluster.tls.TlsChannel;
 import dev.incumbent.cluster.tls.TransportSecurity;
 import dev.incumbent.cluster.wire.RefusalLog;
+import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

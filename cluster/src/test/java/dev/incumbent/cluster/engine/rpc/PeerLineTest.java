@@ -3,8 +3,8 @@ package dev.incumbent.cluster.engine.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.cluster.tls.TransportSecurity;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

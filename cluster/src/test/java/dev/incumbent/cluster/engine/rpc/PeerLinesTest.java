@@ -2,8 +2,8 @@ package dev.incumbent.cluster.engine.rpc;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.cluster.tls.TransportSecurity;
+import dev.incumbent.threads.internal.Daemon;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;

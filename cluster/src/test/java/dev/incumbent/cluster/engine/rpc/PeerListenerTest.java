@@ -2,7 +2,7 @@ package dev.incumbent.cluster.engine.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

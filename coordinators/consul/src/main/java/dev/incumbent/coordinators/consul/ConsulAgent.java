@@ -1,12 +1,12 @@
 package dev.incumbent.coordinators.consul;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.client.store.RetryAfter;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;

@@ -1,8 +1,8 @@
 package dev.incumbent.coordinators.consul;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.coordinators.consul.ConsulAgent.Reply;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

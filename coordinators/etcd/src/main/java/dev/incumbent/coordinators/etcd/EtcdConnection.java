@@ -1,7 +1,7 @@
 package dev.incumbent.coordinators.etcd;
 
 import com.google.common.util.concurrent.MoreExecutors;
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.Txn;

@@ -1,7 +1,7 @@
 package dev.incumbent.coordinators.etcd;
 
 import com.google.common.net.HostAndPort;
-import dev.incumbent.client.ThreadStarts;
+import dev.incumbent.threads.internal.ThreadStarts;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;

@@ -1,7 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.threads.internal.Daemon;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

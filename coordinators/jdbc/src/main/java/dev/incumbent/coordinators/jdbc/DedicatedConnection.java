@@ -1,7 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;

@@ -1,6 +1,5 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.coordinators.jdbc.BatchStatements.BatchContext;
 import dev.incumbent.coordinators.jdbc.BatchStatements.RowOutcome;
 import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
@@ -14,6 +13,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.Sighting;
+import dev.incumbent.threads.internal.Daemon;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

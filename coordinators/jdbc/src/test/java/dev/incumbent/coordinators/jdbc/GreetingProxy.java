@@ -1,6 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

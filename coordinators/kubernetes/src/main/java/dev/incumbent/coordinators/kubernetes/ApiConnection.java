@@ -1,8 +1,8 @@
 package dev.incumbent.coordinators.kubernetes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.incumbent.client.Daemon;
 import dev.incumbent.client.store.RetryAfter;
+import dev.incumbent.threads.internal.Daemon;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -1,6 +1,5 @@
 package dev.incumbent.coordinators.kubernetes;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.coordinators.kubernetes.SeenLeases.SeenLease;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
@@ -13,6 +12,7 @@ import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.threads.internal.Daemon;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;

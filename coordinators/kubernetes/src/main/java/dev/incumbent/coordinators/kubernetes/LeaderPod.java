@@ -1,7 +1,7 @@
 package dev.incumbent.coordinators.kubernetes;
 
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.threads.internal.Daemon;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodList;

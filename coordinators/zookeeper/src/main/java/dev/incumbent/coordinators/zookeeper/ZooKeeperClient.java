@@ -1,6 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;

@@ -2,10 +2,10 @@ package dev.incumbent.fence.jdbc;
 
 import static dev.incumbent.fence.jdbc.FenceDatabase.tryExecute;
 
-import dev.incumbent.coordinators.jdbc.internal.LateStarts;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.GrantId;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -150,7 +150,8 @@ final class FailoverWatch {
 
   private void start() {
     if (!running.get()) {
-      LateStarts.attempt(loopStart);
+      // Without a client to repeat a failed start, the next call does.
+      boolean unused = ThreadStarts.tries(() -> ThreadStarts.soon(loopStart));
     }
   }
 

@@ -2,8 +2,8 @@ package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.client.Daemon;
-import dev.incumbent.client.ThreadStarts;
+import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.ThreadStarts;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

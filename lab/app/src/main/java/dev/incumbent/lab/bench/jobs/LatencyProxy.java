@@ -1,6 +1,6 @@
 package dev.incumbent.lab.bench.jobs;
 
-import dev.incumbent.client.Daemon;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package dev.incumbent.client;
+package dev.incumbent.threads.internal;
 
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;

@@ -1,4 +1,4 @@
-package dev.incumbent.client;
+package dev.incumbent.threads.internal;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
