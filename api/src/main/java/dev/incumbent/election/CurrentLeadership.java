@@ -5,6 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -76,7 +77,7 @@ public final class CurrentLeadership {
     LeadershipFrame same = before;
     while (leadership != null
         && same != null
-        && !same.leadership().grant().equals(leadership.grant())) {
+        && !Objects.equals(same.leadership().grant(), leadership.grant())) {
       same = same.outer();
     }
     LeadershipFrame.set(leadership == null ? null : new LeadershipFrame(leadership, true, same));

@@ -15,6 +15,7 @@ import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,6 +224,19 @@ class HeldLeadershipTest {
 
     assertThat(seen)
         .containsExactly(Optional.of(held), Optional.empty(), Optional.of(held), Optional.empty());
+  }
+
+  @Test
+  void aWrappedTaskRunsInlineUnderATestDoubleWithoutAGrant() throws Exception {
+    Class<?>[] type = {Leadership.class};
+    Leadership mock =
+        (Leadership) Proxy.newProxyInstance(type[0].getClassLoader(), type, (it, m, args) -> null);
+
+    Optional<Leadership> seen =
+        CurrentLeadership.call(
+            mock, () -> CurrentLeadership.wrapCallable(CurrentLeadership::find).call());
+
+    assertThat(seen).containsSame(mock);
   }
 
   @Test

@@ -198,6 +198,21 @@ class KafkaLifecycleTest {
   }
 
   @Test
+  void aRecordIsNotSkippedIfTheFenceHasMovedToAnotherCluster() {
+    try (Replica a = start("a", Records.class, "errors=SEEKING")) {
+      send(1);
+      awaitAllSaved();
+
+      outside.execute("UPDATE incumbent_fence SET cluster_id = '_' || cluster_id");
+      send(2);
+      Await.until(() -> a.bean(Store.class).failures.get() >= 2);
+      outside.execute("UPDATE incumbent_fence SET cluster_id = substr(cluster_id, 2)");
+
+      awaitAllSaved();
+    }
+  }
+
+  @Test
   void aBatchIsNotSkippedIfOnlyItsRetryIsRejected() {
     try (Replica a = start("a", Batches.class, "errors=RETRYING")) {
       coordinator.awaitLeadership("orders");

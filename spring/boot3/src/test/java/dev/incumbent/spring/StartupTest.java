@@ -144,13 +144,22 @@ class StartupTest {
         "spring.autoconfigure.exclude="
             + IncumbentAutoConfiguration.class.getName()
             + ",org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration";
-    try (Replica replica = start(List.of(Work.class, Sharded.class), database, excluded, SHARDS)) {
+    List<Class<?>> application = List.of(Work.class, Sharded.class, Bound.class);
+    try (Replica replica = start(application, database, excluded, SHARDS)) {
       assertThat(replica.context().getBeanNamesForType(Incumbent.class)).isEmpty();
       Await.until(() -> RAN.contains("relay"));
       assertThat(log.text())
           .containsOnlyOnce("@LeaderOnly is ignored, so Work.relay() runs on every replica")
           .containsOnlyOnce("@PerShard is ignored, so Sharded.sweep() runs on every replica")
-          .containsOnlyOnce("@ClusterJob is ignored, so Work.bill() is never scheduled");
+          .containsOnlyOnce("@ClusterJob is ignored, so Work.bill() is never scheduled")
+          .containsOnlyOnce("LeaderLifecycle 'feed' is ignored, so its component never starts");
+    }
+  }
+
+  static class Bound {
+    @Bean
+    LeaderLifecycle feed() {
+      return LeaderLifecycle.of("feed", () -> null);
     }
   }
 

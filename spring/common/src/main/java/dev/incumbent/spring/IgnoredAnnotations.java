@@ -17,8 +17,8 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
- * Warns of each annotated method whose auto-configuration is not active. It is not an
- * auto-configuration itself, so that it cannot be excluded with them.
+ * Warns of each annotated method and {@link LeaderLifecycle} bean whose auto-configuration is not
+ * active. It is not an auto-configuration itself, so that it cannot be excluded with them.
  */
 final class IgnoredAnnotations
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
@@ -45,6 +45,9 @@ final class IgnoredAnnotations
     return new BeanPostProcessor() {
       @Override
       public Object postProcessAfterInitialization(Object bean, String beanName) {
+        if (bean instanceof LeaderLifecycle && !beans.containsLocalBean("leaderElections")) {
+          warn("LeaderLifecycle '" + beanName + "'", "its component never starts");
+        }
         if (seen.add(bean.getClass())) {
           FEATURES.stream()
               .filter(it -> !beans.containsLocalBean(it.bean()))
@@ -61,13 +64,18 @@ final class IgnoredAnnotations
     }
     MethodFilter annotated = it -> AnnotatedElementUtils.hasAnnotation(it, feature.annotation());
     for (Method method : MethodIntrospector.selectMethods(type, annotated)) {
-      LOG.log(
-          Level.WARNING,
-          "@{0} is ignored, so {1} {2}: Incumbent''s auto-configuration is not active. Do not"
-              + " exclude it; to keep a replica from leading, set incumbent.campaign=false.",
-          feature.annotation().getSimpleName(),
-          LeaderOnlyMethod.name(method),
-          feature.effect());
+      warn(
+          "@" + feature.annotation().getSimpleName(),
+          LeaderOnlyMethod.name(method) + " " + feature.effect());
     }
+  }
+
+  private static void warn(String ignored, String effect) {
+    LOG.log(
+        Level.WARNING,
+        "{0} is ignored, so {1}: Incumbent''s auto-configuration is not active. Do not exclude it;"
+            + " to keep a replica from leading, set incumbent.campaign=false.",
+        ignored,
+        effect);
   }
 }

@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.internal.ServiceErrors;
 import java.lang.System.Logger;
@@ -67,12 +68,16 @@ final class RejectedRecordHandler implements CommonErrorHandler {
     container.setAfterRollbackProcessor(new AfterRollback<>(container.getAfterRollbackProcessor()));
   }
 
-  /** After the stop signal any error counts, because a claim can also close a connection. */
+  /**
+   * A fence that has moved or lost its row throws {@link RejectedException}. After the stop signal
+   * any error counts, because a claim can also close a connection.
+   */
   private static boolean isRejection(Throwable error) {
     Throwable cause = error;
     for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
       if (cause instanceof StaleTokenException
           || cause instanceof LeadershipLostException
+          || cause instanceof RejectedException
           || cause instanceof NotLeadingException) {
         return true;
       }
