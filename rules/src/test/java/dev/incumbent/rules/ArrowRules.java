@@ -54,7 +54,14 @@ final class ArrowRules {
     arrows.put(Module.JOBS, EnumSet.of(Module.API, Module.FENCES, Module.RECIPES));
     arrows.put(Module.FENCES, EnumSet.of(Module.API, Module.COORDINATORS));
     arrows.put(Module.PERIODIC, EnumSet.of(Module.API));
+    arrows.put(Module.THREADS, EnumSet.noneOf(Module.class));
     addTools(arrows);
+    arrows.forEach(
+        (user, used) -> {
+          if (user != Module.CORE && used.contains(Module.API)) {
+            used.add(Module.THREADS);
+          }
+        });
     List.of(Module.RECIPES, Module.JOBS, Module.SHARDS, Module.SPRING, Module.CLI)
         .forEach(user -> arrows.get(user).add(Module.PERIODIC));
     return arrows;
@@ -137,7 +144,7 @@ final class ArrowRules {
 
   static ArchRule apiAndCoreNeedOnlyJavaBase(Layout layout) {
     return classes()
-        .that(layout.in(EnumSet.of(Module.API, Module.CORE)))
+        .that(layout.in(EnumSet.of(Module.API, Module.CORE, Module.THREADS)))
         .should(
             haveNo(
                 "dependency outside java.base",

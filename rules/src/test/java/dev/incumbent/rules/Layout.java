@@ -21,6 +21,8 @@ record Layout(String base) {
   enum Module {
     API(""),
     CORE("core"),
+    /** In the jar of the API, but not for it or for the core, which start no thread. */
+    THREADS("threads"),
     CLIENT("client"),
     CLUSTER("cluster"),
     COORDINATORS("coordinators"),

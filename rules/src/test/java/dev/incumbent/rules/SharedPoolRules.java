@@ -20,6 +20,7 @@ final class SharedPoolRules {
   private static final Set<Module> SHIPPED =
       EnumSet.of(
           Module.API,
+          Module.THREADS,
           Module.CORE,
           Module.CLIENT,
           Module.SHARDS,
