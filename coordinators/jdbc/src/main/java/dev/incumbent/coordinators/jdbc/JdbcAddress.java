@@ -330,6 +330,8 @@ record JdbcAddress(
   private Connection borrow(DataSource from, StoreTimeouts timeouts) throws SQLException {
     Connection connection = from.getConnection();
     try {
+      // First, because the next calls can wait for a server that has vanished.
+      connection.setNetworkTimeout(Runnable::run, timeouts.networkMillis());
       connection.setAutoCommit(true);
       connection.setReadOnly(false);
       dialect.prepareBorrowed(connection, timeouts);

@@ -110,14 +110,11 @@ final class FenceDatabase {
           Level.WARNING,
           effect + "the fence cannot reach the driver's socket. Set the driver's socketTimeout.");
     }
-    if (Stream.of(config.writes(), config.claims())
-        .anyMatch(it -> ApplicationPool.of(it).validatesWithoutTimeout())) {
-      LOG.log(
-          Level.WARNING,
-          effect
-              + "the pool validates connections without a timeout. Set its"
-              + " validationQueryTimeout, and no validationQuery.");
-    }
+    Stream.of(config.writes(), config.claims())
+        .flatMap(it -> ApplicationPool.of(it).findMissingTimeout().stream())
+        .distinct()
+        .map(it -> "the pool validates connections without a timeout. Set its " + it + ".")
+        .forEach(cause -> LOG.log(Level.WARNING, effect + cause));
   }
 
   /** A connection on which to raise a row. */

@@ -14,7 +14,10 @@ record Cell(Pool pool, Wrapper wrapper, Driver driver, boolean tls) {
     P6SPY_DRIVER("P6Spy's driver", "p6spy:", ""),
     P6SPY_DATA_SOURCE("`P6DataSource`", "", ""),
     /** An empty list turns off the default plugins too, so the wrapper contacts only the server. */
-    AWS("AWS wrapper", "aws-wrapper:", "&wrapperPlugins=&enableTelemetry=false");
+    AWS(
+        "AWS wrapper",
+        "aws-wrapper:",
+        "&wrapperPlugins=&enableTelemetry=false&resetSessionStateOnClose=false");
 
     final String title;
     private final String prefix;

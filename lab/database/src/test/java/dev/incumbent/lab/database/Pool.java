@@ -20,8 +20,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  */
 enum Pool {
   HIKARI("HikariCP", ""),
-  AGROAL_2("Agroal 2", ""),
-  AGROAL_3("Agroal 3", ""),
+  AGROAL_2("Agroal 2", "`defaultValidatorWithTimeout`"),
+  AGROAL_3("Agroal 3", "`defaultValidatorWithTimeout`"),
   DBCP("DBCP 2", "`validationQueryTimeout`, and no `validationQuery`"),
   TOMCAT("Tomcat", "`validationQueryTimeout`, and no `validationQuery`"),
   NONE("no pool", "");
@@ -43,7 +43,7 @@ enum Pool {
   DataSource open(String url, String driverClass, boolean withRemedy) throws SQLException {
     return switch (this) {
       case HIKARI -> hikari(url);
-      case AGROAL_2, AGROAL_3 -> agroal(url, driverClass);
+      case AGROAL_2, AGROAL_3 -> agroal(url, driverClass, withRemedy);
       case DBCP -> dbcp(url, withRemedy);
       case TOMCAT -> tomcat(url, driverClass, withRemedy);
       case NONE -> new DriverManagerDataSource(url);
@@ -65,7 +65,8 @@ enum Pool {
     return pool;
   }
 
-  private DataSource agroal(String url, String driverClass) throws SQLException {
+  private DataSource agroal(String url, String driverClass, boolean withRemedy)
+      throws SQLException {
     String jar =
         AgroalDataSource.class.getProtectionDomain().getCodeSource().getLocation().getPath();
     if (!jar.contains(this == AGROAL_2 ? "agroal-api-2." : "agroal-api-3.")) {
@@ -77,7 +78,10 @@ enum Pool {
         .maxSize(SIZE)
         .acquisitionTimeout(Duration.ofSeconds(30))
         .validationTimeout(Duration.ofMinutes(2))
-        .connectionValidator(ConnectionValidator.defaultValidator())
+        .connectionValidator(
+            withRemedy
+                ? ConnectionValidator.defaultValidatorWithTimeout(VALIDATION_SECONDS)
+                : ConnectionValidator.defaultValidator())
         .exceptionSorter(
             url.contains("postgresql:")
                 ? new PostgreSQLExceptionSorter()

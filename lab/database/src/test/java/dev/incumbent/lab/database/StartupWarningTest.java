@@ -32,7 +32,7 @@ class StartupWarningTest {
     try {
       database.createUser(Cell.USER);
       for (Cell cell : Cell.all()) {
-        // Agroal 2 needs its own class loader, and no remedy.
+        // Agroal 2 needs its own class loader, and has the same validators as Agroal 3.
         if (cell.driver() == driver && cell.pool() != Pool.AGROAL_2) {
           database.createSchema(cell.name(), Cell.USER);
           check(cell, database.primary().port());

@@ -157,17 +157,26 @@ public final class ApplicationPool {
     return Optional.ofNullable(RENEWALS.get(pool));
   }
 
-  /**
-   * Whether it can wait forever for a vanished primary. A query's timeout does not end that wait.
-   */
-  public boolean validatesWithoutTimeout() {
+  /** Names the settings without which the pool can wait forever for a vanished primary. */
+  public Optional<String> findMissingTimeout() {
     try {
-      return (product == Product.DBCP || product == Product.TOMCAT)
-          && call(pool, product == Product.DBCP ? "getTestOnBorrow" : "isTestOnBorrow").equals(true)
-          && ((Integer) call(pool, "getValidationQueryTimeout") <= 0
-              || call(pool, "getValidationQuery") instanceof String);
+      if (product == Product.AGROAL) {
+        Object validator =
+            call(pool, "getConfiguration.connectionPoolConfiguration.connectionValidator");
+        return Optional.ofNullable(validator.getClass().getEnclosingMethod())
+            .filter(factory -> factory.getName().equals("defaultValidator"))
+            .map(it -> "connectionValidator to defaultValidatorWithTimeout");
+      }
+      // A query's timeout needs the server, so it does not end that wait.
+      boolean isMissing =
+          (product == Product.DBCP || product == Product.TOMCAT)
+              && call(pool, product == Product.DBCP ? "getTestOnBorrow" : "isTestOnBorrow")
+                  .equals(true)
+              && ((Integer) call(pool, "getValidationQueryTimeout") <= 0
+                  || call(pool, "getValidationQuery") instanceof String);
+      return Optional.of("validationQueryTimeout, and no validationQuery").filter(it -> isMissing);
     } catch (SQLException | RuntimeException e) {
-      return false;
+      return Optional.empty();
     }
   }
 
