@@ -110,6 +110,12 @@ final class FenceDatabase {
           Level.WARNING,
           effect + "the fence cannot reach the driver's socket. Set the driver's socketTimeout.");
     }
+    if (DriverConnections.resetsOnClose(connection)) {
+      LOG.log(
+          Level.WARNING,
+          effect
+              + "the AWS wrapper uses a connection when it closes it. Set resetSessionStateOnClose=false.");
+    }
     Stream.of(config.writes(), config.claims())
         .flatMap(it -> ApplicationPool.of(it).findMissingTimeout().stream())
         .distinct()

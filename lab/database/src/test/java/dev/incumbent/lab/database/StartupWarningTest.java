@@ -44,9 +44,18 @@ class StartupWarningTest {
   }
 
   private static void check(Cell cell, int port) throws Exception {
-    assertThat(warnings(cell, port, true)).as(cell.name()).isEmpty();
+    String url = cell.url(port);
+    if (cell.wrapper() == Cell.Wrapper.AWS) {
+      String remedy = "resetSessionStateOnClose=false";
+      assertThat(warnings(cell, url.replace("&" + remedy, ""), true))
+          .as(cell.name())
+          .singleElement()
+          .asString()
+          .contains(remedy);
+    }
+    assertThat(warnings(cell, url, true)).as(cell.name()).isEmpty();
     if (!cell.pool().remedy.isEmpty()) {
-      assertThat(warnings(cell, port, false))
+      assertThat(warnings(cell, url, false))
           .as(cell.name())
           .singleElement()
           .asString()
@@ -54,7 +63,7 @@ class StartupWarningTest {
     }
   }
 
-  private static List<String> warnings(Cell cell, int port, boolean withRemedy) throws Exception {
+  private static List<String> warnings(Cell cell, String url, boolean withRemedy) throws Exception {
     List<String> warnings = new CopyOnWriteArrayList<>();
     Thread starter = Thread.currentThread();
     var handler =
@@ -69,7 +78,7 @@ class StartupWarningTest {
         };
     Logger log = Logger.getLogger("dev.incumbent.fence.jdbc");
     log.addHandler(handler);
-    DataSource pool = cell.pool().open(cell.url(port), cell.driverClass(), withRemedy);
+    DataSource pool = cell.pool().open(url, cell.driverClass(), withRemedy);
     try {
       FencedDataSource.of(cell.wrap(pool)).create();
     } finally {

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
 /**
@@ -98,6 +99,22 @@ public final class DriverConnections {
   /** Whether {@link #abort} can reach the connection's socket. */
   public static boolean hasSocket(Connection connection) {
     return findSocket(physical(connection)).isPresent();
+  }
+
+  /** Whether the AWS wrapper restores the session's settings when it is closed, with no timeout. */
+  public static boolean resetsOnClose(Connection connection) {
+    // Tomcat's pool unwraps only one layer, whichever type it is asked for.
+    Optional<Object> aws =
+        Stream.of(connection, below(connection))
+            .flatMap(it -> OptionalTypes.unwrap(it, "software.amazon.jdbc.PluginService").stream())
+            .findFirst();
+    try {
+      return aws.isPresent()
+          && OptionalTypes.call(aws.get(), "getSessionStateService.resetStateEnabledSetting")
+              .equals(true);
+    } catch (SQLException | RuntimeException e) {
+      return false;
+    }
   }
 
   /**
