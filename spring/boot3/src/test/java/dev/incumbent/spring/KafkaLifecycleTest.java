@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.incumbent.spring.OrdersApplication.Adapter;
 import dev.incumbent.spring.OrdersApplication.Batches;
@@ -280,10 +281,13 @@ class KafkaLifecycleTest {
     String[] properties = properties("incumbent.ttl=5s").toArray(String[]::new);
     List<String> arguments = new ArrayList<>(List.of(OrdersApplication.class.getName(), url));
     arguments.addAll(List.of(properties));
-    Process child = TestBroker.java(directory.resolve(topic), arguments.toArray(String[]::new));
+    Path log = directory.resolve(topic);
+    Process child = TestBroker.java(log, arguments.toArray(String[]::new));
     try {
       send(1);
-      awaitAllSaved();
+      Await.until(
+          () -> "the child has saved a record: " + contentOf(log.toFile()),
+          () -> !column("what").isEmpty());
       try (Replica b = Replica.start(List.of(Records.class), "successor", url, properties)) {
         send(60);
         Await.until(() -> column("what").size() > 5);
