@@ -21,6 +21,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -230,6 +231,35 @@ abstract class AgentDatabaseContract {
           .contains("--max-concurrent-runs");
     } finally {
       for (Connection connection : open) {
+        connection.close();
+      }
+      own.child().signal("KILL");
+    }
+  }
+
+  @Test
+  void aServiceKeepsItsTokenWhileRunsHoldAllConnections() throws Exception {
+    AgentProcess own = start("--ttl=8s", "--grace=0s");
+    command("fence", "create", "--url", url, "--scope", "kept", "--election", "kept");
+    String service = own.campaign("{'election':'kept','fences':['db']}");
+    JsonElement token = own.await(service, "leading").get("token");
+    List<Connection> runs = new ArrayList<>();
+    try {
+      // For more than two leases, the runs take every connection that becomes free.
+      long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(18);
+      for (int refused = 0; refused < 10 || System.nanoTime() < endNanos; ) {
+        if (catchThrowable(() -> runs.add(transaction())) != null) {
+          // The elections of other work compete with the renewals for the agent's connections.
+          own.campaign("{'election':'rival%d'}".formatted(refused++ % 10));
+          own.get(service + "?while=leading&waitMillis=200");
+        }
+        assertThat(runs).hasSizeLessThan(MAX_CONNECTIONS + 2);
+        JsonObject reply = own.get(service);
+        assertThat(reply.get("state").getAsString()).as(own.output()).isEqualTo("leading");
+        assertThat(reply.get("token")).isEqualTo(token);
+      }
+    } finally {
+      for (Connection connection : runs) {
         connection.close();
       }
       own.child().signal("KILL");

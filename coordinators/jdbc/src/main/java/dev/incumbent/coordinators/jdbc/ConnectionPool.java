@@ -26,6 +26,9 @@ import java.util.function.LongSupplier;
  * separate thread, because an exhausted pool can block for long, and the caller takes whichever
  * connection is available first.
  *
+ * <p>A busy server opens connections slowly, and a full one not at all. So other callers leave the
+ * last idle connection to renewals, and if the server is full, they all share what the pool has.
+ *
  * <p>Threads: thread-safe.
  */
 final class ConnectionPool {
@@ -51,6 +54,7 @@ final class ConnectionPool {
   private final ArrayDeque<Thread> waiters = new ArrayDeque<>();
   private final List<Thread> borrowers = new ArrayList<>();
   private final int most;
+  private Optional<PooledConnection> lastRenewing = Optional.empty();
   private boolean closed;
 
   /**
@@ -71,11 +75,16 @@ final class ConnectionPool {
 
   /** One that waited, or a new one; the taker gives it back or throws it away. */
   PooledConnection take() throws SQLException {
+    return take(false);
+  }
+
+  /** The same. A caller that renews leases goes first. */
+  PooledConnection take(boolean renews) throws SQLException {
     if (!awaitFree()) {
       throw exhausted();
     }
     try {
-      return borrowed ? takeBorrowed() : takeFree();
+      return borrowed ? takeBorrowed() : takeFree(renews);
     } catch (SQLException | RuntimeException | Error e) {
       free.release();
       throw e;
@@ -180,14 +189,20 @@ final class ConnectionPool {
     }
   }
 
-  private PooledConnection takeFree() throws SQLException {
-    Optional<PooledConnection> waiting = takeIdle();
+  private PooledConnection takeFree(boolean renews) throws SQLException {
+    Optional<PooledConnection> waiting = takeInTurn(renews);
     if (waiting.isPresent()) {
       return waiting.get();
     }
     long begun = nanos.getAsLong();
-    PooledConnection made = opening.open();
-    if (!keep(made)) {
+    PooledConnection made;
+    try {
+      made = opening.open();
+    } catch (SQLException e) {
+      long leftNanos = timeouts.call().toNanos() - (nanos.getAsLong() - begun);
+      return awaitReturn(renews, SqlCodes.isServerFull(e) ? leftNanos : 0).orElseThrow(() -> e);
+    }
+    if (!keep(made, renews)) {
       end(made);
       throw new SQLException("the store is closed", "08003");
     }
@@ -199,13 +214,53 @@ final class ConnectionPool {
     return made;
   }
 
+  /** Waits for a connection that is in use, if there is one. */
+  private synchronized Optional<PooledConnection> awaitReturn(boolean renews, long waitNanos) {
+    long endNanos = System.nanoTime() + waitNanos;
+    if (renews) {
+      waiters.addFirst(Thread.currentThread());
+    } else {
+      waiters.addLast(Thread.currentThread());
+    }
+    try {
+      for (long left = waitNanos; left > 0; left = endNanos - System.nanoTime()) {
+        Optional<PooledConnection> returned = takeInTurn(renews);
+        if (returned.isPresent() || (taken.isEmpty() && idle.isEmpty())) {
+          return returned;
+        }
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      waiters.remove(Thread.currentThread());
+      notifyAll();
+    }
+    return Optional.empty();
+  }
+
+  private synchronized Optional<PooledConnection> takeInTurn(boolean renews) {
+    if (renews) {
+      Optional<PooledConnection> session = takeIdle();
+      lastRenewing = session.or(() -> lastRenewing);
+      return session;
+    }
+    boolean isNext = waiters.isEmpty() || Thread.currentThread().equals(waiters.getFirst());
+    boolean isReserved =
+        idle.size() == 1
+            && !taken.isEmpty()
+            && lastRenewing.filter(it -> !taken.contains(it)).isPresent();
+    return isNext && !isReserved ? takeIdle() : Optional.empty();
+  }
+
   private synchronized Optional<PooledConnection> takeIdle() {
     Optional<PooledConnection> waiting = Optional.ofNullable(idle.pollLast()).map(Idle::session);
     waiting.ifPresent(taken::add);
     return waiting;
   }
 
-  private synchronized boolean keep(PooledConnection made) {
+  private synchronized boolean keep(PooledConnection made, boolean renews) {
+    lastRenewing = renews ? Optional.of(made) : lastRenewing;
     return !closed && taken.add(made);
   }
 

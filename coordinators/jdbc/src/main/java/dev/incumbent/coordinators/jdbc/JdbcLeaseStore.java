@@ -249,11 +249,11 @@ final class JdbcLeaseStore implements LeaseStore {
    * @param reserved whether it may use the connection that is reserved for batches of updates
    */
   <T> T writing(Work<T> work, String what, boolean reserved) {
-    return reserved ? write(work, what) : sharing(() -> write(work, what), what);
+    return reserved ? write(work, what, true) : sharing(() -> write(work, what, false), what);
   }
 
-  private <T> T write(Work<T> work, String what) {
-    PooledConnection session = take(what);
+  private <T> T write(Work<T> work, String what, boolean reserved) {
+    PooledConnection session = take(what, reserved);
     long begunNanos = System.nanoTime();
     T result;
     try {
@@ -401,7 +401,7 @@ final class JdbcLeaseStore implements LeaseStore {
   }
 
   private <T> T query(Work<T> work, String what) {
-    PooledConnection session = take(what);
+    PooledConnection session = take(what, false);
     T result;
     try {
       result = work.with(session);
@@ -443,12 +443,12 @@ final class JdbcLeaseStore implements LeaseStore {
     }
   }
 
-  private PooledConnection take(String what) {
+  private PooledConnection take(String what, boolean reserved) {
     userLocks.resume();
     Objects.requireNonNull(listener.get()).ifPresent(PostgresListener::resume);
     PooledConnection session;
     try {
-      session = sessions.take();
+      session = sessions.take(reserved);
     } catch (SQLException e) {
       throw unreadable(what, e);
     }
@@ -533,7 +533,7 @@ final class JdbcLeaseStore implements LeaseStore {
     if (!dialect.isNoTable(failure)) {
       return;
     }
-    PooledConnection session = take("the elections");
+    PooledConnection session = take("the elections", false);
     try {
       requireSame(StoreSchema.existingCluster(session.connection(), dialect));
     } catch (SQLException e) {

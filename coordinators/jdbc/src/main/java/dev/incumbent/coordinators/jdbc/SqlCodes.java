@@ -32,4 +32,9 @@ final class SqlCodes {
         && REFUSED_CLASSES.contains(state.substring(0, 2))
         && !state.equals(COMPLETION_UNKNOWN);
   }
+
+  /** Whether PostgreSQL or MySQL has no connection left, in all or for this user. */
+  static boolean isServerFull(SQLException e) {
+    return "53300".equals(e.getSQLState()) || Set.of(1040, 1203, 1226).contains(e.getErrorCode());
+  }
 }

@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
 import dev.incumbent.testing.Await;
@@ -85,6 +86,64 @@ final class ConnectionPoolTest {
     assertThat(second.get(2, TimeUnit.MINUTES)).isSameAs(only);
     kept.close();
     Await.until("closing ends the wait for the pool", () -> !available.hasQueuedThreads());
+  }
+
+  @Test
+  void leavesTheLastIdleConnectionToRenewals() throws Exception {
+    pool.giveBack(pool.take(true));
+    callAtOnce(2);
+    pool.take();
+    pool.take();
+    int before = opened.size();
+
+    pool.take(true);
+
+    assertThat(opened).hasSize(before);
+  }
+
+  @Test
+  void sharesItsConnectionsIfTheServerIsFullAndServesARenewalFirst() throws Exception {
+    ConnectionPool full = withOneConnection("53300");
+    PooledConnection only = full.take();
+    FutureTask<PooledConnection> read = waitingFor(full, false);
+    FutureTask<PooledConnection> renewal = waitingFor(full, true);
+
+    full.giveBack(only);
+    assertThat(renewal.get(2, TimeUnit.MINUTES)).isSameAs(only);
+    full.giveBack(only);
+    assertThat(read.get(2, TimeUnit.MINUTES)).isSameAs(only);
+
+    FutureTask<PooledConnection> hopeless = waitingFor(full, true);
+    full.discard(only);
+    assertThatThrownBy(() -> hopeless.get(2, TimeUnit.MINUTES)).hasRootCauseMessage("refused");
+  }
+
+  @Test
+  void reportsAnyOtherRefusalImmediately() throws Exception {
+    ConnectionPool denied = withOneConnection("28P01");
+    denied.take();
+    assertThatThrownBy(() -> denied.take(true)).hasMessage("refused");
+    denied.close();
+  }
+
+  private ConnectionPool withOneConnection(String thenState) {
+    ConnectionPool.Opening opening =
+        () -> {
+          if (opened.isEmpty()) {
+            return open();
+          }
+          throw new SQLException("refused", thenState);
+        };
+    StoreTimeouts timeouts = new StoreTimeouts(Duration.ofMinutes(5));
+    return new ConnectionPool(opening, Integer.MAX_VALUE, false, timeouts, nanos::get);
+  }
+
+  private static FutureTask<PooledConnection> waitingFor(ConnectionPool pool, boolean renews) {
+    FutureTask<PooledConnection> call = new FutureTask<>(() -> pool.take(renews));
+    Thread thread = new Thread(call);
+    thread.start();
+    Await.until(() -> call.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+    return call;
   }
 
   @Test
