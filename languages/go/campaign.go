@@ -71,7 +71,7 @@ func (c Client) campaign(ctx context.Context, campaign Campaign, work Work) (led
 	if r, err = candidacy.awaitGrant(ctx, r, 0); err != nil || r.left() == 0 {
 		return false, err
 	}
-	ctx, lease := candidacy.hold(ctx, r, func() {})
+	ctx, lease := candidacy.hold(ctx, r, func() {}, nil)
 	defer lease.end()
 	if ctx.Err() != nil {
 		return false, nil

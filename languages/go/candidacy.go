@@ -74,10 +74,11 @@ type lease struct {
 }
 
 // hold renews a grant until end is called, and returns the context for its work. It calls onHung
-// if the work continues long after its lease has ended.
-func (c candidacy) hold(ctx context.Context, r reply, onHung func()) (context.Context, *lease) {
+// if the work continues long after its lease has ended. onShutdown may be nil.
+func (c candidacy) hold(ctx context.Context, r reply, onHung, onShutdown func()) (context.Context, *lease) {
 	ctx, stop := context.WithCancel(ctx)
 	leadership := &Leadership{Token: r.Token, Grant: r.Grant, client: c.client, stop: stop, sql: r.SQL, last: r}
+	leadership.onShutdown = onShutdown
 	held, stopRenewal := context.WithCancel(context.Background())
 	l := &lease{candidacy: c, leadership: leadership, stopRenewal: stopRenewal}
 	delay := hungDelay

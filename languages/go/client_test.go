@@ -92,6 +92,53 @@ func TestRunIsStoppedAfterTheShutdownTimeoutAndAServiceImmediately(t *testing.T)
 	}
 }
 
+const shuttingDown = `, "state": "stopping", "reason": "shutdown"`
+
+func TestTheAgentsShutdownLetsARunFinishUnlessItIsCancelled(t *testing.T) {
+	s := script(t)
+	s.ShutdownTimeout = time.Hour
+	_, done := s.start(func(ctx context.Context, _ *Run) error {
+		s.polls <- grant(1, shuttingDown)
+		s.polls <- grant(1, shuttingDown)
+		equal(t, ctx.Err(), nil)
+		s.polls <- grant(1, `, "state": "stopping", "reason": "cancelled"`)
+		<-ctx.Done()
+		return nil
+	})
+	s.expect("workers", grant(1, ""))
+	s.expect(`stopped {"token":1,"returned":true}`, `{"id": "c", "state": "lost"}`)
+	s.expect("leave", standby)
+	s.expect("workers", 400)
+	<-done
+}
+
+func TestTheAgentsShutdownStopsARunAfterTheShutdownTimeout(t *testing.T) {
+	for _, timeout := range []time.Duration{0, time.Millisecond} {
+		s := script(t)
+		s.ShutdownTimeout = timeout
+		_, done := s.start(func(ctx context.Context, _ *Run) error {
+			s.polls <- grant(1, shuttingDown)
+			<-ctx.Done()
+			return ctx.Err()
+		})
+		s.expect("workers", grant(1, ""))
+		s.expect(`stopped {"token":1}`, `{"id": "c", "state": "lost"}`)
+		s.expect("leave", standby)
+		s.expect("workers", 400)
+		<-done
+	}
+}
+
+func TestLogsAProblemThatManyJobsHearOfOnce(t *testing.T) {
+	s := script(t)
+	log := s.captureLog()
+	for _, problem := range []string{"slow", "slow", "down"} {
+		s.problemLogger()(problem)
+	}
+	equal(t, <-log, "WARN incumbent: slow")
+	equal(t, <-log, "WARN incumbent: down")
+}
+
 func TestRejectsAShutdownTimeoutOutOfRange(t *testing.T) {
 	err := Client{ShutdownTimeout: -1}.Schedule(context.Background(), Job{}, nil)
 	equal(t, err, "incumbent: ShutdownTimeout is out of range; use 0 to 24 hours")

@@ -6,6 +6,8 @@ import (
 	"log"
 	"net/http"
 	"net/url"
+	"os"
+	"sync"
 	"time"
 )
 
@@ -19,7 +21,8 @@ type Client struct {
 	Agent Agent
 
 	// ShutdownTimeout is how long a running job may continue after the context of Schedule has
-	// ended, before its own context ends: 0 to 1 day. Services are always stopped immediately.
+	// ended or the agent has begun to shut down, before its own context ends: 0 to 1 day. Services
+	// are always stopped immediately.
 	ShutdownTimeout time.Duration
 
 	// Logger receives warnings and errors. By default, they go to the standard logger.
@@ -90,11 +93,35 @@ func (c Client) errorf(format string, args ...any) {
 	c.logger().Error("incumbent: " + fmt.Sprintf(format, args...))
 }
 
-// problemLogger returns a function that logs a problem unless it is empty or repeats the last one.
+// recentProblems has the time at which each agent's problems were logged, because every service and
+// job hears of them.
+var recentProblems = struct {
+	sync.Mutex
+	logged map[[2]string]time.Time
+}{logged: map[[2]string]time.Time{}}
+
+// isNews reports whether the problem was not logged in the last minute, and counts it as logged.
+func (c Client) isNews(problem string) bool {
+	recentProblems.Lock()
+	defer recentProblems.Unlock()
+	for key, logged := range recentProblems.logged {
+		if time.Since(logged) >= time.Minute {
+			delete(recentProblems.logged, key)
+		}
+	}
+	key := [2]string{firstNonEmpty(c.Agent.URL, os.Getenv("INCUMBENT_AGENT")), problem}
+	_, isRecent := recentProblems.logged[key]
+	if !isRecent {
+		recentProblems.logged[key] = time.Now()
+	}
+	return !isRecent
+}
+
+// problemLogger returns a function that logs a problem unless it is empty, recent, or the last one.
 func (c Client) problemLogger() func(problem string) {
 	last := ""
 	return func(problem string) {
-		if problem != "" && problem != last {
+		if problem != "" && problem != last && c.isNews(problem) {
 			c.warnf("%s", problem)
 		}
 		last = problem

@@ -167,12 +167,14 @@ func (c Client) runWorker(ctx context.Context, job Job, work JobFunc, onHung fun
 
 // attempt returns the outcome, and the validity that is left for reporting it.
 func (c candidacy) attempt(ctx context.Context, r reply, work JobFunc, onHung func()) (outcome, time.Duration) {
+	ctx, beginShutdown := context.WithCancel(ctx)
+	defer beginShutdown()
 	delayed, cancel := c.delayShutdown(ctx)
 	defer cancel()
-	runCtx, lease := c.hold(delayed, r, onHung)
+	runCtx, lease := c.hold(delayed, r, onHung, beginShutdown)
 	defer lease.end()
 	run := &Run{Leadership: lease.leadership}
-	if ctx.Err() != nil || runCtx.Err() != nil {
+	if ctx.Err() != nil || runCtx.Err() != nil || r.State != "leading" {
 		return outcome{Declined: true}, run.Remaining()
 	}
 	err := json.Unmarshal(r.Run, run)

@@ -18,6 +18,9 @@ type Leadership struct {
 	fake   func(ctx context.Context, tx Tx, complete bool) error
 	sql    map[string]statements
 
+	// onShutdown, if it is set, is called instead of stop while the agent shuts down.
+	onShutdown context.CancelFunc
+
 	mu   sync.Mutex
 	last reply // the newest reply, or the zero value once the lease has ended
 
@@ -41,7 +44,9 @@ func (l *Leadership) update(next *reply) time.Duration {
 	if left == 0 {
 		l.last = reply{}
 	}
-	if l.last.State != "leading" {
+	if l.last.State == "stopping" && l.last.Reason == "shutdown" && l.onShutdown != nil {
+		l.onShutdown()
+	} else if l.last.State != "leading" {
 		l.stop()
 	}
 	return left

@@ -374,9 +374,13 @@ function messageOf(body) {
   }
 }
 
+const QUIET_MILLIS = 60_000;
+
 /** Writes to the application's logger, whose failure must not stop a heartbeat or a report. */
 class Log {
   #logger;
+  /** When each recent problem was logged. @type {Map<string, number>} */
+  #recent = new Map();
 
   /** @param {Logger} logger */
   constructor(logger = console) {
@@ -399,14 +403,29 @@ class Log {
     this.#write("error", message, details);
   }
 
-  /** Returns a function that logs a problem unless it repeats the last one. */
+  /** Returns a function that logs a problem unless it repeats the last one, or a recent one. */
   problems() {
     /** @type {?string} */
     let last = null;
     return (/** @type {?string} */ problem) => {
-      if (problem && problem !== last) this.warn(problem);
+      if (problem && problem !== last) this.#warnUnlessRecent(problem);
       last = problem;
     };
+  }
+
+  /**
+   * Every service and job hears of the agent's problems.
+   *
+   * @param {string} problem
+   */
+  #warnUnlessRecent(problem) {
+    const now = performance.now();
+    for (const [text, logged] of this.#recent) {
+      if (now - logged >= QUIET_MILLIS) this.#recent.delete(text);
+    }
+    if (this.#recent.has(problem)) return;
+    this.#recent.set(problem, now);
+    this.warn(problem);
   }
 
   /**
@@ -437,6 +456,7 @@ class Lease {
   #connection;
   #path;
   #leadership;
+  #onShutdown;
   #held = new AbortController();
   #causeOfLoss = BLOCKED;
   #isLossLogged = false;
@@ -446,11 +466,13 @@ class Lease {
    * @param {string} path of the candidacy
    * @param {Leadership} leadership
    * @param {() => void} [onHung] called if the work continues long after its lease has ended
+   * @param {() => void} [onShutdown] called instead of stopping the work if the agent shuts down
    */
-  constructor(connection, path, leadership, onHung) {
+  constructor(connection, path, leadership, onHung, onShutdown) {
     this.#connection = connection;
     this.#path = path;
     this.#leadership = leadership;
+    this.#onShutdown = onShutdown;
     void this.#renew().then(async () => {
       this.#logIfLost();
       await sleep(HUNG_MILLIS, this.#held.signal);
@@ -481,7 +503,9 @@ class Lease {
         // After a pause of this process, neither a reply nor an error explains the loss.
         if (!leadership.remaining()) return;
         this.#causeOfLoss = likelyCauseOfLoss(reply);
-        leadership._renew(reply);
+        const isShutdown = reply.state === "stopping" && reply.reason === "shutdown";
+        if (isShutdown) this.#onShutdown?.();
+        leadership._renew(reply, isShutdown && Boolean(this.#onShutdown));
         state = reply.state;
         logProblem(reply.problem);
       } catch (error) {
@@ -600,8 +624,9 @@ class Candidacy {
    * @param {new (reply: Reply, cancelled: AbortSignal, log: Log) => T} Grant
    * @param {AbortSignal} cancelled asks the work to stop
    * @param {() => void} [onHung] called if the work continues long after its lease has ended
+   * @param {() => void} [onShutdown] called instead of stopping the work if the agent shuts down
    */
-  async awaitGrant(Grant, cancelled, onHung) {
+  async awaitGrant(Grant, cancelled, onHung, onShutdown) {
     const { http, log } = this.#connection;
     const logProblem = log.problems();
     let reply = this.#reply;
@@ -619,7 +644,7 @@ class Candidacy {
     if (reply.state === "lost") return null;
     const leadership = new Grant(reply, cancelled, log);
     this.#token = reply.token;
-    this.#lease = new Lease(this.#connection, this.#path, leadership, onHung);
+    this.#lease = new Lease(this.#connection, this.#path, leadership, onHung, onShutdown);
     return leadership;
   }
 
@@ -910,10 +935,11 @@ export class Leadership {
    * For the heartbeat. Null ends the leadership.
    *
    * @param {?Reply} reply
+   * @param {boolean} [mayFinish] whether the work continues although the reply asks it to stop
    */
-  _renew(reply) {
+  _renew(reply, mayFinish = false) {
     if (this.remaining() > 0) this.#reply = reply?.token === this.token ? reply : null;
-    if (this.#reply?.state !== "leading") this.#stop.abort();
+    if (!this.#reply || (this.#reply.state !== "leading" && !mayFinish)) this.#stop.abort();
   }
 }
 
@@ -1121,7 +1147,7 @@ class JobWorker {
     const shutdown = this.#delayShutdown(signal);
     try {
       for (;;) {
-        const run = await candidacy.awaitGrant(Run, shutdown.signal, onHung);
+        const run = await candidacy.awaitGrant(Run, shutdown.signal, onHung, shutdown.begin);
         if (!run) return;
         if (!signal.aborted && !run.signal.aborted) {
           candidacy.outcome = {}; // From here on, the run must never count as declined.
@@ -1136,17 +1162,20 @@ class JobWorker {
   }
 
   /**
-   * Returns a signal that follows the given one after the shutdown timeout.
+   * Returns a signal that follows the given one, or a call of `begin`, after the shutdown timeout.
    *
    * @param {AbortSignal} signal
    */
   #delayShutdown(signal) {
     const millis = this.#shutdownTimeoutMillis;
-    if (!millis) return { signal, cancel() {} };
+    if (!millis) return { signal, begin: undefined, cancel() {} };
     const { label, log } = this.#connection;
     const delayed = new AbortController();
     const cancelled = new AbortController();
+    let hasBegun = false;
     const onStop = async () => {
+      if (hasBegun) return;
+      hasBegun = true;
       await sleep(millis, cancelled.signal);
       if (cancelled.signal.aborted) return;
       log.warn(
@@ -1160,7 +1189,7 @@ class JobWorker {
       signal.removeEventListener("abort", onStop);
       cancelled.abort();
     };
-    return { signal: delayed.signal, cancel };
+    return { signal: delayed.signal, begin: onStop, cancel };
   }
 }
 

@@ -94,7 +94,7 @@ func (c Client) campaign(ctx context.Context, campaign Campaign, work Work) (led
 	if r, err = candidacy.awaitGrant(ctx, r, 0); err != nil || r.left() == 0 {
 		return false, err
 	}
-	ctx, lease := candidacy.hold(ctx, r, func() {})
+	ctx, lease := candidacy.hold(ctx, r, func() {}, nil)
 	defer lease.end()
 	if ctx.Err() != nil {
 		return false, nil
@@ -172,10 +172,11 @@ type lease struct {
 }
 
 // hold renews a grant until end is called, and returns the context for its work. It calls onHung
-// if the work continues long after its lease has ended.
-func (c candidacy) hold(ctx context.Context, r reply, onHung func()) (context.Context, *lease) {
+// if the work continues long after its lease has ended. onShutdown may be nil.
+func (c candidacy) hold(ctx context.Context, r reply, onHung, onShutdown func()) (context.Context, *lease) {
 	ctx, stop := context.WithCancel(ctx)
 	leadership := &Leadership{Token: r.Token, Grant: r.Grant, client: c.client, stop: stop, sql: r.SQL, last: r}
+	leadership.onShutdown = onShutdown
 	held, stopRenewal := context.WithCancel(context.Background())
 	l := &lease{candidacy: c, leadership: leadership, stopRenewal: stopRenewal}
 	delay := hungDelay
@@ -676,7 +677,8 @@ type Client struct {
 	Agent Agent
 
 	// ShutdownTimeout is how long a running job may continue after the context of Schedule has
-	// ended, before its own context ends: 0 to 1 day. Services are always stopped immediately.
+	// ended or the agent has begun to shut down, before its own context ends: 0 to 1 day. Services
+	// are always stopped immediately.
 	ShutdownTimeout time.Duration
 
 	// Logger receives warnings and errors. By default, they go to the standard logger.
@@ -747,11 +749,35 @@ func (c Client) errorf(format string, args ...any) {
 	c.logger().Error("incumbent: " + fmt.Sprintf(format, args...))
 }
 
-// problemLogger returns a function that logs a problem unless it is empty or repeats the last one.
+// recentProblems has the time at which each agent's problems were logged, because every service and
+// job hears of them.
+var recentProblems = struct {
+	sync.Mutex
+	logged map[[2]string]time.Time
+}{logged: map[[2]string]time.Time{}}
+
+// isNews reports whether the problem was not logged in the last minute, and counts it as logged.
+func (c Client) isNews(problem string) bool {
+	recentProblems.Lock()
+	defer recentProblems.Unlock()
+	for key, logged := range recentProblems.logged {
+		if time.Since(logged) >= time.Minute {
+			delete(recentProblems.logged, key)
+		}
+	}
+	key := [2]string{firstNonEmpty(c.Agent.URL, os.Getenv("INCUMBENT_AGENT")), problem}
+	_, isRecent := recentProblems.logged[key]
+	if !isRecent {
+		recentProblems.logged[key] = time.Now()
+	}
+	return !isRecent
+}
+
+// problemLogger returns a function that logs a problem unless it is empty, recent, or the last one.
 func (c Client) problemLogger() func(problem string) {
 	last := ""
 	return func(problem string) {
-		if problem != "" && problem != last {
+		if problem != "" && problem != last && c.isNews(problem) {
 			c.warnf("%s", problem)
 		}
 		last = problem
@@ -930,12 +956,14 @@ func (c Client) runWorker(ctx context.Context, job Job, work JobFunc, onHung fun
 
 // attempt returns the outcome, and the validity that is left for reporting it.
 func (c candidacy) attempt(ctx context.Context, r reply, work JobFunc, onHung func()) (outcome, time.Duration) {
+	ctx, beginShutdown := context.WithCancel(ctx)
+	defer beginShutdown()
 	delayed, cancel := c.delayShutdown(ctx)
 	defer cancel()
-	runCtx, lease := c.hold(delayed, r, onHung)
+	runCtx, lease := c.hold(delayed, r, onHung, beginShutdown)
 	defer lease.end()
 	run := &Run{Leadership: lease.leadership}
-	if ctx.Err() != nil || runCtx.Err() != nil {
+	if ctx.Err() != nil || runCtx.Err() != nil || r.State != "leading" {
 		return outcome{Declined: true}, run.Remaining()
 	}
 	err := json.Unmarshal(r.Run, run)
@@ -990,6 +1018,9 @@ type Leadership struct {
 	fake   func(ctx context.Context, tx Tx, complete bool) error
 	sql    map[string]statements
 
+	// onShutdown, if it is set, is called instead of stop while the agent shuts down.
+	onShutdown context.CancelFunc
+
 	mu   sync.Mutex
 	last reply // the newest reply, or the zero value once the lease has ended
 
@@ -1013,7 +1044,9 @@ func (l *Leadership) update(next *reply) time.Duration {
 	if left == 0 {
 		l.last = reply{}
 	}
-	if l.last.State != "leading" {
+	if l.last.State == "stopping" && l.last.Reason == "shutdown" && l.onShutdown != nil {
+		l.onShutdown()
+	} else if l.last.State != "leading" {
 		l.stop()
 	}
 	return left

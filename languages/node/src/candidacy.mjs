@@ -84,8 +84,9 @@ export class Candidacy {
    * @param {new (reply: Reply, cancelled: AbortSignal, log: Log) => T} Grant
    * @param {AbortSignal} cancelled asks the work to stop
    * @param {() => void} [onHung] called if the work continues long after its lease has ended
+   * @param {() => void} [onShutdown] called instead of stopping the work if the agent shuts down
    */
-  async awaitGrant(Grant, cancelled, onHung) {
+  async awaitGrant(Grant, cancelled, onHung, onShutdown) {
     const { http, log } = this.#connection;
     const logProblem = log.problems();
     let reply = this.#reply;
@@ -103,7 +104,7 @@ export class Candidacy {
     if (reply.state === "lost") return null;
     const leadership = new Grant(reply, cancelled, log);
     this.#token = reply.token;
-    this.#lease = new Lease(this.#connection, this.#path, leadership, onHung);
+    this.#lease = new Lease(this.#connection, this.#path, leadership, onHung, onShutdown);
     return leadership;
   }
 

@@ -130,10 +130,11 @@ export class Leadership {
    * For the heartbeat. Null ends the leadership.
    *
    * @param {?Reply} reply
+   * @param {boolean} [mayFinish] whether the work continues although the reply asks it to stop
    */
-  _renew(reply) {
+  _renew(reply, mayFinish = false) {
     if (this.remaining() > 0) this.#reply = reply?.token === this.token ? reply : null;
-    if (this.#reply?.state !== "leading") this.#stop.abort();
+    if (!this.#reply || (this.#reply.state !== "leading" && !mayFinish)) this.#stop.abort();
   }
 }
 

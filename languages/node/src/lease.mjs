@@ -19,6 +19,7 @@ export class Lease {
   #connection;
   #path;
   #leadership;
+  #onShutdown;
   #held = new AbortController();
   #causeOfLoss = BLOCKED;
   #isLossLogged = false;
@@ -28,11 +29,13 @@ export class Lease {
    * @param {string} path of the candidacy
    * @param {Leadership} leadership
    * @param {() => void} [onHung] called if the work continues long after its lease has ended
+   * @param {() => void} [onShutdown] called instead of stopping the work if the agent shuts down
    */
-  constructor(connection, path, leadership, onHung) {
+  constructor(connection, path, leadership, onHung, onShutdown) {
     this.#connection = connection;
     this.#path = path;
     this.#leadership = leadership;
+    this.#onShutdown = onShutdown;
     void this.#renew().then(async () => {
       this.#logIfLost();
       await sleep(HUNG_MILLIS, this.#held.signal);
@@ -63,7 +66,9 @@ export class Lease {
         // After a pause of this process, neither a reply nor an error explains the loss.
         if (!leadership.remaining()) return;
         this.#causeOfLoss = likelyCauseOfLoss(reply);
-        leadership._renew(reply);
+        const isShutdown = reply.state === "stopping" && reply.reason === "shutdown";
+        if (isShutdown) this.#onShutdown?.();
+        leadership._renew(reply, isShutdown && Boolean(this.#onShutdown));
         state = reply.state;
         logProblem(reply.problem);
       } catch (error) {

@@ -2,9 +2,13 @@ import { format } from "node:util";
 
 /** @import { Logger } from "./types.mjs" */
 
+const QUIET_MILLIS = 60_000;
+
 /** Writes to the application's logger, whose failure must not stop a heartbeat or a report. */
 export class Log {
   #logger;
+  /** When each recent problem was logged. @type {Map<string, number>} */
+  #recent = new Map();
 
   /** @param {Logger} logger */
   constructor(logger = console) {
@@ -27,14 +31,29 @@ export class Log {
     this.#write("error", message, details);
   }
 
-  /** Returns a function that logs a problem unless it repeats the last one. */
+  /** Returns a function that logs a problem unless it repeats the last one, or a recent one. */
   problems() {
     /** @type {?string} */
     let last = null;
     return (/** @type {?string} */ problem) => {
-      if (problem && problem !== last) this.warn(problem);
+      if (problem && problem !== last) this.#warnUnlessRecent(problem);
       last = problem;
     };
+  }
+
+  /**
+   * Every service and job hears of the agent's problems.
+   *
+   * @param {string} problem
+   */
+  #warnUnlessRecent(problem) {
+    const now = performance.now();
+    for (const [text, logged] of this.#recent) {
+      if (now - logged >= QUIET_MILLIS) this.#recent.delete(text);
+    }
+    if (this.#recent.has(problem)) return;
+    this.#recent.set(problem, now);
+    this.warn(problem);
   }
 
   /**

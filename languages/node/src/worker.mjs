@@ -78,7 +78,7 @@ export class JobWorker {
     const shutdown = this.#delayShutdown(signal);
     try {
       for (;;) {
-        const run = await candidacy.awaitGrant(Run, shutdown.signal, onHung);
+        const run = await candidacy.awaitGrant(Run, shutdown.signal, onHung, shutdown.begin);
         if (!run) return;
         if (!signal.aborted && !run.signal.aborted) {
           candidacy.outcome = {}; // From here on, the run must never count as declined.
@@ -93,17 +93,20 @@ export class JobWorker {
   }
 
   /**
-   * Returns a signal that follows the given one after the shutdown timeout.
+   * Returns a signal that follows the given one, or a call of `begin`, after the shutdown timeout.
    *
    * @param {AbortSignal} signal
    */
   #delayShutdown(signal) {
     const millis = this.#shutdownTimeoutMillis;
-    if (!millis) return { signal, cancel() {} };
+    if (!millis) return { signal, begin: undefined, cancel() {} };
     const { label, log } = this.#connection;
     const delayed = new AbortController();
     const cancelled = new AbortController();
+    let hasBegun = false;
     const onStop = async () => {
+      if (hasBegun) return;
+      hasBegun = true;
       await sleep(millis, cancelled.signal);
       if (cancelled.signal.aborted) return;
       log.warn(
@@ -117,6 +120,6 @@ export class JobWorker {
       signal.removeEventListener("abort", onStop);
       cancelled.abort();
     };
-    return { signal: delayed.signal, cancel };
+    return { signal: delayed.signal, begin: onStop, cancel };
   }
 }

@@ -242,6 +242,38 @@ for (const shutdownTimeoutMillis of [0, 1]) {
   });
 }
 
+const SHUTDOWN = grant(1, { state: "stopping", reason: "shutdown" });
+
+test("the agent's shutdown lets a run finish, unless it is cancelled", async (t) => {
+  const { agent, answer, expect } = await script(t, { shutdownTimeoutMillis: 3_600_000 });
+  let wasAborted;
+  agent.job({ job: "j" }, async (run) => {
+    await answer(SHUTDOWN);
+    await answer(SHUTDOWN);
+    wasAborted = run.signal.aborted;
+    await answer({ ...SHUTDOWN, reason: "cancelled" });
+    await run.sleep(Infinity);
+  });
+  agent.start();
+  await expect("workers", grant(1));
+  await expect("stopped", STANDBY, { token: 1, returned: true });
+  assert.equal(wasAborted, false);
+});
+
+for (const shutdownTimeoutMillis of [0, 1]) {
+  test(`the agent's shutdown stops a run after ${shutdownTimeoutMillis} ms`, async (t) => {
+    const { agent, answer, expect } = await script(t, { shutdownTimeoutMillis });
+    agent.job({ job: "j" }, async (run) => {
+      await answer(SHUTDOWN);
+      await run.sleep(Infinity);
+      run.signal.throwIfAborted();
+    });
+    agent.start();
+    await expect("workers", grant(1));
+    await expect("stopped", STANDBY, { token: 1 });
+  });
+}
+
 test("mistakes in the set-up are rejected", async (t) => {
   const { agent } = await script(t);
   assert.throws(() => new Agent("localhost:1"), /HTTP URL/);

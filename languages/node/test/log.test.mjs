@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import http from "node:http";
 import { test } from "node:test";
 import { describe } from "../src/errors.mjs";
+import { Log } from "../src/log.mjs";
 import { grant, script, STANDBY } from "./script.mjs";
 
 async function logged(t) {
@@ -40,6 +41,16 @@ for (const [cause, poll] of Object.entries({
     assert.ok(losses[0].includes(cause), losses[0]);
   });
 }
+
+test("a problem that many jobs hear of is logged once a minute", (t) => {
+  const lines = [];
+  const log = new Log({ warn: (line) => lines.push(line), error: assert.fail });
+  for (const problem of ["slow", "down", "slow"]) log.problems()(problem);
+  const later = performance.now() + 61_000;
+  t.mock.method(performance, "now", () => later);
+  log.problems()("slow");
+  assert.deepEqual(lines, ["incumbent: slow", "incumbent: down", "incumbent: slow"]);
+});
 
 test("the logger gets a problem and a rejection, but no success", async (t) => {
   const { agent, expect, lines } = await logged(t);

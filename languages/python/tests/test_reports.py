@@ -56,6 +56,13 @@ class LogTest(AgentCase):
     def test_names_a_silent_agent(self) -> None:
         self.assertIn("no reply from the agent", self.lose(leading(validMillis=3000)))
 
+    def test_logs_a_problem_that_comes_and_goes_once(self) -> None:
+        self.start(lambda _: None)
+        problems = ["it is slow", None, "it is slow", "it is down"]
+        self.server.answer(*(STANDBY | {"problem": problem} for problem in problems))
+        self.await_log("it is slow")
+        self.assertIn("it is down", self.await_log("it is"))
+
     def test_is_silent_about_a_run_that_ends_normally(self) -> None:
         self.start(lambda _: None)
         self.server.answer(leading())

@@ -189,7 +189,7 @@ class Candidacy:
                 self._held._renew(reply)
 
     def _warn(self, problem: str | None) -> None:
-        if problem and problem != self._problem and self._is_open():
+        if problem and problem != self._problem and self._is_open() and self._http.is_news(problem):
             LOG.warning("incumbent: %s", problem)
         self._problem = problem
 

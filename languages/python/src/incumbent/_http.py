@@ -16,6 +16,7 @@ from ._errors import AgentError
 
 # The agent is never behind the environment's proxy.
 _OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+_QUIET_SECONDS = 60.0
 
 
 @dataclass(frozen=True)
@@ -32,11 +33,23 @@ class Http:
         if urllib.parse.urlsplit(url).scheme not in ("http", "https"):
             raise ValueError("The agent's URL is not an HTTP URL. Write it as http://HOST:PORT.")
         self._url = url.rstrip("/") + "/v1"
+        self._recent_problems: dict[str, tuple[float]] = {}
         self._headers = {"Content-Type": "application/json"}
         if token := token.strip():
             if not token.isprintable():
                 raise ValueError("The agent's token has a control character. Use a single line.")
             self._headers["Authorization"] = "Bearer " + token
+
+    def is_news(self, problem: str) -> bool:
+        """True once a minute for a problem, of which every service and job may hear.
+
+        It takes no lock, because a forked child could inherit that while it is held.
+        """
+        now = (time.monotonic(),)  # An object that only this call has.
+        for text, (logged,) in self._recent_problems.copy().items():
+            if now[0] - logged >= _QUIET_SECONDS:
+                self._recent_problems.pop(text, None)
+        return self._recent_problems.setdefault(problem, now) is now
 
     def call(self, path: str, body: object = None, timeout: float = 20) -> Reply:
         data = None if body is None else json.dumps(body).encode()

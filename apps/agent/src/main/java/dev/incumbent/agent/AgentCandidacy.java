@@ -32,6 +32,8 @@ import java.util.function.Consumer;
 abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   private static final int MAX_POLLS = 4;
   private static final int LOOKUPS_PER_TIMEOUT = 4;
+  private static final String SLOW =
+      "the agent's coordinator is slow or unavailable (%s). Check it, and the load on the agent's host";
 
   final AgentContext agent;
   final RemoteCandidacy remote;
@@ -200,8 +202,11 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
     CoordinatorHealth health = agent.coordinator().health();
     boolean isAffected =
         state == State.STANDBY || health.state() != CoordinatorHealth.State.AVAILABLE;
-    return findOwnProblem()
-        .or(() -> Optional.of(health.why()).filter(it -> isAffected && !it.isEmpty()));
+    boolean isSlow =
+        health.state() == CoordinatorHealth.State.DEGRADED
+            && health.problem() != CoordinatorHealth.Problem.DENIED;
+    String why = isSlow ? SLOW.formatted(health.why()) : health.why();
+    return findOwnProblem().or(() -> Optional.of(why).filter(it -> isAffected && !it.isEmpty()));
   }
 
   /**
