@@ -73,12 +73,7 @@ final class ConnectionPool {
     this.timeouts = timeouts;
   }
 
-  /** One that waited, or a new one; the taker gives it back or throws it away. */
-  PooledConnection take() throws SQLException {
-    return take(false);
-  }
-
-  /** The same. A caller that renews leases goes first. */
+  /** An idle or new one, which the caller gives back or discards. A renewal goes first. */
   PooledConnection take(boolean renews) throws SQLException {
     if (!awaitFree()) {
       throw exhausted();

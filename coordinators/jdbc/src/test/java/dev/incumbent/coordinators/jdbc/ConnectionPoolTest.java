@@ -33,7 +33,7 @@ final class ConnectionPoolTest {
   private void callAtOnce(int calls) throws SQLException {
     List<PooledConnection> taken = new ArrayList<>();
     while (taken.size() < calls) {
-      taken.add(pool.take());
+      taken.add(pool.take(false));
     }
     taken.forEach(pool::giveBack);
   }
@@ -76,8 +76,8 @@ final class ConnectionPoolTest {
     ConnectionPool kept =
         new ConnectionPool(
             borrowing, 2, true, new StoreTimeouts(Duration.ofMinutes(5)), nanos::get);
-    PooledConnection only = kept.take();
-    FutureTask<PooledConnection> second = new FutureTask<>(kept::take);
+    PooledConnection only = kept.take(false);
+    FutureTask<PooledConnection> second = new FutureTask<>(() -> kept.take(false));
     new Thread(second).start();
     Await.until(available::hasQueuedThreads);
 
@@ -92,8 +92,8 @@ final class ConnectionPoolTest {
   void leavesTheLastIdleConnectionToRenewals() throws Exception {
     pool.giveBack(pool.take(true));
     callAtOnce(2);
-    pool.take();
-    pool.take();
+    pool.take(false);
+    pool.take(false);
     int before = opened.size();
 
     pool.take(true);
@@ -104,7 +104,7 @@ final class ConnectionPoolTest {
   @Test
   void sharesItsConnectionsIfTheServerIsFullAndServesARenewalFirst() throws Exception {
     ConnectionPool full = withOneConnection("53300");
-    PooledConnection only = full.take();
+    PooledConnection only = full.take(false);
     FutureTask<PooledConnection> read = waitingFor(full, false);
     FutureTask<PooledConnection> renewal = waitingFor(full, true);
 
@@ -121,7 +121,7 @@ final class ConnectionPoolTest {
   @Test
   void reportsAnyOtherRefusalImmediately() throws Exception {
     ConnectionPool denied = withOneConnection("28P01");
-    denied.take();
+    denied.take(false);
     assertThatThrownBy(() -> denied.take(true)).hasMessage("refused");
     denied.close();
   }
