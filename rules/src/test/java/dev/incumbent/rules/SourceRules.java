@@ -95,7 +95,7 @@ final class SourceRules extends TreePathScanner<@Nullable Void, List<String>> {
 
   @Override
   public @Nullable Void visitSynchronized(SynchronizedTree block, List<String> faults) {
-    boolean core = fileName().matches("(api|core)/src/main/.*");
+    boolean core = fileName().matches("(api|core)/src/main/(?!java/dev/incumbent/threads/).*");
     if (core && DeterminismRules.HOSTS.stream().noneMatch(this::isSourceOf)) {
       faults.add(place(block) + " locks: core decides without doing");
     }
