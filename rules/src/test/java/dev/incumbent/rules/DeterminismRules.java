@@ -38,7 +38,11 @@ final class DeterminismRules {
           // The user's work waits, on the user's thread: nothing in core calls it.
           "dev.incumbent.election.AsyncLeaderTask",
           // A user's thread has it: nothing in core asks.
-          "dev.incumbent.election.CurrentLeadership");
+          "dev.incumbent.election.CurrentLeadership",
+          // The thread-local behind that class.
+          "dev.incumbent.election.internal.LeadershipFrame",
+          // It passes the user's tasks to the user's executor: nothing in core has one.
+          "dev.incumbent.election.Leadership");
 
   private DeterminismRules() {}
 
