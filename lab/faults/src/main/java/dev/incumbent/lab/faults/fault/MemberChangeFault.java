@@ -194,7 +194,7 @@ record MemberChangeFault(Disruption disruption, Phase phase) implements DiskFaul
   }
 
   /** Runs the command until the change is done, as an operator would. */
-  private static void retryUntilDone(LabCluster cluster, String action, LabProcess node)
+  static void retryUntilDone(LabCluster cluster, String action, LabProcess node)
       throws InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() - deadline < 0) {

@@ -1,16 +1,12 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
 /** Moves the Raft leader to a follower, as an operator does. That changes no leadership (L-3). */
 record MoveLeaderFault() implements Fault {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
   @Override
   public Layer layer() {
     return Layer.ALONE;
@@ -21,21 +17,20 @@ record MoveLeaderFault() implements Fault {
     LabProcess from = cluster.raftLeader();
     List<LabProcess> followers = PartitionFault.others(cluster.nodes(), List.of(from));
     LabProcess to = followers.get(random.nextInt(followers.size()));
-    return new Moved(from + " to " + to, cluster.startMemberCommand("move-leader", to));
+    // On a busy machine the target can lose its election, which fails the command.
+    MemberChangeFault.retryUntilDone(cluster, "move-leader", to);
+    return new Moved(from + " to " + to, cluster.raftLeader() != from);
   }
 
-  private record Moved(String target, ChildProcess command) implements Injected {
+  private record Moved(String target, boolean hasMoved) implements Injected {
     @Override
     public List<String> affectedCandidates() {
       return List.of();
     }
 
-    /** The command succeeds only once that node leads. */
     @Override
-    public String heal() throws InterruptedException {
-      return command.awaitEnd(TIMEOUT) && command.exitCode() == 0
-          ? "'member move-leader' has succeeded"
-          : "";
+    public String heal() {
+      return hasMoved ? "the command has succeeded, and another node leads" : "";
     }
   }
 }
