@@ -69,6 +69,14 @@ public final class FenceProtectCommand implements Callable<Integer> {
   private List<String> groups = List.of();
 
   @Option(
+      names = "--locks",
+      paramLabel = "GROUP",
+      description =
+          "Permit the holder of any key of this lock group. For a lock without keys, use "
+              + "--election. Repeatable.")
+  private List<String> lockGroups = List.of();
+
+  @Option(
       names = "--operations",
       split = ",",
       paramLabel = "OPERATION",
@@ -151,9 +159,12 @@ public final class FenceProtectCommand implements Callable<Integer> {
     for (String group : groups) {
       protection = protection.shards(group);
     }
+    for (String group : lockGroups) {
+      protection = protection.locks(group);
+    }
     if (protection.scopes().isEmpty()) {
       throw CommandFailedException.badInput(
-          "no writer is permitted: add --election, --job or --shards");
+          "no writer is permitted: add --election, --job, --shards or --locks");
     }
     return operations.isEmpty()
         ? protection

@@ -144,7 +144,7 @@ public final class ProtectedTables {
     return "only the leader of %s can %s"
         .formatted(
             table.scopes().stream()
-                .map(it -> "'" + it.replaceFirst("/shard/\\z", "/shard/N") + "'")
+                .map(it -> "'" + it.replaceFirst("/(shard|lock)/\\z", "$0N") + "'")
                 .collect(Collectors.joining(" or ")),
             String.join(", ", operations(table)));
   }
@@ -158,7 +158,7 @@ public final class ProtectedTables {
       return Optional.of(
           table.name()
               + " rejects even its leader: incumbent_fence was dropped or moved, or the owner of the"
-              + " function incumbent_protect needs SELECT and UPDATE on it");
+              + " trigger's function needs SELECT and UPDATE on it");
     }
     List<String> causes = new ArrayList<>();
     if (!table.disabled().isEmpty()) {

@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.testing.PostgresServer;
 import java.io.StringReader;
@@ -72,6 +73,45 @@ final class ReleasedControlsTest {
 
       assertThat(inserted).isOne();
       assertThatThrownBy(() -> update(other, INSERT)).hasMessageContaining("incumbent_protect");
+    }
+  }
+
+  /** A release's own script finds its function unchanged, and so never disturbs a lock group. */
+  @Test
+  void aTableOfALockGroupLeavesTheReleasedFunctionAlone() throws Exception {
+    FencedDataSource database = FencedDataSource.of(ReleaseWriter.source(server.url()));
+    database.create();
+    try (Coordinator coordinator = Released.connect(server.url());
+        Connection other = DriverManager.getConnection(server.url())) {
+      update(
+          other,
+          "CREATE TABLE invoice (id int); CREATE TABLE old AS SELECT prosrc FROM pg_proc WHERE proname = 'incumbent_protect'");
+      CommandLineRun protect =
+          CommandLineRun.at(
+              server.url(),
+              "fence",
+              "protect",
+              "invoice",
+              "--locks",
+              "orders",
+              "--url",
+              server.url());
+      assertThat(protect.out()).contains("only the leader of 'orders/lock/N' can");
+      assertThat(update(other, "DELETE FROM old WHERE prosrc IN (SELECT prosrc FROM pg_proc)"))
+          .isOne();
+
+      Leadership key = Released.lead(coordinator, "orders/lock/7", database.fence());
+      String insert = "INSERT INTO invoice VALUES (1)";
+      key.call(
+          () -> {
+            try (Connection connection = database.getConnection()) {
+              assertThatThrownBy(() -> update(connection, INSERT)).hasMessageContaining("scope is");
+              return assertThat(update(connection, insert)).isOne();
+            }
+          });
+      assertThatThrownBy(() -> update(other, insert)).hasMessageContaining("has no grant");
+      assertThat(CommandLineRun.at(server.url(), "doctor").out())
+          .contains("protected tables: public.invoice, public.shipment");
     }
   }
 

@@ -19,6 +19,9 @@ final class ProtectionSql {
   /** Ends the trigger argument that stands for every shard of a group. */
   static final String SHARDS = "/shard/";
 
+  /** Ends the trigger argument that stands for every key of a lock group. */
+  static final String LOCKS = "/lock/";
+
   /**
    * The trigger's function. Its arguments are the permitted scopes. It checks on every call,
    * because a rollback to a savepoint releases the lock. A repair must work without the fence, so
@@ -67,6 +70,15 @@ final class ProtectionSql {
             ' claimed, or permit its election with incumbent fence protect.';
       END
       """;
+
+  /**
+   * The function of tables that permit a lock group. It has its own name, because a script of
+   * version 0.5 replaces {@link #FUNCTION} for all tables whenever the text differs from its own.
+   */
+  private static final String LOCKS_FUNCTION =
+      FUNCTION
+          .replace("right(permitted, 7) = '/shard/'", "permitted LIKE ANY ('{%/shard/,%/lock/}')")
+          .replace("'/shard/$', '/shard/N'", "'(?<=/shard/|/lock/)$', 'N'");
 
   /** Takes the table's name, further declarations and the statements. */
   private static final String SCRIPT =
@@ -122,7 +134,7 @@ final class ProtectionSql {
           RAISE '% is one of Incumbent''s own tables, which every candidate must write.', target
             USING ERRCODE = 'wrong_object_type';
         END IF;
-        SELECT relnamespace::regnamespace || '.incumbent_protect' INTO guard
+        SELECT relnamespace::regnamespace || '.{function}' INTO guard
           FROM pg_class WHERE oid = fence;
         body := replace(body, '{fence}', fence::text);
         IF NOT EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure(guard || '()') AND prosrc = body) THEN
@@ -181,14 +193,21 @@ final class ProtectionSql {
   private ProtectionSql() {}
 
   static String protect(
-      String table, List<String> scopes, Set<Operation> operations, Optional<String> schema) {
+      String table,
+      List<String> scopes,
+      boolean permitsLocks,
+      Set<Operation> operations,
+      Optional<String> schema) {
     String declarations =
         DECLARATIONS.formatted(
             literal(fenceName(schema)),
             literals(scopes),
             literals(operations.stream().sorted().map(Operation::name).toList()),
-            FUNCTION.replace("{queue}", FenceQueue.SHARED).indent(4));
-    return SCRIPT.formatted(literal(table), declarations, PROTECT);
+            (permitsLocks ? LOCKS_FUNCTION : FUNCTION)
+                .replace("{queue}", FenceQueue.SHARED)
+                .indent(4));
+    String function = permitsLocks ? "incumbent_protect_locks" : "incumbent_protect";
+    return SCRIPT.formatted(literal(table), declarations, PROTECT.replace("{function}", function));
   }
 
   static String unprotect(String table) {

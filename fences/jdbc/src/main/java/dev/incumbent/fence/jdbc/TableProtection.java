@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  * Any other write fails with the SQL state {@value #NO_GRANT}, {@value #STALE_GRANT} or {@value
  * #OTHER_SCOPE}.
  *
- * <p>Not guaranteed: that the writer's lease is still valid, that a shard writes only its own rows,
- * or anything against a user of the database who intends to get around the trigger.
+ * <p>Not guaranteed: that the writer's lease is still valid, that a shard or a lock's holder writes
+ * only its own rows, or anything against a user of the database who intends to get around the
+ * trigger.
  *
  * <p>Immutable. An invalid name causes an {@link IllegalArgumentException}.
  */
@@ -42,13 +43,19 @@ public final class TableProtection {
 
   private final String table;
   private final List<String> scopes;
+  private final boolean permitsLocks;
   private final Set<Operation> operations;
   private final Optional<String> schema;
 
   private TableProtection(
-      String table, List<String> scopes, Set<Operation> operations, Optional<String> schema) {
+      String table,
+      List<String> scopes,
+      boolean permitsLocks,
+      Set<Operation> operations,
+      Optional<String> schema) {
     this.table = table;
     this.scopes = scopes;
+    this.permitsLocks = permitsLocks;
     this.operations = operations;
     this.schema = schema;
   }
@@ -62,6 +69,7 @@ public final class TableProtection {
     return new TableProtection(
         Names.require("table name", table),
         List.of(),
+        false,
         EnumSet.allOf(Operation.class),
         Optional.empty());
   }
@@ -79,7 +87,16 @@ public final class TableProtection {
   /** Also permits the owner of any shard of a group. */
   public TableProtection shards(String group) {
     String name = new ElectionName(Names.require("shard group name", group)).composed().value();
-    return permit(name + ProtectionSql.SHARDS);
+    return permit(name + ProtectionSql.SHARDS, permitsLocks);
+  }
+
+  /**
+   * Also permits the holder of any key of a lock group. For a lock without keys, use {@link
+   * #election}.
+   */
+  public TableProtection locks(String group) {
+    String name = new ElectionName(Names.require("lock group name", group)).composed().value();
+    return permit(name + ProtectionSql.LOCKS, true);
   }
 
   /** Also permits the leader that has claimed a scope, as with a {@link JdbcFence}. */
@@ -89,13 +106,13 @@ public final class TableProtection {
           "'%s' is the prefix of a shard group's elections. Name the group instead."
               .formatted(scope));
     }
-    return permit(scope);
+    return permit(scope, permitsLocks);
   }
 
-  private TableProtection permit(String scope) {
+  private TableProtection permit(String scope, boolean withLocks) {
     List<String> more =
         Stream.concat(scopes.stream(), Stream.of(scope)).distinct().sorted().toList();
-    return new TableProtection(table, more, operations, schema);
+    return new TableProtection(table, more, withLocks, operations, schema);
   }
 
   /** Protects only these operations, and leaves the others open to every client. */
@@ -104,13 +121,13 @@ public final class TableProtection {
     if (chosen.contains(Operation.DELETE)) {
       chosen.add(Operation.TRUNCATE);
     }
-    return new TableProtection(table, scopes, chosen, schema);
+    return new TableProtection(table, scopes, permitsLocks, chosen, schema);
   }
 
   /** Names the schema of the fence's table. Default: the search path of whoever runs the SQL. */
   public TableProtection fenceSchema(String name) {
     JdbcFenceConfig.requireSchema(name);
-    return new TableProtection(table, scopes, operations, Optional.of(name));
+    return new TableProtection(table, scopes, permitsLocks, operations, Optional.of(name));
   }
 
   /** Returns the permitted scopes, as in {@link ProtectedTable#scopes}. */
@@ -127,9 +144,9 @@ public final class TableProtection {
   public String sql() {
     if (scopes.isEmpty()) {
       throw new IllegalStateException(
-          "No writer is permitted. Call election, job, shards or scope first.");
+          "No writer is permitted. Call election, job, shards, locks or scope first.");
     }
-    return ProtectionSql.protect(table, scopes, operations, schema);
+    return ProtectionSql.protect(table, scopes, permitsLocks, operations, schema);
   }
 
   /** Returns one idempotent statement that removes any protection of the table. */

@@ -275,6 +275,63 @@ final class ProtectedTableTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"order", "ord%", "orde.", "o'; -- $function$ \\ {function}", "é/shard"})
+  void permitsExactlyTheKeysOfALockGroup(String group) throws Exception {
+    db.run(TableProtection.of("shipment").locks(group).election("ship").shards("g").sql());
+    String key = group + "/lock/255";
+    assertThat(writeAsNewLeader(key, 3)).isEmpty();
+    assertThat(writeAsNewLeader("ship", 4)).isEmpty();
+    assertThat(writeAsNewLeader("g/shard/1", 5)).isEmpty();
+    for (String other :
+        List.of(
+            group, group + "s/lock/255", "orders/lock/1", group + "/shard/1", key + "/lock/1")) {
+      assertThat(writeAsNewLeader(other, 6)).as(other).isEqualTo(OTHER_SCOPE);
+    }
+    assertThatThrownBy(() -> db.run(INSERT)).hasMessageContainingAll("/lock/N'", "has no grant");
+    try (Connection connection = db.connect()) {
+      assertThat(ProtectedTable.list(connection, Optional.empty(), key))
+          .singleElement()
+          .matches(it -> it.reachesFence() && !it.outdated() && it.uncovered().isEmpty());
+      assertThat(ProtectedTable.list(connection, Optional.empty(), "orders/lock/1")).isEmpty();
+    }
+  }
+
+  /** Returns the SQL state of the rejection, or an empty string. */
+  private String writeAsNewLeader(String election, long token) throws Exception {
+    FencedDataSource fenced = db.fenced(db.dataSource());
+    db.claim(election, token);
+    try {
+      db.lead(election, token, () -> ProtectedSchema.run(fenced, "DELETE FROM shipment"));
+      return "";
+    } catch (SQLException e) {
+      return e.getSQLState();
+    }
+  }
+
+  @Test
+  void rejectsAKeysFormerHolderAndALeaderInsideTheLock() throws Exception {
+    db.run(TableProtection.of("shipment").locks("orders").sql());
+    FencedDataSource fenced = db.fenced(db.dataSource());
+    fenced.fence().claim(ProtectedSchema.grant("ship", 2));
+    fenced.fence().claim(ProtectedSchema.grant("orders/lock/7", 3));
+    Callable<Boolean> write = () -> ProtectedSchema.run(fenced, "DELETE FROM shipment");
+
+    db.lead("ship", 2, () -> db.lead("orders/lock/7", 3, write));
+    assertThatThrownBy(() -> db.lead("orders/lock/7", 3, () -> db.lead("ship", 2, write)))
+        .hasMessageContaining("scope is 'ship'");
+    db.claim("orders/lock/7", 4);
+    assertThat(db.attempt(db.as("orders/lock/7", 3), INSERT)).isEqualTo(STALE_GRANT);
+    assertThat(db.attempt(db.as("orders/lock/7", 4), INSERT)).isEmpty();
+  }
+
+  @Test
+  void aScopeThatLooksLikeALockGroupPermitsOnlyItself() throws Exception {
+    db.run(TableProtection.of("shipment").scope("orders/lock/").sql());
+    assertThat(writeAsNewLeader("orders/lock/", 3)).isEmpty();
+    assertThat(writeAsNewLeader("orders/lock/1", 4)).isEqualTo(OTHER_SCOPE);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"CASCADE", "SET NULL"})
   void aCascadeFromAnUnprotectedTableNeedsTheGrant(String action) throws Exception {
     db.run(
