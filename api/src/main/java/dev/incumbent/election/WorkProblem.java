@@ -31,8 +31,10 @@ public record WorkProblem(Kind kind, String name, String cause) {
     CANNOT_START,
     /** A call has been running far longer than its successful ones did, or may never return. */
     SLOW,
-    /** A job's row has gone back, after a restore or a failover that lost commits. */
-    ROLLED_BACK;
+    /** A job's row has gone back, after a restore or a failover, or its pause was deleted. */
+    ROLLED_BACK,
+    /** A job has run at an instant that its schedule lacks by this process's time zone data. */
+    ZONE_MISMATCH;
 
     /** Returns the name in health details and metrics, such as {@code cannot-claim}. */
     public String label() {

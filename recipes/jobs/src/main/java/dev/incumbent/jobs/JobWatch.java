@@ -7,6 +7,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,32 +22,50 @@ import org.jspecify.annotations.Nullable;
 final class JobWatch {
   private static final Logger LOG = System.getLogger(Jobs.class.getName());
 
-  /** A rollback is an event. It stays a problem for long enough that an alert reaches someone. */
-  private static final Duration ROLLBACK_REPORTED = Duration.ofHours(1);
+  /** An event stays a problem for long enough that an alert reaches someone. */
+  private static final Duration EVENT_REPORTED = Duration.ofHours(1);
 
   private final String job;
   private final Map<Kind, WorkProblem> problems = new ConcurrentSkipListMap<>();
   private final SlowAttempts attempts = new SlowAttempts();
+  private final Map<Kind, Long> eventNanos = new EnumMap<>(Kind.class);
   private Optional<JobRow> previous = Optional.empty();
-  private long rollbackNanos;
+
+  /** All rows of the last poll that had this job. */
+  private Map<String, JobRow> lastRows = Map.of();
 
   JobWatch(String job) {
     this.job = job;
   }
 
+  /**
+   * Compares a poll with the one before, for lost state and for another replica's time zone data.
+   */
   void checkRollback(Reading reading, long nanos) {
     Optional<JobRow> row = reading.row(job);
     Optional<String> lost =
         previous
             .flatMap(before -> row.map(after -> new JobRollback(before, after)))
-            .flatMap(it -> it.describe(reading.now()));
+            .flatMap(it -> it.describe(reading.now()))
+            .or(new LostPause(job, lastRows, reading.rows(), previous.isEmpty())::describe);
+    Optional<String> mismatch =
+        row.flatMap(it -> new ZoneMismatch(previous, it).describe(reading.now()));
     previous = row;
-    if (lost.isPresent()) {
-      LOG.log(Level.WARNING, lost.get());
-      rollbackNanos = nanos;
-      set(Kind.ROLLED_BACK, lost);
-    } else if (nanos - rollbackNanos > ROLLBACK_REPORTED.toNanos()) {
-      clear(Kind.ROLLED_BACK);
+    lastRows = row.isPresent() ? reading.rows() : lastRows;
+    lost.ifPresent(it -> LOG.log(Level.WARNING, it));
+    mismatch
+        .filter(it -> !problems.containsKey(Kind.ZONE_MISMATCH))
+        .ifPresent(it -> LOG.log(Level.WARNING, it));
+    noteEvent(Kind.ROLLED_BACK, lost, nanos);
+    noteEvent(Kind.ZONE_MISMATCH, mismatch, nanos);
+  }
+
+  private void noteEvent(Kind kind, Optional<String> detail, long nanos) {
+    if (detail.isPresent()) {
+      eventNanos.put(kind, nanos);
+      set(kind, detail);
+    } else if (nanos - eventNanos.getOrDefault(kind, nanos) > EVENT_REPORTED.toNanos()) {
+      clear(kind);
     }
   }
 

@@ -136,6 +136,20 @@ class JobLoggingTest {
   }
 
   @Test
+  void reportsThatEmptyingTheTableResumedAPausedJob() throws SQLException {
+    try (Jobs jobs = start("shop")) {
+      jobs.pause("cleanup");
+      Await.until(() -> jobs.findPolled("cleanup").filter(JobInfo::paused).isPresent());
+
+      execute("DELETE FROM incumbent_job");
+
+      awaitProblem(Kind.ROLLED_BACK, "the job table was emptied");
+      JobTester.run(jobs, "cleanup", Instant.EPOCH);
+      assertThat(lines("WARNING Job 'cleanup' was paused")).hasSize(1);
+    }
+  }
+
+  @Test
   void l6_reportsWhyNoRunStartsUntilOneDoes() throws SQLException {
     try (Jobs jobs = start("shop")) {
       execute("ALTER TABLE incumbent_job RENAME TO moved");
