@@ -138,6 +138,7 @@ public final class CronRunner {
     try {
       return Optional.of(runner.takeTurn());
     } catch (CommandFailedException e) {
+      // The first turn only reads, and waits out an outage. So it fails only if access is denied.
       if (isFirst || config.patience().coordinator().isPresent()) {
         throw e;
       }

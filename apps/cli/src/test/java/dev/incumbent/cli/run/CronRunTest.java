@@ -222,6 +222,25 @@ class CronRunTest {
     }
   }
 
+  @Test
+  void waitsForAStoreThatRejectsWritesFromTheStart() throws Exception {
+    assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
+    try (Connection connection = DriverManager.getConnection(uri);
+        Statement sql = connection.createStatement()) {
+      sql.execute(
+          "CREATE TRIGGER no_space BEFORE INSERT ON incumbent_election"
+              + " BEGIN SELECT RAISE(ABORT, 'disk is full'); END");
+      RunProcess run = start(EVERY_SECOND, "-q", "true");
+      run.awaitSaid("'job' was not run");
+      assertThat(runs()).isEmpty();
+
+      sql.execute("DROP TRIGGER no_space");
+
+      Await.until(() -> !runs().isEmpty());
+      stop(run);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

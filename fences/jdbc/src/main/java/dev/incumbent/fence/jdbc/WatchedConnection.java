@@ -205,7 +205,7 @@ final class WatchedConnection extends FailoverWatch.Waiter {
       return;
     }
     if (isReplaced()) {
-      abort("another server has replaced its primary");
+      abort("its server has restarted or is no longer the primary");
     } else if (servers.isLatest(server())
         || !(servers.isReplaced(server()) || servers.mayPredateChange(takenNanos, true))) {
       verifiedNanos = askedNanos;
