@@ -469,7 +469,10 @@ final class MysqlFenceDialect implements FenceDialect {
       Connection connection, int waiting, String scope, long token) throws SQLException {
     Set<BlockingSession> found = new LinkedHashSet<>();
     for (long session : holders(connection, waiting, scope, token)) {
-      found.add(new BlockingSession("session " + session, end(connection, session)));
+      found.add(
+          MysqlCommits.isCommitting(connection, session, isMariadb)
+              ? new BlockingSession("session " + session + " (committing)", false)
+              : new BlockingSession("session " + session, end(connection, session)));
     }
     return found;
   }

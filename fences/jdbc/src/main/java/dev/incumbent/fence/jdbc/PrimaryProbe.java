@@ -118,7 +118,8 @@ final class PrimaryProbe {
   /**
    * Cancels the statements of a connection that another thread uses. MySQL's and MariaDB's drivers
    * would send {@code KILL} to whichever server has the address now. So this sends it on a
-   * connection that has just named the same server, and otherwise aborts the connection.
+   * connection that has just named the same server, and otherwise aborts the connection. A commit
+   * is left to finish.
    *
    * @param source the connection's data source, whose user may cancel its statements
    */
@@ -149,7 +150,7 @@ final class PrimaryProbe {
     ApplicationPool pool = ApplicationPool.of(source);
     try (Connection other = pool.isKnown() ? pool.connectDirectly() : source.getConnection()) {
       boolean isSame = servers.probe(other).equals(own.get().primary());
-      if (isSame) {
+      if (isSame && !MysqlCommits.isOwnCommitting(other, session)) {
         UnnamedStatements.execute(other, "KILL QUERY " + session);
       }
       return isSame;
