@@ -52,6 +52,7 @@
     <module>recipes/test</module>
     <module>recipes/jobs</module>
     <module>recipes/shards</module>
+    <module>recipes/locks</module>
     <module>recipes/micrometer</module>
     <module>spring/common</module>
     <module>spring/boot3</module>
@@ -435,6 +436,11 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-shards</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-locks</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

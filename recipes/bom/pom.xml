@@ -63,6 +63,11 @@
       </dependency>
       <dependency>
         <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-locks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -4,7 +4,7 @@ package dev.incumbent.error;
  * Thrown when a change was applied either once or not at all, and it is not known which. Read the
  * current state before you retry.
  */
-public final class OutcomeUnknownException extends IncumbentException {
+public class OutcomeUnknownException extends IncumbentException {
   private static final long serialVersionUID = 1L;
 
   public OutcomeUnknownException(Failure failure) {

@@ -80,6 +80,14 @@ public interface Fence {
   }
 
   /**
+   * Whether this object keeps a separate token for each election that claims it, and creates that
+   * scope on the first claim. Locks on keys require it (K-3). False by default.
+   */
+  default boolean hasScopePerElection() {
+    return false;
+  }
+
+  /**
    * Returns why a call under the given grant may wait for the store forever, if there is such a
    * call. The client reports it as the problem {@code slow} (L-6). Never blocks.
    */

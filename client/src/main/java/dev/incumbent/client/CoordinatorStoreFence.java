@@ -47,6 +47,11 @@ final class CoordinatorStoreFence implements Fence {
   }
 
   @Override
+  public boolean hasScopePerElection() {
+    return true;
+  }
+
+  @Override
   public void claim(Claim claim) throws InterruptedException {
     requireTime(claim);
     if (client.holds(claim.space().election(), claim.token(), claim.grant())) {

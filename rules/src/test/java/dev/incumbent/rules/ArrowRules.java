@@ -50,12 +50,15 @@ final class ArrowRules {
         Module.SPRING,
         EnumSet.of(Module.API, Module.FENCES, Module.RECIPES, Module.MICROMETER, Module.SHARDS));
     arrows.put(Module.SHARDS, EnumSet.of(Module.API, Module.CLIENT, Module.RECIPES));
+    arrows.put(Module.LOCKS, EnumSet.of(Module.API, Module.RECIPES));
     arrows.put(Module.TEST, EnumSet.of(Module.API, Module.CLIENT, Module.KITS, Module.RECIPES));
     arrows.put(Module.JOBS, EnumSet.of(Module.API, Module.FENCES, Module.RECIPES));
     arrows.put(Module.FENCES, EnumSet.of(Module.API, Module.COORDINATORS));
     arrows.put(Module.PERIODIC, EnumSet.of(Module.API));
     arrows.put(Module.THREADS, EnumSet.noneOf(Module.class));
     addTools(arrows);
+    List.of(Module.MICROMETER, Module.SPRING, Module.EXAMPLES)
+        .forEach(user -> arrows.get(user).add(Module.LOCKS));
     arrows.forEach(
         (user, used) -> {
           if (user != Module.CORE && used.contains(Module.API)) {

@@ -34,6 +34,7 @@ record Layout(String base) {
     /** What applications test themselves with. */
     TEST("test"),
     SHARDS("shards"),
+    LOCKS("locks"),
     MICROMETER("micrometer"),
     SPRING("spring"),
     FENCES("fence"),

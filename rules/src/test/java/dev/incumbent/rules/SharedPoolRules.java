@@ -24,6 +24,7 @@ final class SharedPoolRules {
           Module.CORE,
           Module.CLIENT,
           Module.SHARDS,
+          Module.LOCKS,
           Module.CLUSTER,
           Module.COORDINATORS,
           Module.RECIPES,

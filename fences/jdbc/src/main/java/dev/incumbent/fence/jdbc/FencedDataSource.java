@@ -277,6 +277,11 @@ public final class FencedDataSource implements DataSource {
     }
 
     @Override
+    public boolean hasScopePerElection() {
+      return true;
+    }
+
+    @Override
     public boolean isInTransaction() {
       return rows.transactions().anyOpen();
     }

@@ -1,0 +1,123 @@
+package dev.incumbent.election.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Names;
+import java.math.BigInteger;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the keys of a lock group to its elections (K-3). The mapping must never change, because
+ * replicas that disagreed would both hold a key.
+ */
+public final class LockNames {
+  /** The number of elections that the keys of a group share. */
+  public static final int STRIPES = 256;
+
+  /** The metadata and end note of a lock. Monitoring accepts that such an election is vacant. */
+  public static final String MARK = "[job lock=1]";
+
+  private static final int MAX_GROUP_BYTES = 200;
+  private static final int MAX_SHOWN_BYTES = 200;
+  private static final Pattern STRIPE = Pattern.compile("(.+)/lock/(0|[1-9][0-9]{0,2})");
+  private static final Pattern KEY =
+      Pattern.compile("\\[job lock=1 key=((?:[\\w.*+-]|%\\p{XDigit}{2}){1,600})]");
+
+  /** One election of a group, named {@code GROUP/lock/NUMBER}. */
+  public record Stripe(String group, int number) {
+    public ElectionName election() {
+      return new ElectionName(prefix(group) + number);
+    }
+  }
+
+  private LockNames() {}
+
+  /**
+   * Returns a group's name in composed form.
+   *
+   * @throws IllegalArgumentException if it is not a valid name of at most 200 bytes
+   */
+  public static String requireGroup(String name) {
+    String group = new ElectionName(Names.require("lock name", name)).composed().value();
+    if (group.getBytes(UTF_8).length > MAX_GROUP_BYTES) {
+      throw new IllegalArgumentException(
+          "Lock name '%s' is too long. Use at most %d bytes.".formatted(name, MAX_GROUP_BYTES));
+    }
+    return group;
+  }
+
+  /** Returns what the names of a group's elections start with. */
+  public static String prefix(String group) {
+    return group + "/lock/";
+  }
+
+  /**
+   * Returns a key's text.
+   *
+   * @throws IllegalArgumentException if the key is null, empty, or of a type without a fixed text
+   */
+  public static String keyText(@Nullable Object key) {
+    if (key instanceof Enum<?> constant) {
+      return constant.name();
+    }
+    if (key == null || "".equals(key)) {
+      throw new IllegalArgumentException("The lock key is null or empty. Pass an id.");
+    }
+    if (key instanceof String
+        || key instanceof Long
+        || key instanceof Integer
+        || key instanceof Short
+        || key instanceof Byte
+        || key instanceof BigInteger
+        || key instanceof UUID) {
+      return key.toString();
+    }
+    throw new IllegalArgumentException(
+        "A %s cannot be a lock key, because its text could differ between replicas."
+                .formatted(key.getClass().getName())
+            + " Use a String, an integer, a UUID or an enum.");
+  }
+
+  /** Returns the stripe of a key's text: the CRC-32 of its UTF-8 bytes, modulo 256. */
+  public static Stripe stripeOf(String group, String keyText) {
+    CRC32 hash = new CRC32();
+    hash.update(keyText.getBytes(UTF_8));
+    return new Stripe(group, (int) (hash.getValue() % STRIPES));
+  }
+
+  /** Returns the stripe that has this election name, if any. */
+  public static Optional<Stripe> parse(String election) {
+    Matcher name = STRIPE.matcher(election);
+    return name.matches() && Integer.parseInt(name.group(2)) < STRIPES
+        ? Optional.of(new Stripe(name.group(1), Integer.parseInt(name.group(2))))
+        : Optional.empty();
+  }
+
+  /** Returns the {@link #MARK} with the first 200 bytes of a key, for operators. */
+  public static Bytes metadata(String keyText) {
+    byte[] key = keyText.getBytes(UTF_8);
+    String shown = new String(key, 0, Math.min(key.length, MAX_SHOWN_BYTES), UTF_8);
+    // A character that was cut in two has become a longer one.
+    shown = shown.getBytes(UTF_8).length > MAX_SHOWN_BYTES ? chop(shown) : shown;
+    return Bytes.utf8("[job lock=1 key=" + URLEncoder.encode(shown, UTF_8) + "]");
+  }
+
+  private static String chop(String text) {
+    return text.substring(0, text.length() - 1);
+  }
+
+  /** Returns the key in a candidate's {@link #metadata}. It can contain any character. */
+  public static Optional<String> findKey(Bytes metadata) {
+    Matcher mark = KEY.matcher(metadata.toUtf8());
+    return mark.matches() ? Optional.of(URLDecoder.decode(mark.group(1), UTF_8)) : Optional.empty();
+  }
+}

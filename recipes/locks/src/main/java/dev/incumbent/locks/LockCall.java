@@ -1,0 +1,261 @@
+package dev.incumbent.locks;
+
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.RejectedException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a lock: it checks the nesting, acquires the elections in order, and runs the body.
+ *
+ * <p>Threads: used only by the caller's thread.
+ */
+final class LockCall {
+  private static final Logger LOG = System.getLogger(Locks.class.getName());
+
+  /** How long a call with a wait of zero may take to learn whether the lock is free. */
+  private static final long ONE_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** The innermost call whose body is running. Unlike a leadership, it is never propagated. */
+  private static final ThreadLocal<@Nullable LockCall> RUNNING = new ThreadLocal<>();
+
+  private final LockConfig config;
+  private final List<LockTarget> targets;
+  private final Duration wait;
+  private final long startNanos = System.nanoTime();
+  private final @Nullable LockCall outer = RUNNING.get();
+
+  /** In the order of {@link #targets}. */
+  private final List<LockQueue.Hold> holds = new ArrayList<>();
+
+  LockCall(LockConfig config, List<LockTarget> targets, Duration wait) {
+    if (Objects.requireNonNull(wait, "wait").isNegative()) {
+      throw new IllegalArgumentException("The wait " + wait + " is negative. Use zero or more.");
+    }
+    this.config = config;
+    this.targets = targets;
+    this.wait = wait;
+  }
+
+  <T extends @Nullable Object, E extends Exception> T run(LockBody<T, E> body)
+      throws E, InterruptedException {
+    Objects.requireNonNull(body, "body");
+    for (LockCall call = outer; call != null; call = call.outer) {
+      if (call.config.coordinator().equals(config.coordinator())
+          && call.config.name().equals(config.name())
+          && call.isNamed() == isNamed()) {
+        return reenter(call, body);
+      }
+    }
+    if (config.isInTransaction()) {
+      throw rejected(
+          "Cannot acquire %s inside a transaction, which would commit after the release."
+                  .formatted(this)
+              + " Acquire the lock first, and begin and commit the transaction in its body.");
+    }
+    try {
+      acquire();
+      return runBody(body);
+    } finally {
+      release();
+    }
+  }
+
+  private boolean isNamed() {
+    return targets.get(0).keys().isEmpty();
+  }
+
+  private <T extends @Nullable Object, E extends Exception> T reenter(
+      LockCall holder, LockBody<T, E> body) throws E {
+    List<Leadership> locks = targets.stream().map(it -> requireHeld(holder, it)).toList();
+    LeadershipFrame before = LeadershipFrame.innermost();
+    LeadershipFrame frame = before;
+    for (Leadership lock : locks) {
+      lock.requireValid();
+      // An open transaction requires that the innermost leadership stays the same.
+      if (before == null || before.stack().noneMatch(it -> isEntered(it, lock))) {
+        frame = new LeadershipFrame(lock, false, frame);
+      }
+    }
+    LeadershipFrame.set(frame);
+    try {
+      return body.run(locks.get(locks.size() - 1));
+    } finally {
+      LeadershipFrame.set(before);
+    }
+  }
+
+  private static boolean isEntered(LeadershipFrame frame, Leadership lock) {
+    return !frame.isPropagated() && frame.leadership().equals(lock);
+  }
+
+  private Leadership requireHeld(LockCall holder, LockTarget wanted) {
+    for (int i = 0; i < holder.targets.size(); i++) {
+      if (holder.targets.get(i).keys().containsAll(wanted.keys())) {
+        return holder.holds.get(i).leadership();
+      }
+    }
+    throw rejected(
+        "Cannot acquire %s while this thread holds %s, because that can deadlock."
+                .formatted(this, holder)
+            + " Lock all keys of a group in one call, with callAll().");
+  }
+
+  private void acquire() throws InterruptedException {
+    long waitNanos = wait.isZero() ? ONE_ATTEMPT_NANOS : TimeUnit.NANOSECONDS.convert(wait);
+    long deadlineNanos = startNanos + Math.min(waitNanos, Long.MAX_VALUE / 2);
+    LockTarget target = targets.get(0);
+    try {
+      while (holds.size() < targets.size()) {
+        target = targets.get(holds.size());
+        holds.add(LockQueue.acquire(config, target, wait.isZero(), deadlineNanos));
+        if (holds.stream().anyMatch(it -> it.leadership().stopSignal().cause().isPresent())) {
+          release();
+        }
+      }
+    } catch (TimeoutException e) {
+      Duration waited = since(startNanos);
+      tell(it -> it.timedOut(config.name(), waited));
+      throw new LockTimeoutException(
+          "Could not acquire %s in %d ms, so its body did not run. %s"
+              .formatted(this, waited.toMillis(), explainTimeout(target, e)));
+    }
+  }
+
+  private String explainTimeout(LockTarget target, TimeoutException timeout) {
+    Coordinator coordinator = config.coordinator();
+    CoordinatorHealth health = coordinator.health();
+    String election = target.election().value();
+    if (health.state() != CoordinatorHealth.State.AVAILABLE) {
+      return "The coordinator is not available: " + health.why();
+    }
+    return Optional.ofNullable(timeout.getMessage())
+        .or(
+            () ->
+                coordinator.problems().stream()
+                    .filter(it -> it.kind() == WorkProblem.Kind.CANNOT_CLAIM)
+                    .filter(it -> it.name().equals(election))
+                    .map(WorkProblem::cause)
+                    .findFirst())
+        .map(cause -> "The last attempt failed: " + cause)
+        .orElse("Election '" + election + "' may have another holder. Try again later.");
+  }
+
+  private <T extends @Nullable Object, E extends Exception> T runBody(LockBody<T, E> body)
+      throws E {
+    LeadershipFrame before = LeadershipFrame.innermost();
+    LeadershipFrame frame = checkedOuter(before);
+    for (LockQueue.Hold hold : holds) {
+      frame = new LeadershipFrame(hold.leadership(), false, frame);
+    }
+    tell(it -> it.acquired(config.name(), since(startNanos)));
+    long heldNanos = System.nanoTime();
+    LeadershipFrame.set(frame);
+    RUNNING.set(this);
+    boolean expired = false;
+    T result;
+    try {
+      result = body.run(holds.get(holds.size() - 1).leadership());
+      expired = isExpired();
+    } catch (Throwable failure) {
+      expired = isExpired();
+      if (expired) {
+        failure.addSuppressed(new LockExpiredException(toString(), null));
+      }
+      throw failure;
+    } finally {
+      RUNNING.set(outer);
+      LeadershipFrame.set(before);
+      boolean wasExpired = expired;
+      tell(it -> it.released(config.name(), since(heldNanos), wasExpired));
+    }
+    if (expired) {
+      throw new LockExpiredException(toString(), result);
+    }
+    return result;
+  }
+
+  /**
+   * Returns the leaderships that the body is checked against besides its own (K-8). A propagated
+   * one is entered, since the lock would otherwise take its place in the fence's check. That
+   * excludes an earlier acquisition of this lock, which the task does not hold.
+   */
+  private @Nullable LeadershipFrame checkedOuter(@Nullable LeadershipFrame innermost) {
+    LeadershipFrame outermost = innermost;
+    if (innermost != null && innermost.isPropagated() && !isOwn(innermost.leadership())) {
+      outermost = new LeadershipFrame(innermost.leadership(), false, innermost);
+    }
+    for (LeadershipFrame frame = outermost; frame != null; frame = frame.outer()) {
+      if (!frame.isPropagated()) {
+        frame.leadership().requireValid();
+      }
+    }
+    return outermost;
+  }
+
+  private boolean isOwn(Leadership leadership) {
+    String election = leadership.election().composed().value();
+    return isNamed()
+        ? election.equals(config.name())
+        : LockNames.parse(election).filter(it -> it.group().equals(config.name())).isPresent();
+  }
+
+  private boolean isExpired() {
+    return holds.stream().anyMatch(it -> it.leadership().remaining().isZero());
+  }
+
+  private void release() {
+    while (!holds.isEmpty()) {
+      holds.remove(holds.size() - 1).release();
+    }
+  }
+
+  private void tell(Consumer<LockListener> event) {
+    for (LockListener listener : config.listeners()) {
+      try {
+        event.accept(listener);
+      } catch (RuntimeException e) {
+        LOG.log(Level.WARNING, "A listener of lock '" + config.name() + "' failed", e);
+      }
+    }
+  }
+
+  private static Duration since(long nanos) {
+    return Duration.ofNanos(System.nanoTime() - nanos);
+  }
+
+  private static RejectedException rejected(String message) {
+    return new RejectedException(Failure.of(FailureCode.REJECTED, message));
+  }
+
+  /** Names the lock and its first key, on one line of limited length. */
+  @Override
+  public String toString() {
+    if (isNamed()) {
+      return "lock '" + config.name() + "'";
+    }
+    String key = LockNames.findKey(targets.get(0).metadata()).orElse("");
+    boolean hasMore = targets.size() > 1 || targets.get(0).keys().size() > 1;
+    return "key '%s'%s of '%s'"
+        .formatted(
+            key.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?"),
+            hasMore ? " and others" : "",
+            config.name());
+  }
+}

@@ -1,0 +1,34 @@
+package dev.incumbent.locks;
+
+import dev.incumbent.election.ElectionName;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A single fenced lock: the election of its name (K-2). It works with every fence, and excludes
+ * {@code incumbent run --wait} of the same name if both name the same fences. Create it with {@link
+ * Locks.Builder#buildNamed}. The guarantees are those of {@link Locks}.
+ *
+ * <p>Threads: thread-safe.
+ */
+public final class NamedLock {
+  private final LockConfig config;
+  private final List<LockTarget> targets;
+
+  NamedLock(LockConfig config) {
+    this.config = config;
+    targets = List.of(new LockTarget(new ElectionName(config.name()), List.of()));
+  }
+
+  /** The name of the lock and of its election. */
+  public String name() {
+    return config.name();
+  }
+
+  /** Runs {@code body} under the lock. See {@link Locks#call} for the wait and the exceptions. */
+  public <T extends @Nullable Object, E extends Exception> T call(
+      Duration wait, LockBody<T, E> body) throws E, InterruptedException {
+    return new LockCall(config, targets, wait).run(body);
+  }
+}
