@@ -52,6 +52,21 @@ final class JobDeployment {
         .forEach(it -> LOG.log(Level.WARNING, "Job '" + name + "': " + it));
   }
 
+  /** Stores the job again after a drain, during which another schedule may have replaced it. */
+  void rejoin(Reading reading) throws SQLException {
+    start();
+    writeBack.reset();
+    reading
+        .row(name)
+        .flatMap(
+            it -> new ScheduleConflict(plan.job().schedule(), it, reading.now()).findOwnInstant())
+        .map(
+            it ->
+                "Job '%s' does not run for %s, because another schedule applied while this replica was out of service. Its own schedule applies from now on. If you need that run, request it."
+                    .formatted(name, it))
+        .ifPresent(it -> LOG.log(Level.WARNING, it));
+  }
+
   /**
    * Restores a row that was removed, was created while the clock was ahead, or has another
    * schedule.

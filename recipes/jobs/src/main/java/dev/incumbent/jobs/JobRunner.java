@@ -169,6 +169,13 @@ final class JobRunner {
     }
   }
 
+  /** Like {@link #checkRow}, never after {@link #retire}. */
+  synchronized void rejoin(Reading reading) throws SQLException {
+    if (!retired) {
+      deployment.rejoin(reading);
+    }
+  }
+
   boolean isRunning(RunRecord run) {
     return current.filter(it -> it.isOf(run)).isPresent();
   }

@@ -80,6 +80,9 @@ final class JobScheduler {
     long notBeforeNanos = System.nanoTime();
     int errors;
 
+    /** Set when a drain ends. The job is then deployed again before any campaign (J-4). */
+    volatile boolean mustDeploy;
+
     /** Why the latest campaign failed, unless {@link #latest} has changed since. */
     Optional<String> error = Optional.empty();
 
@@ -163,6 +166,9 @@ final class JobScheduler {
 
   /** Keeps polling while it is drained. The result completes when the present campaigns have. */
   synchronized CompletableFuture<Void> setDrained(boolean value) {
+    if (drained && !value) {
+      entries.values().forEach(it -> it.mustDeploy = true);
+    }
     drained = value;
     wake();
     return CompletableFuture.allOf(
@@ -253,9 +259,11 @@ final class JobScheduler {
       polled.forEach(it -> it.watch.checkRollback(reading, poll.nanos()));
       Duration sleep = dispatch(polled, poll);
       for (Entry entry : polled) {
-        if (!drained) {
-          // Otherwise the old version of a blue/green deployment would store its schedule again.
+        // Otherwise the old version of a blue/green deployment would store its schedule again.
+        if (!drained && !entry.mustDeploy) {
           entry.runner.checkRow(reading);
+        } else if (!drained && System.nanoTime() - entry.notBeforeNanos >= 0) {
+          rejoin(entry, reading);
         }
         entry.watch.checkSlow(reading, settings.store(), entry.candidate);
         entry.watch.checkAbandoned(entry.runner.hungThreads());
@@ -272,6 +280,18 @@ final class JobScheduler {
       }
       pollError = Optional.of(detail);
       return settings.pollInterval();
+    }
+  }
+
+  private void rejoin(Entry entry, Reading reading) {
+    // Cleared first, so that another drain and join in the meantime are not lost.
+    entry.mustDeploy = false;
+    try {
+      entry.runner.rejoin(reading);
+      wake();
+    } catch (SQLException | RuntimeException | Error e) {
+      entry.mustDeploy = true;
+      backOff(entry, e);
     }
   }
 
@@ -401,6 +421,7 @@ final class JobScheduler {
   private boolean mayCampaign(Entry entry) {
     return !stopped
         && !drained
+        && !entry.mustDeploy
         && !entry.runner.isRetired()
         && load.freeSlots() > 0
         && System.nanoTime() - entry.notBeforeNanos >= 0

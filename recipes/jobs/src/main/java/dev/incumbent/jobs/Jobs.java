@@ -172,7 +172,11 @@ public final class Jobs implements AutoCloseable {
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 
-  /** Starts attempts again after {@link #drain}. Due instants are handled as after a restart. */
+  /**
+   * Starts attempts again after {@link #drain}. As after a restart, each job is deployed first, so
+   * its schedule owes nothing from a time when another had replaced it (J-4). A warning names an
+   * instant that this drops. The polling thread does that, and this call does no I/O. Idempotent.
+   */
   public synchronized void join() {
     drained = false;
     var unused = scheduler.map(it -> it.setDrained(false));

@@ -20,7 +20,12 @@ record ScheduleConflict(Optional<CronSchedule> own, JobRow row, Instant now) {
 
   /** Whether the replica has a due instant that the table lacks. */
   boolean lacksOwnInstant() {
-    return unshared().stream().anyMatch(UnsharedInstant::isOwn);
+    return findOwnInstant().isPresent();
+  }
+
+  /** The replica's oldest due instant that the table lacks. */
+  Optional<Instant> findOwnInstant() {
+    return unshared().stream().filter(UnsharedInstant::isOwn).map(UnsharedInstant::at).findFirst();
   }
 
   /** The row with the replica's schedule. It closes no instant, and keeps the skips. */

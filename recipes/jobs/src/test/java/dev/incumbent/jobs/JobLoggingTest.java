@@ -121,6 +121,29 @@ class JobLoggingTest {
   }
 
   @Test
+  void j4_aReplicaThatJoinsDropsItsInstantOfAReplacedScheduleAndWarns() throws Exception {
+    execute("CREATE TABLE test_clock AS SELECT CAST(0 AS BIGINT) AS millis");
+    String clock = "(SELECT millis FROM test_clock)";
+    try (Jobs blue = builder().clock(clock).build();
+        Jobs green = builder().clock(clock).build()) {
+      blue.schedule(JobDefinition.of("billing", "0 4 * * *", ZoneId.of("UTC")), run -> {});
+      Await.answer(blue.drain());
+      green.schedule(JobDefinition.of("billing", "0 2 * * *", ZoneId.of("UTC")), run -> {});
+      execute("UPDATE test_clock SET millis = 5 * 3600000");
+      JobsContract.awaitRun(green, "billing", Instant.ofEpochSecond(7_200), RunState.SUCCEEDED);
+      Await.answer(green.drain());
+
+      blue.join();
+
+      Await.until(() -> blue.store().get("billing").schedule().toString().contains("0 4 * * *"));
+      JobTester.run(blue, "billing", Instant.EPOCH);
+      assertThat(blue.store().get("billing").overdue()).isZero();
+      assertThat(blue.history("billing", 9)).filteredOn(it -> !it.isManual()).hasSize(1);
+      assertThat(lines("WARNING Job 'billing' does not run for 1970-01-01T04:00:00Z")).hasSize(1);
+    }
+  }
+
+  @Test
   void l6_reportsALostPauseAndDoesNotRepairIt() throws SQLException {
     try (Jobs jobs = start("shop")) {
       jobs.pause("cleanup");
