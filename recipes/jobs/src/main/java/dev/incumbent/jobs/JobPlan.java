@@ -261,14 +261,16 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
           cursor
               .latest(timeline, position, chosen.map(it -> it.minusSeconds(1)).orElse(asOf))
               .orElseThrow();
-      String which =
-          first.equals(last)
-              ? "Missed " + first
-              : "Missed every instant from " + first + " to " + last;
-      runs.add(
-          unstarted(row.lastRun() + 1, first, Optional.empty(), now, leader)
-              .ended(RunState.MISSED, 0, now, Optional.empty(), which + "."));
+      runs.add(missed(row.lastRun() + 1, first, last, ".", now, leader));
       cursor = cursor.close(chosen.orElse(asOf), chosen.orElse(asOf));
+    }
+    JobTimeline forgotten =
+        row.changes().passedEarly(cursor.position(), now).timeline(Optional.empty(), now);
+    Optional<Instant> dropped = row.cursor().next(forgotten, position);
+    if (dropped.isPresent()) {
+      Instant last = row.cursor().latest(forgotten, position, Instant.MAX).orElseThrow();
+      String why = " of a replaced schedule, because the database's clock went back.";
+      runs.add(missed(row.lastRun() + runs.size() + 1, dropped.get(), last, why, now, leader));
     }
     if (chosen.isPresent()) {
       runs.add(
@@ -278,6 +280,13 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
     return append(
         row.withSchedule(row.schedule(), cursor, row.changes().passed(cursor.position(), now)),
         runs);
+  }
+
+  private RunRecord missed(
+      long number, Instant first, Instant last, String ending, Instant now, Leader leader) {
+    String which = first.equals(last) ? "" + first : "every instant from " + first + " to " + last;
+    return unstarted(number, first, Optional.empty(), now, leader)
+        .ended(RunState.MISSED, 0, now, Optional.empty(), "Missed " + which + ending);
   }
 
   /** The oldest due instant that the policy for missed instants still runs. */

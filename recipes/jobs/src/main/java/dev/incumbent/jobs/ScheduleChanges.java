@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -79,6 +80,15 @@ record ScheduleChanges(List<Change> changes) {
     return compact(
         changes.stream()
             .map(it -> position > it.effectiveAt(now) ? new Change(it.at, it.provisional, "") : it)
+            .toList());
+  }
+
+  /** The replaced schedules that {@link #passed} forgets while the clock is before their ends. */
+  ScheduleChanges passedEarly(long position, Instant now) {
+    Predicate<Change> isEarly = it -> now.getEpochSecond() < it.at && position > it.provisional;
+    return new ScheduleChanges(
+        changes.stream()
+            .map(it -> new Change(it.at, it.at, isEarly.test(it) ? it.before : ""))
             .toList());
   }
 

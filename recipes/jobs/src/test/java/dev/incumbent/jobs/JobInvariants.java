@@ -228,15 +228,6 @@ final class JobInvariants {
           .map(it -> Instant.ofEpochSecond(Math.max(it.from(), time.getEpochSecond())))
           .forEach(from -> exempt.add(new Span(from, position)));
     }
-    if (position.isBefore(schedules.settledAt())) {
-      // The job has run on a clock that is before the deployment, and takes that one for right. The
-      // new schedule has applied since the jump, so the replaced one's instants were passed over.
-      shownWhileBehind.stream()
-          .filter(it -> it.contains(position))
-          .map(Span::from)
-          .max(Instant::compareTo)
-          .ifPresent(from -> exempt.add(new Span(from, schedules.settledAt())));
-    }
   }
 
   void electedAhead(Instant time, Instant due) {

@@ -425,6 +425,22 @@ class JobPlanTest extends JobPlanFixture {
   }
 
   @Test
+  void j4_recordsAReplacedSchedulesInstantsThatAClockGoingBackPassesOver() {
+    runAt(hour(1));
+    now = minute(190);
+    deploy(AT_FORTY);
+
+    assertThat(runAt(minute(90))).isEmpty();
+    assertThat(runAt(minute(100))).containsExactly(minute(100));
+    assertThat(runAt(minute(191))).isEmpty();
+
+    assertThat(missed).singleElement().extracting(RunRecord::scheduledFor).isEqualTo(hour(2));
+    assertThat(missed.get(0).detail()).contains("from " + hour(2) + " to " + hour(3));
+    assertThat(runAt(minute(220))).containsExactly(minute(220));
+    assertThat(missed).hasSize(1);
+  }
+
+  @Test
   void aClockThatGoesBackAndReturnsNeitherReopensNorDropsInstants() {
     runAt(hour(3));
     runAt(hour(3).plus(YEAR));

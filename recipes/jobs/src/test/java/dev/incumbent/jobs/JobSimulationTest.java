@@ -39,7 +39,7 @@ class JobSimulationTest {
 
   /** The clock goes back to before two deployments, and the job runs a later instant meanwhile. */
   @Test
-  void allowsTheDocumentedLossOfAReplacedSchedulesInstant() throws SQLException {
+  void recordsTheLossOfAReplacedSchedulesInstant() throws SQLException {
     simulate(422_468_983, 422_468_983);
   }
 
@@ -108,6 +108,12 @@ class JobSimulationTest {
             "JobPlan",
             "isBehind ? row.schedule() : \"\"",
             "\"\"",
+            "neither run nor recorded"),
+        arguments(
+            "a clock that goes back drops a replaced schedule's instants without a record",
+            "JobPlan",
+            "if (dropped.isPresent())",
+            "if (false)",
             "neither run nor recorded"),
         arguments(
             "a clock that returns reopens the time before the first deployment",
