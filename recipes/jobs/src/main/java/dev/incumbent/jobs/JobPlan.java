@@ -14,9 +14,10 @@ import java.util.stream.Stream;
  * Every decision about one job, as a function of its row and the database's time: what is due, what
  * is missed, and what follows a failure. It has no clock, thread or I/O.
  *
+ * @param replica the name under which this replica records its attempts
  * @param secondary present on a secondary replica
  */
-record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
+record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay> secondary) {
   /** Bounds a run that kills its process. */
   static final int MAX_INTERRUPTIONS = 10;
 
@@ -24,6 +25,9 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
   private static final int IMMEDIATE_TAKEOVERS = 3;
 
   private static final Duration MAX_BACKOFF = Duration.ofHours(1);
+
+  /** Longer than a secondary's delay and its election. */
+  static final Duration RETRY_YIELD = Duration.ofSeconds(3);
 
   /** How long other replicas can take, beyond the lease, to replace a dead leader. */
   private static final Duration TAKEOVER = Duration.ofSeconds(10);
@@ -45,7 +49,7 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
   record Step(JobRow row, List<RunRecord> runs) {}
 
   JobPlan(JobDefinition job) {
-    this(job, Optional.empty());
+    this(job, "", Optional.empty());
   }
 
   /** The row of a new job, which owes nothing from before now. */
@@ -112,7 +116,8 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
 
   /** From when on the job needs this replica as its leader, or as its attempt's standby. */
   Optional<Instant> dueAt(JobRow row, Instant now) {
-    return owedAt(row, now).map(due -> secondary.map(it -> it.apply(due, row, now)).orElse(due));
+    return owedAt(row, now)
+        .map(due -> secondary.map(it -> it.apply(replica, due, row, now)).orElse(due));
   }
 
   private Optional<Instant> owedAt(JobRow row, Instant now) {
@@ -135,7 +140,26 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
     Instant planned = run.finishedAt().orElse(now).minusSeconds(JobCursor.TOLERANCE_SECONDS);
     return now.isBefore(run.startedAt()) || now.isBefore(planned)
         ? Optional.of(now)
-        : run.retryAt();
+        : run.retryAt().map(it -> yieldsRetry(row, run, now) ? it.plus(RETRY_YIELD) : it);
+  }
+
+  /**
+   * Whether this replica first leaves a retry to the others, because it may be broken (J-6). It
+   * does not if the remaining attempts, each as long as the last, could make an instant missed.
+   */
+  private boolean yieldsRetry(JobRow row, RunRecord run, Instant now) {
+    boolean isTakeover = run.retryAt().equals(run.finishedAt());
+    if (run.failures() < 2 || !run.runner().equals(replica) || isTakeover) {
+      return false;
+    }
+    Duration attempt =
+        Duration.between(run.startedAt(), run.finishedAt().orElseThrow()).plus(RETRY_YIELD);
+    Instant end = run.retryAt().orElseThrow().plus(attempt);
+    for (int failures = run.failures() + 1; failures < job.maxAttempts(); failures++) {
+      end = end.plus(minBackoff(failures).multipliedBy(5).dividedBy(4)).plus(attempt);
+    }
+    Optional<Instant> next = nextInstant(row, now);
+    return next.isEmpty() || toleratesDelay(next.get(), Duration.between(next.get(), end));
   }
 
   /** A request goes first, unless only a secondary's delay has kept an instant waiting (J-6). */
@@ -370,13 +394,17 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
 
   /** Adds up to a quarter, so that jobs that failed on each other do not meet again. */
   private Duration backoff(RunRecord run, int failures) {
-    Duration first = job.backoff();
-    Duration limit = first.compareTo(MAX_BACKOFF) > 0 ? first : MAX_BACKOFF;
-    Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, 30));
-    Duration delay = doubled.compareTo(limit) > 0 ? limit : doubled;
+    Duration delay = minBackoff(failures);
     SplittableRandom random =
         new SplittableRandom(((long) run.job().hashCode() << 32) + run.token());
     return delay.plusMillis(random.nextLong(delay.toMillis() / 4 + 1));
+  }
+
+  private Duration minBackoff(int failures) {
+    Duration first = job.backoff();
+    Duration limit = first.compareTo(MAX_BACKOFF) > 0 ? first : MAX_BACKOFF;
+    Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, 30));
+    return doubled.compareTo(limit) > 0 ? limit : doubled;
   }
 
   static JobInfo info(Optional<CronSchedule> schedule, JobRow row, Instant now) {

@@ -88,10 +88,9 @@ final class JobRunner {
     }
     this.classLoader = classLoader;
     this.hung = hung;
-    this.plan =
-        settings.secondary()
-            ? new JobPlan(job, Optional.of(SecondaryDelay.of(job, settings.candidate().value())))
-            : new JobPlan(job);
+    Optional<SecondaryDelay> delay =
+        settings.secondary() ? Optional.of(SecondaryDelay.of(job)) : Optional.empty();
+    this.plan = new JobPlan(job, settings.candidate().value(), delay);
     this.deployment = new JobDeployment(plan, settings);
     this.transactional = transactional;
     this.task = task;

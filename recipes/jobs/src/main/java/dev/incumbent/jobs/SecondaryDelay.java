@@ -8,10 +8,8 @@ import java.util.stream.Stream;
 /**
  * How long a secondary replica leaves a job's runs to the others (J-6). The delay never adds up: it
  * counts from when a run could start, and not again after the replica's own attempt.
- *
- * @param replica the name under which it records its attempts
  */
-record SecondaryDelay(String replica, Duration delay) {
+record SecondaryDelay(Duration delay) {
   /** Longer than another replica's poll interval and election, at their defaults. */
   private static final Duration MAX = Duration.ofSeconds(2);
 
@@ -19,7 +17,7 @@ record SecondaryDelay(String replica, Duration delay) {
   private static final int SAMPLED_INTERVALS = 60;
 
   /** At most half of the job's shortest interval, and half of its {@code skipAfter}. */
-  static SecondaryDelay of(JobDefinition job, String replica) {
+  static SecondaryDelay of(JobDefinition job) {
     Duration room = job.skipAfter().orElse(MAX.multipliedBy(2));
     Optional<Instant> instant = job.schedule().flatMap(it -> it.next(Instant.EPOCH));
     for (int i = 0; i < SAMPLED_INTERVALS && instant.isPresent(); i++) {
@@ -27,11 +25,11 @@ record SecondaryDelay(String replica, Duration delay) {
       instant = job.schedule().flatMap(it -> it.next(previous));
       room = shorter(room, instant.map(it -> Duration.between(previous, it)).orElse(room));
     }
-    return new SecondaryDelay(replica, shorter(MAX, room.dividedBy(2)));
+    return new SecondaryDelay(shorter(MAX, room.dividedBy(2)));
   }
 
-  /** When this replica may start what the others may start at {@code due}. */
-  Instant apply(Instant due, JobRow row, Instant now) {
+  /** When {@code replica} may start what the others may start at {@code due}. */
+  Instant apply(String replica, Instant due, JobRow row, Instant now) {
     Optional<RunRecord> latest = row.latest();
     // After the clock has gone back, a run is due "now" at every poll, and a delay would never end.
     boolean isRowAhead =

@@ -74,6 +74,7 @@ final class JobInvariants {
   private Duration skew = Duration.ZERO;
   private boolean wasDeployedOnWrongClock;
   private boolean isRetryRequested;
+  private boolean hasLatestFailed;
   private int openRequests;
   private long electionsAhead;
 
@@ -255,6 +256,25 @@ final class JobInvariants {
     }
   }
 
+  /** Called before {@link #wrote}. Only for a job that no delay of seconds can cost an instant. */
+  void checkRetryYield(JobDefinition job, Step step) {
+    RunRecord run = step.runs().get(0);
+    if (hasClockStepped
+        || isRetryRequested
+        || job.catchUp() < 1_000
+        || job.skipAfter().isPresent()) {
+      return;
+    }
+    latest
+        .filter(it -> hasLatestFailed && it.failures() >= 2 && it.runner().equals(run.runner()))
+        .flatMap(RunRecord::retryAt)
+        .ifPresent(
+            at ->
+                check(
+                    !run.startedAt().isBefore(at.plusSeconds(3)),
+                    "J-6: the failing replica did not wait for " + describe(run)));
+  }
+
   private boolean wasShownWhileBehind(Instant instant) {
     return shownWhileBehind.stream().anyMatch(it -> it.contains(instant));
   }
@@ -333,6 +353,7 @@ final class JobInvariants {
   }
 
   private void remember(RunRecord run) {
+    hasLatestFailed = run.failures() > latest.map(RunRecord::failures).orElse(0);
     latest = Optional.of(run);
     if (!run.isManual()) {
       scheduledRuns.put(run.scheduledFor(), run);

@@ -321,8 +321,9 @@ final class JobSimulation {
     Replica(int slot, JobDefinition job) {
       this.slot = slot;
       // As long as the schedules allow, so that polls and faults fall into it.
-      SecondaryDelay delay = new SecondaryDelay("replica " + slot, Duration.ofSeconds(30));
-      plan = new JobPlan(job, Optional.of(delay).filter(it -> slot < secondaries));
+      SecondaryDelay delay = new SecondaryDelay(Duration.ofSeconds(30));
+      plan =
+          new JobPlan(job, "replica " + slot, Optional.of(delay).filter(it -> slot < secondaries));
       writeBack = new ScheduleWriteBack(job);
       running.add(this);
       reportReplicas();
@@ -503,6 +504,7 @@ final class JobSimulation {
               invariants.decided(readAt, time);
               plan.secondary()
                   .ifPresent(it -> invariants.secondaryWrote(it.delay(), plan.job(), step.get()));
+              invariants.checkRetryYield(plan.job(), step.get());
               invariants.wrote(time, skewAtRead, row, step.get());
             }
             if (oneIn(30)) {

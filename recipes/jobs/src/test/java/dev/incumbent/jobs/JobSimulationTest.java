@@ -166,6 +166,12 @@ class JobSimulationTest {
             "due",
             "J-6"),
         arguments(
+            "a failing replica keeps every retry",
+            "JobPlan",
+            "it.plus(RETRY_YIELD) : it",
+            "it : it",
+            "J-6"),
+        arguments(
             "a secondary counts its own delay against an instant",
             "JobPlan",
             "later(first, now.minus(it.delay()))",

@@ -27,7 +27,7 @@ class SecondaryDelayTest extends JobPlanFixture {
   void isAtMostHalfOfTheShortestIntervalAndOfTheLimit(String cron, int skipAfter, long millis) {
     JobDefinition job = cron(cron).skipAfter(Duration.ofSeconds(skipAfter));
 
-    assertThat(SecondaryDelay.of(job, "a").delay()).hasMillis(millis);
+    assertThat(SecondaryDelay.of(job).delay()).hasMillis(millis);
   }
 
   @Test
@@ -60,6 +60,53 @@ class SecondaryDelayTest extends JobPlanFixture {
 
     assertThat(secondary(HOURLY, "b").dueAt(row, now)).contains(retry.plusSeconds(2));
     assertThat(secondary(HOURLY, "a").dueAt(row, now)).contains(retry);
+  }
+
+  @Test
+  void leavesRetriesToASecondaryFromTheSecondFailure() {
+    plan = primary(HOURLY, "a");
+    Instant first = failAt(hour(1)).retryAt().orElseThrow();
+    assertThat(plan.dueAt(row, now)).contains(first);
+
+    Instant second = failAt(first).retryAt().orElseThrow();
+
+    assertThat(primary(HOURLY, "b").dueAt(row, now)).contains(second);
+    assertThat(secondary(HOURLY, "b").dueAt(row, now)).contains(second.plusSeconds(2));
+    assertThat(secondary(HOURLY, "a").dueAt(row, now)).contains(second.plusSeconds(3));
+    assertThat(runAt(second.plusMillis(2_999))).isEmpty();
+    assertThat(runAt(second.plusSeconds(3))).containsExactly(hour(1));
+  }
+
+  @Test
+  void startsARequestedRetryAndATakeoverImmediatelyAfterTwoFailures() {
+    plan = primary(HOURLY, "a");
+    failAt(failAt(hour(1)).retryAt().orElseThrow());
+
+    request();
+    RunRecord requested = start().orElseThrow();
+    row = row.withLatest(plan.interrupted(requested, now, "The lease was lost."));
+
+    assertThat(plan.dueAt(row, now)).contains(now);
+  }
+
+  /** Without the wait, five attempts take 15 to 19 s. */
+  @ParameterizedTest
+  @CsvSource({"10, 1, 600, 0", "10, 2, 600, 3", "20, 1, 600, 3", "20, 1, 2, 0", "30, 1, 2, 3"})
+  void keepsARetryIfTheWaitCouldMakeAnInstantMissed(
+      int interval, int catchUp, int skipAfter, int waitSeconds) {
+    JobDefinition job = cron("*/" + interval + " * * * * *").backoff(Duration.ofSeconds(1));
+    plan = primary(job.catchUp(catchUp).skipAfter(Duration.ofSeconds(skipAfter)), "a");
+    row = plan.created(0, now);
+
+    Instant first = failAt(START.plusSeconds(interval)).retryAt().orElseThrow();
+    Instant second = failAt(first).retryAt().orElseThrow();
+
+    assertThat(plan.dueAt(row, now)).contains(second.plusSeconds(waitSeconds));
+    while (row.openRun().isPresent()) {
+      failAt(plan.dueAt(row, now).orElseThrow());
+    }
+    runAt(now);
+    assertThat(missed).isEmpty();
   }
 
   @Test
@@ -108,7 +155,7 @@ class SecondaryDelayTest extends JobPlanFixture {
 
       assertThat(history(secondary(job, "a"), seed))
           .as("seed %d", seed)
-          .isEqualTo(history(new JobPlan(job), seed));
+          .isEqualTo(history(primary(job, "a"), seed));
     }
   }
 
@@ -134,6 +181,10 @@ class SecondaryDelayTest extends JobPlanFixture {
   }
 
   private static JobPlan secondary(JobDefinition job, String replica) {
-    return new JobPlan(job, Optional.of(SecondaryDelay.of(job, replica)));
+    return new JobPlan(job, replica, Optional.of(SecondaryDelay.of(job)));
+  }
+
+  private static JobPlan primary(JobDefinition job, String replica) {
+    return new JobPlan(job, replica, Optional.empty());
   }
 }
