@@ -2,6 +2,8 @@ package dev.incumbent.fence.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Recognizes the MySQL and MariaDB sessions that must get no {@code KILL}, because they are
@@ -14,23 +16,35 @@ final class MysqlCommits {
       "('commit', 'writing to binlog', 'waiting for handler commit',"
           + " 'waiting for someone to free space', 'waiting for disk space')";
 
-  /** Does not read {@code INFO}, for which MariaDB would create a temporary table on disk. */
+  /** MariaDB skips the comment. For {@code INFO}, it would create a temporary table on disk. */
   private static final String PROCESS_LIST =
-      "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE LOWER(STATE) IN "
+      "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE (LOWER(STATE) IN "
           + STATES
-          + " AND ID = ";
+          + " /*!80000 OR INFO LIKE 'XA %' */) AND ID = ";
 
   /** MySQL has no state for {@code XA PREPARE}. */
   private static final String THREADS =
       "SELECT COUNT(*) FROM performance_schema.threads WHERE (LOWER(PROCESSLIST_STATE) IN "
           + STATES
-          + " OR PROCESSLIST_INFO LIKE 'XA PREPARE%') AND PROCESSLIST_ID = ";
+          + " OR PROCESSLIST_INFO LIKE 'XA %') AND PROCESSLIST_ID = ";
+
+  private static final int POLLS = 50;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private MysqlCommits() {}
 
-  /** For a session of the connection's own user, which needs no privilege. */
-  static boolean isOwnCommitting(Connection connection, long session) throws SQLException {
-    return UnnamedStatements.isTrue(connection, PROCESS_LIST + session);
+  /**
+   * Cancels the statement of a session of the connection's own user, unless it is committing for
+   * half a second. A procedure may commit often, and must still be cancelled.
+   */
+  static void cancelBetweenCommits(Connection connection, long session) throws SQLException {
+    for (int i = 0; i < POLLS; i++) {
+      if (!UnnamedStatements.isTrue(connection, PROCESS_LIST + session)) {
+        UnnamedStatements.execute(connection, "KILL QUERY " + session);
+        return;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
   }
 
   /** For any session, with the privileges that find the holders of a lock. */

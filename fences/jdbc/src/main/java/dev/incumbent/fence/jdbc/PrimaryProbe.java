@@ -150,8 +150,8 @@ final class PrimaryProbe {
     ApplicationPool pool = ApplicationPool.of(source);
     try (Connection other = pool.isKnown() ? pool.connectDirectly() : source.getConnection()) {
       boolean isSame = servers.probe(other).equals(own.get().primary());
-      if (isSame && !MysqlCommits.isOwnCommitting(other, session)) {
-        UnnamedStatements.execute(other, "KILL QUERY " + session);
+      if (isSame) {
+        MysqlCommits.cancelBetweenCommits(other, session);
       }
       return isSame;
     } catch (SQLException | RuntimeException e) {
