@@ -160,6 +160,20 @@ abstract class DrainChecks extends PromotionChecks {
   }
 
   @Test
+  public final void s5_newCandidacyWaitsForOneThatWasClosedInAnOutage() throws Exception {
+    Contender contender = contender("again");
+    Coordinator client = shortLeaseClient("cut off");
+    Candidacy closed = campaign(client, contender);
+    awaitLead(contender, 1);
+    Step reconnect = cut(client);
+    await("the call to close()", runAsync(closed::close));
+    campaign(client, contender);
+    heal(reconnect);
+    awaitLead(contender, 2);
+    assertThat(closed.finished().toCompletableFuture()).isDone();
+  }
+
+  @Test
   public final void s5_revokedLeadershipStopsBeforeTheNext() throws Exception {
     WorkGate gate = gate();
     Contender first = contender("first", l -> gate.passUninterruptibly());

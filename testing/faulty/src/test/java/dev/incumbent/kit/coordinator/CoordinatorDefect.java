@@ -203,6 +203,7 @@ enum CoordinatorDefect implements Defect {
   HAS_NO_FAILURE_DETECTOR("l1_silenceEndsAFencedLeadershipBeforeItsLease"),
   PRESENTS_STALE_AS_LINEARIZABLE("s10_readsWithoutAQuorumSayThatTheyAreStale"),
   IGNORES_EXPECTED_VERSIONS("values_changeOnlyAtTheExpectedVersion"),
+  REJECTS_THE_SUCCESSOR_OF_A_CLOSED_CANDIDACY("s5_newCandidacyWaitsForOneThatWasClosedInAnOutage"),
   DELETES_NO_VALUES("values_areGoneOnceDeleted"),
   LETS_FORMER_LEADERS_WRITE("s3_formerLeaderWritesNothing"),
   DOES_NOT_NORMALIZE_NAMES("queue_formsOfANameAreOneElection");

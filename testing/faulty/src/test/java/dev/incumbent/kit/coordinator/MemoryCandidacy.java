@@ -16,6 +16,7 @@ import dev.incumbent.kit.coordinator.ElectionState.Held;
 import dev.incumbent.kit.coordinator.MemoryBackend.Synced;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ final class MemoryCandidacy implements Candidacy {
   final CampaignConfig config;
   private final MemoryCoordinator client;
   private final LeaderTask task;
+  private final List<MemoryCandidacy> predecessors;
   private final CompletableFuture<Optional<EndReason>> finished = new CompletableFuture<>();
   private final CountDownLatch done = new CountDownLatch(1);
   private volatile Optional<MemoryLeadershipRunner> runner = Optional.empty();
@@ -43,7 +45,12 @@ final class MemoryCandidacy implements Candidacy {
   private final Set<GrantId> grants = new HashSet<>();
   private boolean released;
 
-  MemoryCandidacy(MemoryCoordinator client, CampaignConfig config, LeaderTask task) {
+  MemoryCandidacy(
+      MemoryCoordinator client,
+      CampaignConfig config,
+      LeaderTask task,
+      List<MemoryCandidacy> predecessors) {
+    this.predecessors = predecessors;
     this.client = client;
     this.config = config;
     this.task = task;
@@ -61,12 +68,19 @@ final class MemoryCandidacy implements Candidacy {
     return queueing.isBeingChecked();
   }
 
+  boolean isClosing() {
+    return closing;
+  }
+
   boolean isFinished() {
     return done.getCount() == 0;
   }
 
   /** Advances the candidacy with the state that the backend returned. */
   void step(Synced synced) {
+    if (!predecessors.stream().allMatch(MemoryCandidacy::isFinished)) {
+      return;
+    }
     String candidacyKey = MemoryBackend.candidacyKey(config.election(), config.candidate());
     Optional<Held> held = Optional.ofNullable(synced.held().get(candidacyKey));
     boolean queued = synced.queued().contains(candidacyKey);

@@ -246,15 +246,21 @@ final class MemoryCoordinator implements Coordinator {
     CampaignConfig campaign = normalized(requested);
     return locked(
         () -> {
-          MemoryCandidacy candidacy = new MemoryCandidacy(this, campaign, task);
-          boolean twice =
+          List<MemoryCandidacy> earlier =
               candidacies.stream()
-                  .anyMatch(
+                  .filter(
                       c ->
                           !c.isFinished()
                               && c.config.election().equals(campaign.election())
-                              && c.config.candidate().equals(campaign.candidate()));
-          if (twice && defect() != CoordinatorDefect.ACCEPTS_A_DUPLICATE_CANDIDACY) {
+                              && c.config.candidate().equals(campaign.candidate()))
+                  .toList();
+          List<MemoryCandidacy> closed =
+              defect() == CoordinatorDefect.REJECTS_THE_SUCCESSOR_OF_A_CLOSED_CANDIDACY
+                  ? List.of()
+                  : earlier.stream().filter(MemoryCandidacy::isClosing).toList();
+          MemoryCandidacy candidacy = new MemoryCandidacy(this, campaign, task, closed);
+          if (earlier.size() > closed.size()
+              && defect() != CoordinatorDefect.ACCEPTS_A_DUPLICATE_CANDIDACY) {
             throw Failure.rejected("candidate", campaign.candidate().value(), "once a client")
                 .toException();
           }
