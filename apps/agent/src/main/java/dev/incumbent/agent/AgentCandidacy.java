@@ -63,6 +63,11 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   /** What keeps this candidacy from leading, other than the coordinator. */
   abstract Optional<String> findOwnProblem();
 
+  /** For the application's log, while there is no other problem. */
+  Optional<String> findWarning() {
+    return Optional.empty();
+  }
+
   /** The job's attempt under the current leadership. */
   JsonElement run() {
     return JsonNull.INSTANCE;
@@ -206,7 +211,9 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
         health.state() == CoordinatorHealth.State.DEGRADED
             && health.problem() != CoordinatorHealth.Problem.DENIED;
     String why = isSlow ? SLOW.formatted(health.why()) : health.why();
-    return findOwnProblem().or(() -> Optional.of(why).filter(it -> isAffected && !it.isEmpty()));
+    return findOwnProblem()
+        .or(() -> Optional.of(why).filter(it -> isAffected && !it.isEmpty()))
+        .or(this::findWarning);
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.UnknownOutcome;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
 
@@ -103,6 +104,14 @@ record JobRequest(
     job = timeout.map(job::timeout).orElse(job);
     job = skipAfter.map(job::skipAfter).orElse(job);
     return job.onUnknownOutcome(onUnknownOutcome);
+  }
+
+  Optional<String> findScheduleProblems(Instant now) {
+    return definition()
+        .schedule()
+        .map(it -> String.join(" ", it.findProblems(now)))
+        .filter(it -> !it.isEmpty())
+        .map(it -> "job '" + name + "': " + it);
   }
 
   private ZoneId zoneId() {

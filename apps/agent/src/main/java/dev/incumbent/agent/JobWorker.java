@@ -8,6 +8,7 @@ import dev.incumbent.agent.RemoteCandidacy.WorkResult;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.JobRun;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +30,13 @@ final class JobWorker extends AgentCandidacy {
   private long assignedNanos;
   private volatile Optional<String> advice = Optional.empty();
 
+  /** Until the first attempt, so that they reach the application's log. */
+  private volatile Optional<String> scheduleProblems;
+
   JobWorker(AgentContext agent, CampaignRequest request, AgentJobs jobs) {
     super(agent, request);
     this.jobs = jobs;
+    scheduleProblems = request.job().orElseThrow().findScheduleProblems(Instant.now());
   }
 
   JobRequest job() {
@@ -53,6 +58,11 @@ final class JobWorker extends AgentCandidacy {
   @Override
   Optional<String> findOwnProblem() {
     return jobs.findProblem(job()).or(() -> advice);
+  }
+
+  @Override
+  Optional<String> findWarning() {
+    return scheduleProblems;
   }
 
   @Override
@@ -81,6 +91,7 @@ final class JobWorker extends AgentCandidacy {
   synchronized void assign(JobRun attempt, List<String> completion) {
     assignedNanos = System.nanoTime();
     advice = Optional.empty();
+    scheduleProblems = Optional.empty();
     run = new JsonObject();
     run.addProperty("job", attempt.job());
     run.addProperty("scheduledFor", attempt.scheduledFor().toString());

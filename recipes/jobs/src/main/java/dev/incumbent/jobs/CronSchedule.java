@@ -4,6 +4,7 @@ import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
+import dev.incumbent.internal.DefaultZone;
 import dev.incumbent.periodic.JobSchedule;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,6 +43,7 @@ public final class CronSchedule {
   private static final Pattern CHARACTERS = Pattern.compile("[-A-Z0-9*?,/#@ ]*");
   private static final Pattern LATE_WEEKDAY = Pattern.compile("(29|30|31)W");
   private static final Pattern STEP = Pattern.compile("(?:\\*|(\\d+)(?:-\\d+)?)/(\\d{1,9})");
+  private static final Pattern EVERY_HOUR = Pattern.compile("(?i)@hourly|.*( [*?]){4}");
 
   /** How many values the second, the minute and the hour have. */
   private static final List<Integer> TIME_RANGES = List.of(60, 60, 24);
@@ -72,10 +74,24 @@ public final class CronSchedule {
   /**
    * Parses an expression. Ranges of days, months and weekdays may wrap, as in {@code NOV-FEB}.
    *
-   * @throws IllegalArgumentException if it is malformed, or matches no date
+   * @throws IllegalArgumentException if it is malformed, matches no date, or has an {@code H}
    */
   public static CronSchedule parse(String expression, ZoneId zone) {
-    return parse(expression, zone, true);
+    return parse(expression, zone, Optional.empty(), true);
+  }
+
+  /**
+   * Parses a job's expression, which may have Jenkins's {@code H}, {@code H(0-29)}, {@code H/15} or
+   * {@code H(0-29)/15} in any field. These stand for values that a hash of the name picks (J-7), so
+   * that jobs with the same expression start at different times. Days are picked from 1 to 28. The
+   * result has the picked values in its {@link #expression}, and is {@linkplain #adjustForDst
+   * adjusted} for daylight saving time.
+   *
+   * @throws IllegalArgumentException if it is malformed, or matches no date
+   */
+  public static CronSchedule parse(String expression, ZoneId zone, String name) {
+    CronSchedule schedule = parse(expression, zone, Optional.of(name), true);
+    return HashedFields.occurIn(expression) ? schedule.adjustForDst() : schedule;
   }
 
   /**
@@ -85,23 +101,25 @@ public final class CronSchedule {
    * @throws IllegalArgumentException if it is malformed, or matches no date
    */
   public static CronSchedule parseStored(String expression, ZoneId zone) {
-    return parse(expression, zone, false);
+    return parse(expression, zone, Optional.empty(), false);
   }
 
-  private static CronSchedule parse(String expression, ZoneId zone, boolean splitsRanges) {
+  private static CronSchedule parse(
+      String expression, ZoneId zone, Optional<String> name, boolean splitsRanges) {
     Objects.requireNonNull(zone, "zone");
     String text = Objects.requireNonNull(expression, "expression").strip().replaceAll("\\s+", " ");
-    String upper = text.toUpperCase(Locale.ROOT);
-    if (text.length() > MAX_LENGTH) {
+    String resolved = text.length() <= MAX_LENGTH ? withoutHashes(text, name) : text;
+    String upper = resolved.toUpperCase(Locale.ROOT);
+    if (resolved.length() > MAX_LENGTH) {
       throw invalid(text.substring(0, 20) + "…", "it has more than 255 characters");
     }
     if (!CHARACTERS.matcher(upper).matches()) {
-      throw invalid(text.replaceAll("\\p{Cntrl}", "?"), "it has a character that cron lacks");
+      throw invalid(text, "it has a character that cron lacks");
     }
     if (LATE_WEEKDAY.matcher(upper).find()) {
       throw invalid(text, "not every month has the day before W (LW is the last weekday)");
     }
-    String plain = withoutFullSteps(text);
+    String plain = withoutFullSteps(resolved);
     if (splitsRanges && WrappingRanges.split(plain).length() <= MAX_LENGTH) {
       plain = WrappingRanges.split(plain);
     }
@@ -119,15 +137,35 @@ public final class CronSchedule {
       throw invalid(text, reason.replace("Failed to parse cron expression. ", "").strip());
     }
     if (!matchesDate) {
-      throw invalid(text, "it matches no date");
+      throw invalid(text, "it matches no date" + (resolved.equals(text) ? "" : " as " + resolved));
     }
     return schedule;
   }
 
+  private static String withoutHashes(String text, Optional<String> name) {
+    if (!HashedFields.occurIn(text)) {
+      return text;
+    }
+    if (name.isEmpty()) {
+      throw rejected(
+          text,
+          "H picks its value by a job's name, and there is none here. Write a number, or pass the name to CronSchedule.parse.");
+    }
+    try {
+      return HashedFields.resolve(text, name.get());
+    } catch (IllegalArgumentException e) {
+      throw invalid(text, String.valueOf(e.getMessage()));
+    }
+  }
+
   private static IllegalArgumentException invalid(String expression, String reason) {
-    return new IllegalArgumentException(
-        "The cron expression '%s' is not valid: %s. Use [second] minute hour day month weekday, as in '0 2 * * MON-FRI'."
-            .formatted(expression, reason));
+    String usage = ". Use [second] minute hour day month weekday, as in '0 2 * * MON-FRI'.";
+    return rejected(expression, CronDialects.explain(expression).orElse(reason + usage));
+  }
+
+  private static IllegalArgumentException rejected(String expression, String explanation) {
+    String message = "The cron expression '%s' is not valid: %s".formatted(expression, explanation);
+    return new IllegalArgumentException(message.replaceAll("\\p{Cc}", "?"));
   }
 
   /**
@@ -155,9 +193,10 @@ public final class CronSchedule {
     }
     String plain = String.join(" ", fields);
     if (isTooLong) {
-      throw new IllegalArgumentException(
-          "The cron expression '%s' is not valid: a step starts again in each minute, hour or day, so it cannot be longer than that. For the instants that Spring gives it, write '%s'."
-              .formatted(text, plain));
+      throw rejected(
+          text,
+          "a step starts again in each minute, hour or day, so it cannot be longer than that. For the instants that Spring gives it, write '%s'."
+              .formatted(plain));
     }
     return plain;
   }
@@ -201,8 +240,8 @@ public final class CronSchedule {
   }
 
   /**
-   * The expression as it was given, with single spaces, with 0 for a step such as "every 60", and
-   * with two ranges for a range of days or months that wraps.
+   * The expression as it was given, with single spaces, with values for {@code H}, with 0 for a
+   * step such as "every 60", and with two ranges for a range of days or months that wraps.
    */
   public String expression() {
     return expression;
@@ -309,8 +348,11 @@ public final class CronSchedule {
 
   /** Describes where the instants are probably not the intended ones, for a warning at startup. */
   public List<String> findProblems(Instant from) {
-    List<String> problems = new ArrayList<>();
+    List<String> problems = new ArrayList<>(CronDialects.findProblems(expression));
     findDaylightSavingProblem(from).ifPresent(problems::add);
+    if (!EVERY_HOUR.matcher(expression).matches()) {
+      DefaultZone.ofHost().findProblem(zone).ifPresent(problems::add);
+    }
     if (expression.toUpperCase(Locale.ROOT).contains("28W")) {
       problems.add(
           "28W in the schedule '%s' is a Sunday if February ends on Sunday the 28th. Use 27W, or LW for the last weekday."

@@ -38,13 +38,15 @@ public final class JobDefinition {
   private JobDefinition() {}
 
   /**
-   * A job that runs at the instants of a {@linkplain CronSchedule cron expression}.
+   * A job that runs at the instants of a {@linkplain CronSchedule cron expression}. An {@code H} in
+   * it stands for {@linkplain CronSchedule#parse(String, ZoneId, String) a value that depends on
+   * the name}.
    *
    * @param name 1 to 100 of {@code A-Z a-z 0-9 . _ -}. It identifies the job across deployments
    */
   public static JobDefinition of(String name, String cron, ZoneId zone) {
     JobDefinition job = onRequest(name);
-    job.schedule = Optional.of(CronSchedule.parse(cron, zone));
+    job.schedule = Optional.of(CronSchedule.parse(cron, zone, name));
     return job;
   }
 

@@ -55,7 +55,8 @@ final class WrappingRanges {
     return Character.isDigit(text.charAt(0)) ? Integer.parseInt(text) : names.indexOf(text) + 1;
   }
 
-  private static String range(int from, int to, int step) {
+  /** A single value if the step gives no other. */
+  static String range(int from, int to, int step) {
     return from + step > to ? "" + from : from + "-" + to + (step == 1 ? "" : "/" + step);
   }
 }

@@ -43,7 +43,8 @@ record ZoneMismatch(Optional<JobRow> before, JobRow after) {
   private boolean isOfStoredSchedule(Instant instant, Instant now) {
     boolean sawStart = before.filter(it -> it.revision() + 1 == after.revision()).isPresent();
     long settled = (sawStart ? instant : instant.minus(ROLLOUT)).getEpochSecond();
-    return (sawStart || instant.plus(MAX_AGE).isAfter(now))
+    boolean isRecent = !instant.isAfter(now) && instant.plus(MAX_AGE).isAfter(now);
+    return (sawStart || isRecent)
         && after.changes().changes().stream().allMatch(it -> it.at() < settled);
   }
 

@@ -85,6 +85,8 @@ class ZoneMismatchTest extends JobPlanFixture {
     runWithOtherData(hour(2));
 
     assertThat(restart()).hasSize(1);
+    now = hour(1);
+    assertThat(restart()).as("after the clock went back").isEmpty();
     now = hour(27);
     assertThat(restart()).isEmpty();
   }

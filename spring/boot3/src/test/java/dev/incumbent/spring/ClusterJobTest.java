@@ -396,6 +396,19 @@ class ClusterJobTest {
     }
   }
 
+  static class Spread {
+    @ClusterJob(name = "invoices", cron = "H H H H H *", zone = "Europe/Berlin")
+    void invoice() {}
+  }
+
+  @Test
+  void j7_hResolvesByTheJobsName() {
+    try (Replica replica = start(List.of(Spread.class))) {
+      assertThat(replica.bean(Jobs.class).store().get("invoices").schedule().orElseThrow())
+          .hasToString("20 54 12 7 12 * Europe/Berlin adjusted for DST");
+    }
+  }
+
   private static String controlFor(Replica replica, String... arguments) {
     var response = (WebEndpointResponse<?>) endpoint(replica, "controlFor", arguments);
     return response.getStatus() + " " + response.getBody();

@@ -33,7 +33,10 @@ public @interface ClusterJob {
   /** Identifies the job across deployments: 1 to 100 of {@code A-Z a-z 0-9 . _ -}. */
   String name();
 
-  /** See {@link dev.incumbent.jobs.CronSchedule}. With {@code -}, the job runs only on request. */
+  /**
+   * See {@link dev.incumbent.jobs.CronSchedule}. {@code H} picks a value by the job's name, as in
+   * {@code H H(0-5) * * *}. With {@code -}, the job runs only on request.
+   */
   String cron();
 
   /** The schedule's time zone. Default: the JVM's, which must then be the same on all replicas. */

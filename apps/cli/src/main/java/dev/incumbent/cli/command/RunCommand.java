@@ -169,7 +169,7 @@ public final class RunCommand implements Callable<Integer> {
     schedule.rejectWithCron(onLoss == OnLoss.EXIT, "--on-loss exit", "it keeps running");
     long startNanos = options.surroundings().startNanos();
     Optional<JobSchedule> given =
-        schedule.schedule(Instant.now().minusNanos(System.nanoTime() - startNanos));
+        schedule.schedule(election, Instant.now().minusNanos(System.nanoTime() - startNanos));
     try (RunFences fences = RunFences.open(fenceUris, new ElectionName(election), options)) {
       if (pgOptions) {
         fences.passGrantToLibpq(options.surroundings().environment().getOrDefault("PGOPTIONS", ""));

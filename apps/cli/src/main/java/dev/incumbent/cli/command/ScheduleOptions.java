@@ -68,7 +68,8 @@ public final class ScheduleOptions {
       paramLabel = "EXPRESSION",
       description = {
         "Keep running, and start the command on one host at each instant of this cron expression: "
-            + "[second] minute hour day month weekday.",
+            + "[second] minute hour day month weekday. H, as in 'H H(0-5) * * *', picks a value by "
+            + "the election's name.",
         "The instant is in $INCUMBENT_SCHEDULED_FOR. Missed instants cause one run."
       })
   private @Nullable String cron;
@@ -127,11 +128,12 @@ public final class ScheduleOptions {
   }
 
   /**
+   * @param election picks the values of {@code H}
    * @param started when this process started
    */
-  Optional<JobSchedule> schedule(Instant started) {
+  Optional<JobSchedule> schedule(String election, Instant started) {
     if (cron != null) {
-      return Optional.of(cronSchedule(cron, started));
+      return Optional.of(cronSchedule(cron, election, started));
     }
     if (adjustForDst) {
       throw new IllegalArgumentException(
@@ -178,12 +180,12 @@ public final class ScheduleOptions {
     }
   }
 
-  private JobSchedule cronSchedule(String expression, Instant started) {
+  private JobSchedule cronSchedule(String expression, String election, Instant started) {
     rejectWithCron(every != null, "--every", "both set the schedule");
     rejectWithCron(at != null, "--at", "both set the schedule");
     rejectWithCron(once, "--once", "it keeps running");
     rejectWithCron(force, "--force", "every host would run every instant");
-    CronSchedule parsed = CronSchedule.parse(expression, zone());
+    CronSchedule parsed = CronSchedule.parse(expression, zone(), election);
     CronTimes times = new CronTimes(adjustForDst ? parsed.adjustForDst() : parsed, started);
     int room =
         JobRecord.MAX_CRON_LENGTH
@@ -191,7 +193,8 @@ public final class ScheduleOptions {
             - (times.isAdjustedForDst() ? JobRecord.DST_FIELD.length() : 0);
     // The few characters that a split range adds come out of the room for host names.
     if (times.expression().length() > room
-        && CronSchedule.parseStored(expression, times.zone()).expression().length() > room) {
+        && (expression.matches("(?is).*\\bH\\b.*")
+            || CronSchedule.parseStored(expression, times.zone()).expression().length() > room)) {
       throw new IllegalArgumentException(
           ("--cron '%s' is too long to be stored: allowed %d characters in this zone; use ranges"
                   + " and steps, such as 1-5 or */10")

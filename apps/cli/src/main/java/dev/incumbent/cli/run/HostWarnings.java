@@ -1,5 +1,6 @@
 package dev.incumbent.cli.run;
 
+import dev.incumbent.internal.DefaultZone;
 import dev.incumbent.periodic.JobSchedule;
 import java.io.File;
 import java.util.ArrayList;
@@ -26,6 +27,14 @@ public final class HostWarnings {
           "'%s' was not found or is not executable, so its runs on this host will fail. Install it, or correct the command or the PATH"
               .formatted(program));
     }
+    // With --cron, the expression reports this among its own problems.
+    config
+        .repetition()
+        .schedule()
+        .filter(it -> it.cron().isEmpty())
+        .flatMap(JobSchedule::anchor)
+        .flatMap(it -> DefaultZone.ofHost().findProblem(it.zone()))
+        .ifPresent(warnings::add);
     return warnings;
   }
 

@@ -336,6 +336,17 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
+  void j7_storesWhatHResolvesToAndPassesTheSchedulesWarningToTheWorker() throws Exception {
+    String worker = worker(agent, "invoices", ",'cron':'H H H 2 MON','zone':'UTC'");
+
+    assertThat(query("SELECT schedule FROM incumbent_job WHERE run = 0 AND job = 'invoices'"))
+        .contains("54 12 7 2 MON Z");
+    assertThat(agent.get(worker).get("problem").getAsString()).contains("either of them");
+    assertThat(agent.output()).contains("either of them");
+    agent.post(worker + "/leave", "{}");
+  }
+
+  @Test
   void showsAServicesErrorWithoutItsPassword() {
     for (int i = 0; i < 3; i++) {
       String service = service(agent, "ship");

@@ -253,6 +253,8 @@ class CronRunTest {
         "* * * * * | --on-loss exit | cannot be used with --on-loss exit",
         "* * * * * | --zone Mars | not a known time zone",
         "* * * * | -q | 5 or 6 fields",
+        "@every 5m | -q | incumbent run --every",
+        "H/2,H/3,H/4,H/5,H/6,H/7,H/8,H/9,H/10,H/11 * * * * | -q | too long",
         "0 0 30 2 * | -q | matches no date",
         "1,3,5,7,9,11,13,15,17,19,21,23,25,27,29,31,33,35,37,39,41,43,45,47 * * * * | -q | too long"
       })
@@ -273,6 +275,29 @@ class CronRunTest {
 
     run.awaitSaid("the next instant is");
     stop(run);
+  }
+
+  @Test
+  void j7_resolvesHByTheElectionsName() throws Exception {
+    RunProcess run = start("H H H H *", "--zone UTC", "true");
+    Await.until(() -> command("show", "job").contains("resigned"));
+    stop(run);
+
+    assertThat(command("list")).contains("cron '39 20 20 7 *' UTC", "DST");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--cron, 0 4 * * *", "--at, 04:00"})
+  void warnsOfADefaultZoneThatIsOnlyAnOffset(String option, String time) throws Exception {
+    List<String> line = new ArrayList<>(RunProcess.commandLine());
+    line.addAll(List.of("run", "job", "--coordinator", uri, option, time, "--", "true"));
+    Path said = directory.resolve("said");
+    ProcessBuilder builder =
+        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(said.toFile());
+    builder.environment().put("TZ", "CET-1CEST,M3.5.0,M10.5.0/3");
+    started.add(new RunProcess(builder.start(), said));
+
+    RunProcess.awaitIn(said, "is only a fixed offset");
   }
 
   private String[] arguments(String cron, String options, String script) {

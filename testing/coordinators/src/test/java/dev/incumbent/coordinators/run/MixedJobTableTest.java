@@ -14,10 +14,13 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -99,6 +102,20 @@ final class MixedJobTableTest {
     assertThat(jobs(release.path(), "list")).containsPattern("night .*cron '30 2 29 2 \\*' CET");
     assertThat(jobs(release.path(), "history slow")).contains("Cancelled by an operator");
     assertThat(Files.readString(directory.resolve("old.log"))).doesNotContain("No job starts");
+  }
+
+  @Test
+  void j7_theLastReleaseReadsWhatHResolvesTo() throws Exception {
+    String source =
+        REPLICA
+            .formatted("", "")
+            .replace("\"night\", \"30 2 29 2 *", "\"invoices\", \"H H H/7 * *");
+    start("new", RunnableJar.JAR, source).destroyForcibly().waitFor();
+
+    String stored = "invoices .*(cron '54 12 7-28/7 \\* \\*' CET.*next run \\S+)";
+    Matcher own = Pattern.compile(stored).matcher(jobs(RunnableJar.JAR, "list"));
+    assertThat(own.find()).isTrue();
+    assertThat(jobs(ReleasedJar.FIFTH.path(), "list")).contains(own.group(1));
   }
 
   private void cancelsARun() throws Exception {

@@ -1,0 +1,27 @@
+package dev.incumbent.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.ZoneId;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DefaultZoneTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "GMT+01:00 | '' | GMT+01:00 | true",
+        "GMT | GMT0BST,M3.5.0/1,M10.5.0 | GMT | true",
+        "GMT+01:00 | '' | UTC+01:00 | false",
+        "GMT+01:00 | '' | Europe/Berlin | false",
+        "Europe/Berlin | '' | Europe/Berlin | false",
+        "Asia/Tokyo | Asia/Tokyo | Asia/Tokyo | false",
+        "GMT | '' | GMT | false",
+        "Etc/UTC | '' | Etc/UTC | false"
+      })
+  void warnsOnlyOfAFixedDefaultThatIsUsed(
+      ZoneId zone, String variable, ZoneId used, boolean warns) {
+    assertThat(new DefaultZone(zone, variable).findProblem(used).isPresent()).isEqualTo(warns);
+  }
+}

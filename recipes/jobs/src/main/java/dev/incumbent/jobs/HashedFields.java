@@ -1,0 +1,94 @@
+package dev.incumbent.jobs;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Replaces Jenkins's {@code H} by values that depend on a job's name. The hash is fixed (J-7):
+ * replicas of different versions must resolve an expression alike.
+ */
+final class HashedFields {
+  private static final Pattern ANY = Pattern.compile("(?i)\\bH\\b");
+  private static final Pattern ITEM =
+      Pattern.compile("(?i)H(?:\\((\\d{1,9})-(\\d{1,9})\\))?(?:/(\\d{1,9}))?");
+
+  /**
+   * @param last the end of the range of a plain {@code H}
+   * @param max the largest end of an explicit range
+   */
+  private record Field(String name, int min, int last, int max) {}
+
+  private static final List<Field> FIELDS =
+      List.of(
+          new Field("second", 0, 59, 59),
+          new Field("minute", 0, 59, 59),
+          new Field("hour", 0, 23, 23),
+          new Field("day", 1, 28, 28),
+          new Field("month", 1, 12, 12),
+          new Field("weekday", 0, 6, 7));
+
+  private HashedFields() {}
+
+  static boolean occurIn(String expression) {
+    return ANY.matcher(expression).find();
+  }
+
+  /**
+   * @throws IllegalArgumentException with the reason, if the expression is malformed
+   */
+  static String resolve(String expression, String name) {
+    String[] fields = expression.split(" ", -1);
+    if (fields.length != 5 && fields.length != 6) {
+      throw new IllegalArgumentException("it does not have 5 or 6 fields");
+    }
+    ByteBuffer digest = ByteBuffer.wrap(sha256(name));
+    for (int i = 0; i < fields.length; i++) {
+      int index = i + FIELDS.size() - fields.length;
+      long hash = Integer.toUnsignedLong(digest.getInt(index * Integer.BYTES));
+      fields[i] =
+          Arrays.stream(fields[i].split(",", -1))
+              .map(item -> occurIn(item) ? resolveItem(item, FIELDS.get(index), hash) : item)
+              .collect(Collectors.joining(","));
+    }
+    return String.join(" ", fields);
+  }
+
+  private static String resolveItem(String item, Field field, long hash) {
+    Matcher parts = ITEM.matcher(item);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(item + " is none of H, H(0-29), H/15 and H(0-29)/15");
+    }
+    int from = Integer.parseInt(Objects.requireNonNullElse(parts.group(1), "" + field.min()));
+    int to = Integer.parseInt(Objects.requireNonNullElse(parts.group(2), "" + field.last()));
+    if (from < field.min() || from > to || to > field.max()) {
+      throw new IllegalArgumentException(
+          "the %s %s needs an ascending range within %d-%d"
+              .formatted(field.name(), item, field.min(), field.max()));
+    }
+    int size = to - from + 1;
+    int step = parts.group(3) == null ? size : Integer.parseInt(parts.group(3));
+    // Jenkins reads H/1 as H, although it looks like *.
+    if (parts.group(3) != null && (step < 2 || step > size)) {
+      throw new IllegalArgumentException(
+          "the %s %s needs a step of at least 2 and at most %d, or none"
+              .formatted(field.name(), item, size));
+    }
+    return WrappingRanges.range(from + (int) (hash % step), to, step);
+  }
+
+  private static byte[] sha256(String name) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JDK has SHA-256.", e);
+    }
+  }
+}
