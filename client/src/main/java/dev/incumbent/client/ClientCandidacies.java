@@ -13,6 +13,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.HealthConfig;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Preference;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
@@ -165,9 +166,12 @@ final class ClientCandidacies {
         && found.remainingNanos() > 0;
   }
 
-  /** Whether the calling thread runs the work of one of the candidacies. */
+  /** Whether the calling thread runs the work of one of the candidacies, or its lock's body. */
   boolean runsOwnThread() {
-    return byId.values().stream().anyMatch(ClientCandidacy::isOwnThread);
+    return byId.values().stream().anyMatch(ClientCandidacy::isOwnThread)
+        || LeadershipFrame.all()
+            .anyMatch(
+                it -> it.isLock() && !it.isPropagated() && held.containsValue(it.leadership()));
   }
 
   /**
@@ -230,6 +234,7 @@ final class ClientCandidacies {
     HeldLeadership leadership =
         new HeldLeadership(
             action.grant(),
+            candidacy.resources().fences().values(),
             lease,
             clocks,
             calls.callbacks(),

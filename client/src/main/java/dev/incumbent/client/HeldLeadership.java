@@ -8,13 +8,16 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -29,8 +32,9 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe. No method blocks on the coordinator.
  */
-final class HeldLeadership implements Leadership {
+final class HeldLeadership implements Leadership, FencedLeadership {
   private final ClientAction.Grant granted;
+  private final Collection<Fence> fences;
   private final Clocks clocks;
   private final LeadershipStopSignal signal;
   private final Consumer<String> onGiveUp;
@@ -45,12 +49,14 @@ final class HeldLeadership implements Leadership {
 
   HeldLeadership(
       ClientAction.Grant granted,
+      Collection<Fence> fences,
       SharedLease lease,
       Clocks clocks,
       Executor callbacks,
       Consumer<String> onGiveUp) {
     this.onGiveUp = onGiveUp;
     this.granted = granted;
+    this.fences = fences;
     this.lease = lease;
     this.clocks = clocks;
     this.signal = new LeadershipStopSignal(this::remainingNanos, callbacks);
@@ -149,6 +155,11 @@ final class HeldLeadership implements Leadership {
   @Override
   public boolean inJeopardy() {
     return lease.inJeopardy(clocks);
+  }
+
+  @Override
+  public boolean isInTransaction() {
+    return fences.stream().anyMatch(Fence::isInTransaction);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.incumbent.election.internal;
 
 import dev.incumbent.election.Leadership;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,21 @@ public record LeadershipFrame(
   /** Returns the calling thread's innermost frame, or null if it has no leadership. */
   public static @Nullable LeadershipFrame innermost() {
     return INNERMOST.get();
+  }
+
+  /** Returns the calling thread's innermost leadership that is not a lock. */
+  public static Optional<Leadership> findBeyondLocks() {
+    return all().filter(it -> !it.isLock()).findFirst().map(LeadershipFrame::leadership);
+  }
+
+  /** Returns the calling thread's frames, innermost first. */
+  public static Stream<LeadershipFrame> all() {
+    return Stream.ofNullable(innermost()).flatMap(LeadershipFrame::stack);
+  }
+
+  /** Whether the leadership is an acquisition of a lock. */
+  public boolean isLock() {
+    return leadership.candidate().value().endsWith(LockNames.CANDIDATE_SUFFIX);
   }
 
   /** Returns this frame and those further up the stack, innermost first. */

@@ -26,6 +26,9 @@ public final class LockNames {
   /** The metadata and end note of a lock. Monitoring accepts that such an election is vacant. */
   public static final String MARK = "[job lock=1]";
 
+  /** Ends the name of a lock's candidate. After a crash, the history has no other mark. */
+  public static final String CANDIDATE_SUFFIX = "/lock";
+
   private static final int MAX_GROUP_BYTES = 200;
   private static final int MAX_SHOWN_BYTES = 200;
   private static final Pattern STRIPE = Pattern.compile("(.+)/lock/(0|[1-9][0-9]{0,2})");
@@ -113,6 +116,15 @@ public final class LockNames {
 
   private static String chop(String text) {
     return text.substring(0, text.length() - 1);
+  }
+
+  /**
+   * Returns the {@link #MARK} with statistics, for the end of an acquisition.
+   *
+   * @param timeouts those of the whole group in this process, since its previous note
+   */
+  public static String endNote(long waitMillis, long timeouts) {
+    return "[job lock=1 wait=" + waitMillis + (timeouts == 0 ? "" : " timeouts=" + timeouts) + "]";
   }
 
   /** Returns the key in a candidate's {@link #metadata}. It can contain any character. */

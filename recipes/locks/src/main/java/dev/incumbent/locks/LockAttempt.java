@@ -199,7 +199,8 @@ final class LockAttempt implements AsyncLeaderTask {
     }
   }
 
-  private void close() {
+  /** Ends the candidacy in the background, which sets a holder's stop signal. */
+  void close() {
     CLOSERS.execute(Objects.requireNonNull(candidacy)::close);
   }
 }

@@ -3,6 +3,7 @@ package dev.incumbent.locks;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.election.internal.LockNames;
@@ -71,6 +72,7 @@ final class LockCall {
     }
     try {
       acquire();
+      forwardStopSignals();
       return runBody(body);
     } finally {
       release();
@@ -131,10 +133,28 @@ final class LockCall {
       }
     } catch (TimeoutException e) {
       Duration waited = since(startNanos);
+      config.timeouts().incrementAndGet();
       tell(it -> it.timedOut(config.name(), waited));
       throw new LockTimeoutException(
           "Could not acquire %s in %d ms, so its body did not run. %s"
               .formatted(this, waited.toMillis(), explainTimeout(target, e)));
+    }
+  }
+
+  /** The body sees only the last key's signal, which has its own maximum hold. */
+  private void forwardStopSignals() {
+    LockAttempt last = holds.get(holds.size() - 1).attempt();
+    for (LockQueue.Hold hold : holds.subList(0, holds.size() - 1)) {
+      var unused =
+          hold.leadership()
+              .stopSignal()
+              .asStage()
+              .thenAccept(
+                  cause -> {
+                    if (cause != StopSignal.Cause.HANDOVER) {
+                      last.close();
+                    }
+                  });
     }
   }
 
@@ -164,14 +184,17 @@ final class LockCall {
     for (LockQueue.Hold hold : holds) {
       frame = new LeadershipFrame(hold.leadership(), false, frame);
     }
-    tell(it -> it.acquired(config.name(), since(startNanos)));
+    Leadership lock = holds.get(holds.size() - 1).leadership();
+    Duration waited = since(startNanos);
+    lock.annotateEnd(LockNames.endNote(waited.toMillis(), config.timeouts().getAndSet(0)));
+    tell(it -> it.acquired(config.name(), waited));
     long heldNanos = System.nanoTime();
     LeadershipFrame.set(frame);
     RUNNING.set(this);
     boolean expired = false;
     T result;
     try {
-      result = body.run(holds.get(holds.size() - 1).leadership());
+      result = body.run(lock);
       expired = isExpired();
     } catch (Throwable failure) {
       expired = isExpired();
@@ -197,16 +220,16 @@ final class LockCall {
    * excludes an earlier acquisition of this lock, which the task does not hold.
    */
   private @Nullable LeadershipFrame checkedOuter(@Nullable LeadershipFrame innermost) {
-    LeadershipFrame outermost = innermost;
+    LeadershipFrame checked = innermost;
     if (innermost != null && innermost.isPropagated() && !isOwn(innermost.leadership())) {
-      outermost = new LeadershipFrame(innermost.leadership(), false, innermost);
+      checked = new LeadershipFrame(innermost.leadership(), false, innermost);
     }
-    for (LeadershipFrame frame = outermost; frame != null; frame = frame.outer()) {
+    for (LeadershipFrame frame = checked; frame != null; frame = frame.outer()) {
       if (!frame.isPropagated()) {
         frame.leadership().requireValid();
       }
     }
-    return outermost;
+    return checked;
   }
 
   private boolean isOwn(Leadership leadership) {

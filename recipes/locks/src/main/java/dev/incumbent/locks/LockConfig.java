@@ -4,13 +4,20 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.internal.FencedLeadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.fencing.Fence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** The settings of a group or a named lock. */
+/**
+ * The settings of a group or a named lock.
+ *
+ * @param timeouts those that no release has reported to the coordinator yet
+ */
 record LockConfig(
     Coordinator coordinator,
     String name,
@@ -18,7 +25,8 @@ record LockConfig(
     List<Fence> fences,
     Optional<Duration> maxHold,
     BooleanSupplier inTransaction,
-    List<LockListener> listeners) {
+    List<LockListener> listeners,
+    AtomicLong timeouts) {
 
   CampaignConfig campaign(LockTarget target, boolean onlyIfVacant) {
     CampaignConfig.Builder campaign =
@@ -32,7 +40,12 @@ record LockConfig(
     return (onlyIfVacant ? campaign.onlyIfVacant() : campaign).build();
   }
 
+  /** Also asks the fences of the thread's leaderships, such as a transactional job's. */
   boolean isInTransaction() {
-    return inTransaction.getAsBoolean() || fences.stream().anyMatch(Fence::isInTransaction);
+    return inTransaction.getAsBoolean()
+        || fences.stream().anyMatch(Fence::isInTransaction)
+        || LeadershipFrame.all()
+            .anyMatch(
+                it -> it.leadership() instanceof FencedLeadership outer && outer.isInTransaction());
   }
 }

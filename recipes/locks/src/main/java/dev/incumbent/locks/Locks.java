@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +113,7 @@ public final class Locks {
     private final Coordinator coordinator;
     private final String name;
     private final List<LockListener> listeners = new ArrayList<>();
-    private CandidateName candidate = new CandidateName(ThisHost.process() + "/lock");
+    private String candidate = ThisHost.process();
     private List<Fence> fences = List.of();
     private Optional<Duration> maxHold = Optional.empty();
     private BooleanSupplier inTransaction = () -> false;
@@ -140,9 +141,9 @@ public final class Locks {
       return this;
     }
 
-    /** Names this process as a holder, for operators; {@code HOST/PROCESS/lock} by default. */
+    /** Names this process for operators; {@code HOST/PROCESS} by default. "/lock" is appended. */
     public Builder candidate(String value) {
-      candidate = new CandidateName(value);
+      candidate = new CandidateName(value).value();
       return this;
     }
 
@@ -196,9 +197,19 @@ public final class Locks {
     }
 
     private LockConfig config() {
+      String suffix = LockNames.CANDIDATE_SUFFIX;
+      CandidateName holder =
+          new CandidateName(candidate.endsWith(suffix) ? candidate : candidate + suffix);
       LockConfig config =
           new LockConfig(
-              coordinator, name, candidate, fences, maxHold, inTransaction, List.copyOf(listeners));
+              coordinator,
+              name,
+              holder,
+              fences,
+              maxHold,
+              inTransaction,
+              List.copyOf(listeners),
+              new AtomicLong());
       // Validates the settings now, instead of in the first call.
       var unused = config.campaign(new LockTarget(new ElectionName(name), List.of()), false);
       return config;

@@ -1,8 +1,8 @@
 package dev.incumbent.shards;
 
-import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.LeadershipFrame;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,7 +22,7 @@ public record Shard(int number, Leadership leadership) {
    * @throws IllegalStateException if there is none
    */
   public static Shard current() {
-    Leadership leadership = CurrentLeadership.find().orElse(null);
+    Leadership leadership = LeadershipFrame.findBeyondLocks().orElse(null);
     Matcher name = ELECTION.matcher(leadership == null ? "" : leadership.election().value());
     if (leadership == null || !name.matches()) {
       throw new IllegalStateException(

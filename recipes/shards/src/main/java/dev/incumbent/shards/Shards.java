@@ -3,12 +3,12 @@ package dev.incumbent.shards;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.CampaignConfig;
-import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
@@ -126,7 +126,7 @@ public final class Shards implements AutoCloseable {
     Objects.requireNonNull(work, "work");
     String election = config.shardElection(shard);
     Optional<Leadership> current =
-        CurrentLeadership.find()
+        LeadershipFrame.findBeyondLocks()
             .filter(it -> it.election().value().equals(election))
             .filter(it -> it.candidate().value().equals(config.member()));
     if (current.isEmpty()) {
@@ -137,10 +137,15 @@ public final class Shards implements AutoCloseable {
             .or(() -> member.candidacies().find(shard).map(Shard::leadership))
             .orElseThrow(() -> notOwner(shard));
     AtomicBoolean begun = new AtomicBoolean();
+    LeadershipFrame caller = LeadershipFrame.innermost();
     try {
       return leadership.call(
           () -> {
             begun.set(true);
+            if (current.isPresent() && caller != null && caller.isLock()) {
+              // The lock inside this shard stays innermost, as its open transaction requires.
+              LeadershipFrame.set(caller);
+            }
             return work.call();
           });
     } catch (LeadershipLostException e) {
@@ -293,7 +298,8 @@ public final class Shards implements AutoCloseable {
   public void close() {
     CompletableFuture<Void> closed = member.close();
     String prefix = config.shardPrefix();
-    if (CurrentLeadership.find().filter(it -> it.election().value().startsWith(prefix)).isEmpty()) {
+    if (LeadershipFrame.all()
+        .noneMatch(it -> it.leadership().election().value().startsWith(prefix))) {
       closed.join();
     }
   }
