@@ -6,8 +6,9 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Names;
 import java.math.BigInteger;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -27,13 +28,13 @@ public final class LockNames {
   public static final String MARK = "[job lock=1]";
 
   /** Ends the name of a lock's candidate. After a crash, the history has no other mark. */
-  public static final String CANDIDATE_SUFFIX = "/lock";
+  public static final String CANDIDATE_SUFFIX = "#lock";
 
   private static final int MAX_GROUP_BYTES = 200;
   private static final int MAX_SHOWN_BYTES = 200;
   private static final Pattern STRIPE = Pattern.compile("(.+)/lock/(0|[1-9][0-9]{0,2})");
   private static final Pattern KEY =
-      Pattern.compile("\\[job lock=1 key=((?:[\\w.*+-]|%\\p{XDigit}{2}){1,600})]");
+      Pattern.compile("\\[job lock=1 key=((?:\\p{XDigit}{2}){1,200})]");
 
   /** One election of a group, named {@code GROUP/lock/NUMBER}. */
   public record Stripe(String group, int number) {
@@ -105,17 +106,13 @@ public final class LockNames {
         : Optional.empty();
   }
 
-  /** Returns the {@link #MARK} with the first 200 bytes of a key, for operators. */
+  /** Returns the {@link #MARK} with the first 200 bytes of a key in hexadecimal, for operators. */
   public static Bytes metadata(String keyText) {
-    byte[] key = keyText.getBytes(UTF_8);
-    String shown = new String(key, 0, Math.min(key.length, MAX_SHOWN_BYTES), UTF_8);
-    // A character that was cut in two has become a longer one.
-    shown = shown.getBytes(UTF_8).length > MAX_SHOWN_BYTES ? chop(shown) : shown;
-    return Bytes.utf8("[job lock=1 key=" + URLEncoder.encode(shown, UTF_8) + "]");
-  }
-
-  private static String chop(String text) {
-    return text.substring(0, text.length() - 1);
+    ByteBuffer shown = ByteBuffer.allocate(MAX_SHOWN_BYTES);
+    // The encoder stops before a character that does not fit.
+    var unused = UTF_8.newEncoder().encode(CharBuffer.wrap(keyText), shown, true);
+    return Bytes.utf8(
+        "[job lock=1 key=" + HexFormat.of().formatHex(shown.array(), 0, shown.position()) + "]");
   }
 
   /**
@@ -130,6 +127,8 @@ public final class LockNames {
   /** Returns the key in a candidate's {@link #metadata}. It can contain any character. */
   public static Optional<String> findKey(Bytes metadata) {
     Matcher mark = KEY.matcher(metadata.toUtf8());
-    return mark.matches() ? Optional.of(URLDecoder.decode(mark.group(1), UTF_8)) : Optional.empty();
+    return mark.matches()
+        ? Optional.of(new String(HexFormat.of().parseHex(mark.group(1)), UTF_8))
+        : Optional.empty();
   }
 }

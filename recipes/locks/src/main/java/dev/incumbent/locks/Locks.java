@@ -141,7 +141,7 @@ public final class Locks {
       return this;
     }
 
-    /** Names this process for operators; {@code HOST/PROCESS} by default. "/lock" is appended. */
+    /** Names this process for operators; {@code HOST/PROCESS} by default. "#lock" is appended. */
     public Builder candidate(String value) {
       candidate = new CandidateName(value).value();
       return this;

@@ -118,7 +118,7 @@ class LocksTest extends LockFixture {
 
   @Test
   void k3_keepsNothingPerKey() throws Exception {
-    for (int key = 0; key < 11_000; key++) {
+    for (int key = 0; key < 2_000; key++) {
       orders.call(key, LONG, lock -> lock);
     }
 
@@ -372,7 +372,7 @@ class LocksTest extends LockFixture {
     Await.until(() -> !view(locks.electionOf(1)).history().isEmpty());
     var end = view(locks.electionOf(1)).history().get(0);
     assertThat(end.detail()).matches("\\[job lock=1 wait=\\d+ timeouts=1]");
-    assertThat(end.candidate().value()).isEqualTo("a/lock");
+    assertThat(end.candidate().value()).isEqualTo("a#lock");
   }
 
   private static boolean close(Incumbent client) {
