@@ -7,7 +7,7 @@ groups:
         expr: >-
           incumbent_election_problem
           or (last:incumbent_election_problem and on (job, instance) incumbent_exporter_coordinator_up == 0)
-          or (last:incumbent_election_problem{election=~"job/.*", problem=~"overdue|unreadable|failed|slow"}
+          or (last:incumbent_election_problem{election=~"job/.*", problem=~"overdue|unreadable|failed|retrying|slow"}
             and on (job, instance) incumbent_exporter_job_table_up == 0)
       - alert: IncumbentJobOverdue
         expr: last:incumbent_election_problem{problem="overdue"}
@@ -38,6 +38,14 @@ groups:
             {{ $job := printf "'%s'" (reReplaceAll "'" "'\\''" $labels.election) -}}
             For a job in the job table, find the instant with `incumbent jobs history {{ $job }}`,
             and repeat it with `incumbent jobs run {{ $job }} --for INSTANT`.
+      - alert: IncumbentJobRetrying
+        expr: last:incumbent_election_problem{problem="retrying"}
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A run of job {{ $labels.election }} has failed, and its retries have not succeeded yet.'
+          error: *error
       - alert: IncumbentJobSlow
         expr: last:incumbent_election_problem{problem="slow"}
         for: 1m

@@ -24,6 +24,21 @@ tests:
                 and repeat it with `incumbent jobs run 'backup' --for INSTANT`.
       - eval_time: 17m
         alertname: IncumbentJobFailed
+  - name: a run that keeps retrying fires, and one whose first retry succeeds does not
+    interval: 30s
+    input_series:
+      - series: 'incumbent_election_problem{election="job/billing",problem="retrying"}'
+        values: 1x10
+      - series: 'incumbent_election_problem{election="job/mail",problem="retrying"}'
+        values: _x3 1 1 stale
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: IncumbentJobRetrying
+        exp_alerts:
+          - exp_labels: {election: job/billing, problem: retrying, severity: warning}
+            exp_annotations:
+              summary: A run of job job/billing has failed, and its retries have not succeeded yet.
+              error: ''
   - name: shards that move one after another are not unowned, and those that stay vacant are one alert
     interval: 30s
     input_series:
