@@ -127,7 +127,10 @@ final class LockCall {
       while (holds.size() < targets.size()) {
         target = targets.get(holds.size());
         holds.add(LockQueue.acquire(config, target, wait.isZero(), deadlineNanos));
-        if (holds.stream().anyMatch(it -> it.leadership().stopSignal().cause().isPresent())) {
+        if (holds.stream()
+            .anyMatch(
+                it ->
+                    it.leadership().stopSignal().cause().filter(LockCall::endsLease).isPresent())) {
           release();
         }
       }
@@ -151,11 +154,16 @@ final class LockCall {
               .asStage()
               .thenAccept(
                   cause -> {
-                    if (cause != StopSignal.Cause.HANDOVER) {
+                    if (endsLease(cause)) {
                       last.close();
                     }
                   });
     }
+  }
+
+  /** After a maximum hold, the lease is still renewed. */
+  private static boolean endsLease(StopSignal.Cause cause) {
+    return cause != StopSignal.Cause.HANDOVER;
   }
 
   private String explainTimeout(LockTarget target, TimeoutException timeout) {

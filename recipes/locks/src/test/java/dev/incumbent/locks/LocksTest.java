@@ -284,6 +284,20 @@ class LocksTest extends LockFixture {
   }
 
   @Test
+  void k7_keepsTheFirstKeyWhileItWaitsBeyondTheMaximumHold() throws Exception {
+    Locks limited = Locks.builder(replica, "orders").maxHold(Duration.ofSeconds(1)).build();
+    Holder last = hold(other, 1); // Key 2 is in election 13, and key 1 in election 183.
+    Call<Leadership> both =
+        start(() -> limited.callAll(List.of(1, 2), LONG, it -> limited.call(2, ZERO, own -> own)));
+    Leadership first = coordinator.awaitLeadership(limited.electionOf(2).value());
+    Await.answer(first.stopSignal().asStage());
+
+    last.finish();
+
+    assertThat(both.answer().token()).isEqualTo(first.token());
+  }
+
+  @Test
   void k9_revokingAnyKeyOfACallSetsItsStopSignal() throws Exception {
     Holder holder = hold(orders, 1, 2);
     int first = orders.electionOf(1).equals(holder.lock().election()) ? 2 : 1;
