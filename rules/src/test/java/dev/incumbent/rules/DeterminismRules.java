@@ -44,7 +44,31 @@ final class DeterminismRules {
           // It passes the user's tasks to the user's executor: nothing in core has one.
           "dev.incumbent.election.Leadership");
 
+  /** The decisions of the job scheduler, which the simulation runs. */
+  static final List<String> JOB_DECISIONS =
+      Stream.of(
+              "JobCursor",
+              "JobDispatcher",
+              "JobLoad",
+              "JobPlan",
+              "JobRow",
+              "JobTimeline",
+              "ScheduleChanges",
+              "ScheduleConflict",
+              "ScheduleWriteBack",
+              "SecondaryDelay")
+          .map(name -> "dev.incumbent.jobs." + name)
+          .toList();
+
   private DeterminismRules() {}
+
+  static ArchRule areDeterministic(List<String> types) {
+    return classes()
+        .that(
+            DescribedPredicate.<JavaClass>describe(
+                "are " + types, type -> types.contains(outermost(type).getName())))
+        .should(haveNo("source of nondeterminism", DeterminismRules::faults));
+  }
 
   static ArchRule coreIsDeterministic(Layout layout, List<String> hosts) {
     DescribedPredicate<JavaClass> pure =

@@ -26,6 +26,19 @@ class DeterminismRulesTest {
   }
 
   @Test
+  void theJobSchedulersDecisionsAreDeterministic() {
+    assertThat(DeterminismRules.JOB_DECISIONS).allMatch(Classes.PROJECT::contain);
+    DeterminismRules.areDeterministic(DeterminismRules.JOB_DECISIONS).check(Classes.PROJECT);
+  }
+
+  @Test
+  void detectsTheThreadAroundTheJobSchedulersDecisions() {
+    ArchRule rule = DeterminismRules.areDeterministic(List.of("dev.incumbent.jobs.JobScheduler"));
+
+    assertThat(offenders(rule, Classes.PROJECT)).contains("JobScheduler");
+  }
+
+  @Test
   void everyHostExists() {
     assertThat(DeterminismRules.HOSTS).allMatch(Classes.PROJECT::contain);
   }

@@ -22,21 +22,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: safe for use by any thread.
  */
-final class JobCandidate {
+final class JobCandidate implements JobCampaign {
   /**
    * Rides out a 10 s stall of the coordinator, even if renewals were already late. It applies
    * unless the application chose a TTL, or the job cannot wait that long after a crash.
    */
   private static final Duration TTL = Duration.ofSeconds(20);
-
-  enum Kind {
-    /** For an instant that is seconds away, if the election is vacant. */
-    AHEAD,
-    /** For a run that is due, if the election is vacant. Losing costs no write. */
-    IF_VACANT,
-    /** Waits behind the leader, to replace it. */
-    STANDBY
-  }
 
   private enum Phase {
     WAITING,
@@ -48,10 +39,10 @@ final class JobCandidate {
 
   private final JobRunner runner;
   private final JobLoad load;
+  private final RunSlots slots;
   private final Kind kind;
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
   private final Semaphore changes = new Semaphore(0);
-  private final long startNanos = System.nanoTime();
   private final Candidacy candidacy;
   private final CompletableFuture<?> finished;
   private volatile long dueNanos;
@@ -65,9 +56,16 @@ final class JobCandidate {
    *
    * @param dueNanos when the run is due, by {@link System#nanoTime}
    */
-  JobCandidate(JobRunner runner, JobSettings settings, JobLoad load, Kind kind, long dueNanos) {
+  JobCandidate(
+      JobRunner runner,
+      JobSettings settings,
+      JobLoad load,
+      RunSlots slots,
+      Kind kind,
+      long dueNanos) {
     this.runner = runner;
     this.load = load;
+    this.slots = slots;
     this.kind = kind;
     this.dueNanos = dueNanos;
     CampaignConfig config = kind == Kind.STANDBY ? runner.campaign() : runner.campaignIfVacant();
@@ -104,11 +102,11 @@ final class JobCandidate {
     hasLed = true;
     boolean hasSlot = false;
     try {
-      hasSlot = kind == Kind.STANDBY ? load.tryAcquire() : awaitInstantAndSlot(leadership);
+      hasSlot = kind == Kind.STANDBY ? slots.tryAcquire() : awaitInstantAndSlot(leadership);
       if (hasSlot && phase.compareAndSet(Phase.ELECTED, Phase.RUNNING)) {
         runner.lead(leadership);
         hasSlot = false;
-        load.release();
+        slots.release();
         runner.outlastStandbys(leadership, load.shortRun());
       }
     } catch (SQLException | RuntimeException e) {
@@ -116,7 +114,7 @@ final class JobCandidate {
       ServiceErrors.annotateError(leadership, e);
     } finally {
       if (hasSlot) {
-        load.release();
+        slots.release();
       }
       // After a hand-over the coordinator campaigns again.
       phase.updateAndGet(it -> it == Phase.WITHDRAWN ? it : Phase.WAITING);
@@ -131,26 +129,23 @@ final class JobCandidate {
     while (!mustResign(leadership) && dueNanos - System.nanoTime() > 0) {
       boolean unusedChange = changes.tryAcquire(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
-    return load.acquire(() -> mustResign(leadership));
+    return slots.acquire(() -> mustResign(leadership));
   }
 
   private boolean mustResign(Leadership leadership) {
     return phase.get() == Phase.WITHDRAWN || leadership.stopSignal().cause().isPresent();
   }
 
-  /**
-   * Starts no later than this. A poll's estimate of the database's clock is never early, so the
-   * earliest is the best. Only the polling thread calls it.
-   */
-  void dueBy(long nanos) {
+  @Override
+  public void dueBy(long nanos) {
     if (nanos - dueNanos < 0) {
       dueNanos = nanos;
       changes.release();
     }
   }
 
-  /** Leaves the election, unless this candidate is running the job. Does not block. */
-  void withdraw() {
+  @Override
+  public void withdraw() {
     Phase before = phase.getAndUpdate(it -> it == Phase.RUNNING ? it : Phase.WITHDRAWN);
     if (before == Phase.WAITING || before == Phase.ELECTED) {
       changes.release();
@@ -159,30 +154,29 @@ final class JobCandidate {
     }
   }
 
-  /** Leaves the election now, or when its running attempt has ended. Does not block. */
-  CompletableFuture<?> drain() {
+  @Override
+  public void drain() {
     isDrained = true;
     withdraw();
-    return finished;
   }
 
-  /** Whether it campaigned ahead, and has neither started the run nor ended. */
-  boolean isAhead() {
+  @Override
+  public boolean isAhead() {
     return kind == Kind.AHEAD && (isCampaigning() || isElected());
   }
 
-  /** Whether it still waits for its first grant and claim. */
-  boolean isCampaigning() {
+  @Override
+  public boolean isCampaigning() {
     return !hasLed && phase.get() == Phase.WAITING && !finished.isDone();
   }
 
-  /** Whether it leads, and waits for the instant or for a slot. */
-  boolean isElected() {
+  @Override
+  public boolean isElected() {
     return phase.get() == Phase.ELECTED;
   }
 
-  /** Whether it has ended because another replica had the election. */
-  boolean foundOccupied() {
+  @Override
+  public boolean foundOccupied() {
     return foundOccupied;
   }
 
@@ -191,12 +185,14 @@ final class JobCandidate {
     return runner;
   }
 
-  long dueNanos() {
+  @Override
+  public long dueNanos() {
     return dueNanos;
   }
 
-  long ageNanos() {
-    return System.nanoTime() - startNanos;
+  @Override
+  public boolean isFinished() {
+    return finished.isDone();
   }
 
   /** Completes normally when the campaign is over. */
@@ -204,8 +200,8 @@ final class JobCandidate {
     return finished;
   }
 
-  /** Why the campaign or the bookkeeping failed; never an error of the job's own code. */
-  @Nullable Throwable error() {
+  @Override
+  public @Nullable Throwable error() {
     return error;
   }
 }

@@ -2,14 +2,10 @@ package dev.incumbent.jobs;
 
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
- * How busy a replica and its database are: the slots for runs, and the latency of polls. Every wait
- * that ends in another campaign or poll is a multiple of that latency, so a slow database does not
- * cause more calls per run.
+ * How busy the database is, by the latency of polls. Every wait that ends in another campaign or
+ * poll is a multiple of that latency, so a slow database does not cause more calls per run.
  *
  * <p>Threads: safe for use by any thread. Only the polling thread reports a latency.
  */
@@ -23,16 +19,8 @@ final class JobLoad {
   /** About twice what a run of one statement takes, from its recorded start to its commit. */
   private static final int SHORT_RUN_ROUND_TRIPS = 20;
 
-  private static final int CANCEL_CHECK_MILLIS = 100;
-
-  private final Semaphore slots;
   private final long[] pollNanos = new long[3];
-  private volatile long releasedNanos = System.nanoTime();
   private volatile long latencyNanos;
-
-  JobLoad(int maxConcurrentRuns) {
-    slots = new Semaphore(maxConcurrentRuns, true);
-  }
 
   /** The latency is the fastest of the last three polls, so that one slow poll changes nothing. */
   void polledIn(long nanos) {
@@ -58,33 +46,5 @@ final class JobLoad {
 
   private Duration roundTrips(int count, Duration min) {
     return Duration.ofNanos(Math.max(min.toNanos(), count * latencyNanos));
-  }
-
-  int freeSlots() {
-    return slots.availablePermits();
-  }
-
-  boolean tryAcquire() {
-    return slots.tryAcquire();
-  }
-
-  /** Waits for a slot as long as other runs keep ending, each within {@link #patience}. */
-  boolean acquire(BooleanSupplier cancelled) throws InterruptedException {
-    long startNanos = System.nanoTime();
-    while (!cancelled.getAsBoolean()) {
-      if (slots.tryAcquire(CANCEL_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-        return true;
-      }
-      long now = System.nanoTime();
-      if (Math.min(now - startNanos, now - releasedNanos) > patience().toNanos()) {
-        return false;
-      }
-    }
-    return false;
-  }
-
-  void release() {
-    releasedNanos = System.nanoTime();
-    slots.release();
   }
 }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class JobLoadTest {
-  private final JobLoad load = new JobLoad(1);
+  private final JobLoad load = new JobLoad();
 
   @Test
   void waitsGrowWithTheLatency() {
