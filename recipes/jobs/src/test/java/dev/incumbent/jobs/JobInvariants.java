@@ -231,6 +231,11 @@ final class JobInvariants {
     }
   }
 
+  void campaigns(boolean isDrained, boolean hasEndedLastCampaign) {
+    check(!isDrained, "Drain: a replica campaigned while it was out of service");
+    check(hasEndedLastCampaign, "Campaign: a replica has two for one job");
+  }
+
   void electedAhead(Instant time, Instant due) {
     note(time, "elected ahead until " + due);
     electionsAhead++;

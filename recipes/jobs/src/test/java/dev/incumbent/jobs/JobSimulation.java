@@ -3,8 +3,6 @@ package dev.incumbent.jobs;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.JobInvariants.Coverage;
-import dev.incumbent.jobs.JobPlan.Leader;
-import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobTable.Reading;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,30 +15,28 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Properties;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Three replicas of one job, and sometimes a canary, in virtual time, on one thread. The decisions
- * are {@link JobPlan}'s, and the SQL is {@link JobTable}'s, on H2 in memory. The election, the
- * fence and the threads are models. {@link JobInvariants} judges what happens.
+ * Three replicas of one job, and sometimes one of another version, in virtual time, on one thread.
+ * The decisions are those of {@link JobDispatcher} and {@link JobPlan}, and the SQL is {@link
+ * JobTable}'s, on H2 in memory. The election, the fence and the threads are models. {@link
+ * JobInvariants} judges what happens.
  */
 final class JobSimulation {
   static final String PLAIN_SEEDS = "seeds without clock faults or skips";
 
-  private static final String JOB = "job";
+  static final String JOB = "job";
   private static final String URL = "jdbc:h2:mem:;QUERY_CACHE_SIZE=32";
-  private static final Instant START = Instant.parse("2027-01-01T00:00:30Z");
+  static final Instant START = Instant.parse("2027-01-01T00:00:30Z");
   private static final Instant HEALED = START.plus(Duration.ofHours(3));
   private static final Instant END = HEALED.plus(Duration.ofMinutes(90));
-  private static final Duration TTL = Duration.ofSeconds(15);
   private static final List<String> SCHEDULES =
       List.of("0 */5 * * * *", "0 2/5 * * * *", "30 */3 * * * *", "0 */10 * * * *", "");
 
@@ -51,44 +47,46 @@ final class JobSimulation {
     ANY_TIME
   }
 
-  private interface Action {
+  interface Action {
     void run() throws SQLException;
   }
 
   private record Event(Instant at, long order, Action action) {}
 
-  private final SplittableRandom random;
-  private final Connection connection;
-  private final JobTable table =
+  final SplittableRandom random;
+  final Connection connection;
+  final JobTable table =
       new JobTable(
           SqlDialect.H2, Optional.empty(), Optional.of("CAST(COALESCE(@now, 0) AS BIGINT)"));
   private final Queue<Event> events =
       new PriorityQueue<>(Comparator.comparing(Event::at).thenComparingLong(Event::order));
-  private final JobInvariants invariants = new JobInvariants();
-  private final Replica[] replicas = new Replica[3];
-  private final List<Replica> running = new ArrayList<>();
+  final JobInvariants invariants = new JobInvariants();
+  private final SimulatedReplica[] replicas = new SimulatedReplica[3];
+  private final List<SimulatedReplica> running = new ArrayList<>();
   private final boolean skips;
 
   /** How many of the replicas, from the first slot on, are secondary. */
-  private final int secondaries;
+  final int secondaries;
 
+  final Duration pollInterval;
   private final ClockFaults clockFaults;
-  private final JobDefinition options;
-  private final boolean transactional;
+  final JobDefinition options;
+  final boolean transactional;
   private JobDefinition newest;
   private Map<String, JobRow> rows = Map.of();
-  private Instant time = START;
-  private Duration skew = Duration.ZERO;
+  Instant time = START;
+  Duration skew = Duration.ZERO;
   private long order;
-  private long granted;
-  private long claimed;
-  private Optional<Replica> holder = Optional.empty();
+  long granted;
+  long claimed;
+  Optional<SimulatedReplica> holder = Optional.empty();
 
   private JobSimulation(long seed, Connection connection) {
     this.connection = connection;
     random = new SplittableRandom(seed);
     clockFaults = pick(List.of(ClockFaults.values()));
     transactional = random.nextBoolean();
+    pollInterval = Duration.ofSeconds(pick(List.of(20, 45, 60)));
     skips = random.nextInt(3) > 0;
     options =
         JobDefinition.onRequest(JOB)
@@ -127,7 +125,7 @@ final class JobSimulation {
     table.create(connection);
     invariants.deploying(newest, time);
     for (int i = 0; i < replicas.length; i++) {
-      replicas[i] = new Replica(i, newest);
+      replicas[i] = new SimulatedReplica(this, i, newest);
     }
     after(seconds(120), this::fault);
     after(Duration.between(time, HEALED), this::heal);
@@ -159,15 +157,15 @@ final class JobSimulation {
     injectFault();
   }
 
-  private void injectFault() throws SQLException {
+  void injectFault() throws SQLException {
     if (!isFaulty()) {
       return;
     }
-    Replica replica = holder.orElseGet(() -> pick(List.of(replicas)));
-    switch (random.nextInt(13)) {
-      case 0 -> replica.restart(seconds(60));
+    SimulatedReplica replica = holder.orElseGet(() -> pick(List.of(replicas)));
+    switch (random.nextInt(15)) {
+      case 0 -> restart(replica, seconds(60));
       case 1 -> replica.stall(seconds(400));
-      case 2 -> Stream.of(replicas).forEach(it -> it.restart(seconds(600).plusMinutes(5)));
+      case 2 -> Stream.of(replicas).forEach(it -> restart(it, seconds(600).plusMinutes(5)));
       case 3 -> setPaused(true);
       case 4 -> setPaused(false);
       case 5, 6 -> request();
@@ -175,6 +173,8 @@ final class JobSimulation {
       case 8 -> cancel();
       case 9 -> skipNext();
       case 10 -> resumeWithoutCatchUp();
+      case 11 -> replica.fillSlots(seconds(300));
+      case 12 -> drain(replica);
       default -> stepClock();
     }
   }
@@ -196,7 +196,7 @@ final class JobSimulation {
     }
   }
 
-  private void cancel() throws SQLException {
+  void cancel() throws SQLException {
     if (control().cancel()) {
       invariants.cancelled(time);
     }
@@ -234,7 +234,9 @@ final class JobSimulation {
       return;
     }
     if (random.nextInt(4) == 0) {
-      after(seconds(180), new Replica(replicas.length, version(pick(SCHEDULES)))::stop);
+      after(
+          seconds(180),
+          new SimulatedReplica(this, replicas.length, version(pick(SCHEDULES)))::stop);
       return;
     }
     newest = version(pick(SCHEDULES));
@@ -242,8 +244,36 @@ final class JobSimulation {
     boolean isRolling = random.nextInt(3) == 0;
     for (int i = 0; i < replicas.length; i++) {
       int slot = i;
-      after(isRolling ? seconds(600) : Duration.ZERO, () -> replicas[slot].restart(seconds(10)));
+      after(isRolling ? seconds(600) : Duration.ZERO, () -> restart(replicas[slot], seconds(10)));
     }
+  }
+
+  void restart(SimulatedReplica replica, Duration downtime) {
+    if (replica.stop() && replica.slot < replicas.length) {
+      after(
+          downtime,
+          () -> replicas[replica.slot] = new SimulatedReplica(this, replica.slot, newest));
+    }
+  }
+
+  /** One replica for a while, or all of them for a blue/green deployment that is rolled back. */
+  private void drain(SimulatedReplica one) {
+    if (random.nextBoolean()
+        || (clockFaults == ClockFaults.BETWEEN_DEPLOYMENTS && !skew.isZero())) {
+      one.setDrained(true);
+      after(seconds(300), () -> one.setDrained(false));
+      return;
+    }
+    SimulatedReplica green = new SimulatedReplica(this, replicas.length, version(pick(SCHEDULES)));
+    invariants.deploying(green.plan().job(), time);
+    Duration rollback = seconds(600).plusMinutes(1);
+    for (SimulatedReplica blue : replicas) {
+      after(seconds(30), () -> blue.setDrained(true));
+      after(rollback.plus(seconds(30)), () -> blue.setDrained(false));
+    }
+    after(rollback, () -> invariants.deploying(newest, time));
+    after(rollback.plus(seconds(30)), () -> green.setDrained(true));
+    after(rollback.plus(seconds(300)), green::stop);
   }
 
   private void stepClock() {
@@ -258,14 +288,19 @@ final class JobSimulation {
   }
 
   private boolean isDeploying() {
-    return !invariants.isSettled() || Stream.of(replicas).anyMatch(it -> it.plan.job() != newest);
+    return !invariants.isSettled() || Stream.of(replicas).anyMatch(it -> it.plan().job() != newest);
   }
 
-  private void reportReplicas() {
+  /** A replica's schedule counts for J-4 from its start or join until it has stopped or drained. */
+  void setInService(SimulatedReplica replica, boolean isInService) {
+    if (running.contains(replica) == isInService) {
+      return;
+    }
+    boolean unused = isInService ? running.add(replica) : running.remove(replica);
     invariants.running(
         time,
         running.stream()
-            .map(it -> JobCodec.text(it.plan.job().schedule()))
+            .map(it -> JobCodec.text(it.plan().job().schedule()))
             .collect(Collectors.toSet()));
   }
 
@@ -274,15 +309,20 @@ final class JobSimulation {
     invariants.clockStepped(time, skew);
   }
 
-  private boolean isFaulty() {
+  /** The replicas' monotonic clock. */
+  long nanos() {
+    return Duration.between(START, time).toNanos();
+  }
+
+  boolean isFaulty() {
     return time.isBefore(HEALED);
   }
 
-  private boolean oneIn(int times) {
+  boolean oneIn(int times) {
     return isFaulty() && random.nextInt(times) == 0;
   }
 
-  private Duration seconds(int atMost) {
+  Duration seconds(int atMost) {
     return Duration.ofMillis(1 + random.nextInt(atMost * 1_000));
   }
 
@@ -290,267 +330,20 @@ final class JobSimulation {
     return values.get(random.nextInt(values.size()));
   }
 
-  private void after(Duration delay, Action action) {
+  void after(Duration delay, Action action) {
     events.add(new Event(time.plus(delay), order++, action));
   }
 
   /** Most polls find the table unchanged, and need no query. */
-  private Reading read() throws SQLException {
+  Reading read() throws SQLException {
     if (rows.isEmpty()) {
       rows = table.read(connection, JOB).rows();
     }
     return new Reading(time.plus(skew), rows, Map.of());
   }
 
-  private Connection forWriting() {
+  Connection forWriting() {
     rows = Map.of();
     return connection;
-  }
-
-  /** One process. It follows {@link JobScheduler} and {@link JobRunner}, a round trip at a time. */
-  private final class Replica {
-    private final int slot;
-    private final JobPlan plan;
-    private final ScheduleWriteBack writeBack;
-    private final NavigableSet<Instant> polls = new TreeSet<>();
-    private Optional<JobRow> polled = Optional.empty();
-    private boolean alive = true;
-    private Instant stalledUntil = START;
-    private Instant leaseEnds = Instant.MAX;
-
-    Replica(int slot, JobDefinition job) {
-      this.slot = slot;
-      // As long as the schedules allow, so that polls and faults fall into it.
-      SecondaryDelay delay = new SecondaryDelay(Duration.ofSeconds(30));
-      plan =
-          new JobPlan(job, "replica " + slot, Optional.of(delay).filter(it -> slot < secondaries));
-      writeBack = new ScheduleWriteBack(job);
-      running.add(this);
-      reportReplicas();
-      next(this::deploy);
-    }
-
-    void restart(Duration downtime) {
-      if (alive && slot < replicas.length) {
-        after(downtime, () -> replicas[slot] = new Replica(slot, newest));
-      }
-      stop();
-    }
-
-    void stop() {
-      if (running.remove(this)) {
-        invariants.note(time, "replica " + slot + " crashes");
-        alive = false;
-        leaseEnds = time.plus(TTL);
-        reportReplicas();
-      }
-    }
-
-    void stall(Duration duration) {
-      invariants.note(time, "replica " + slot + " stalls for " + duration);
-      stalledUntil = time.plus(duration);
-      leaseEnds = time.plus(TTL);
-    }
-
-    /** Continues after a round trip, which can be slow, or in which the process can fail. */
-    private void next(Action action) {
-      if (holder.equals(Optional.of(this)) && oneIn(40)) {
-        if (random.nextBoolean()) {
-          restart(seconds(60));
-        } else {
-          stall(seconds(200));
-        }
-      }
-      later(oneIn(20) ? seconds(40) : Duration.ofMillis(random.nextInt(50)), action);
-    }
-
-    private void later(Duration delay, Action action) {
-      after(
-          delay,
-          () -> {
-            if (alive && time.isBefore(stalledUntil)) {
-              later(Duration.between(time, stalledUntil), action);
-            } else if (alive) {
-              action.run();
-            }
-          });
-    }
-
-    private void deploy() throws SQLException {
-      Reading reading = read();
-      JobRow row = reading.rows().get(JOB);
-      if (row == null) {
-        table.insertJob(forWriting(), plan.created(0, reading.now()));
-        invariants.replicaStarted(time, time);
-        next(this::poll);
-        return;
-      }
-      Instant readAt = time;
-      Optional<JobRow> changed = plan.deployed(row, reading.now());
-      next(
-          () -> {
-            boolean done = changed.isEmpty() || table.updateJob(forWriting(), changed.get());
-            if (done) {
-              invariants.replicaStarted(readAt, time);
-            }
-            next(done ? this::poll : this::deploy);
-          });
-    }
-
-    private void poll() throws SQLException {
-      Reading reading = read();
-      JobRow row = reading.rows().get(JOB);
-      invariants.polled(polled.orElse(row), row, reading.now());
-      polled = Optional.of(row);
-      Instant readAt = time;
-      Optional<JobRow> rewound = JobPlan.rewound(row, reading.now());
-      boolean isDue =
-          plan.dueAt(row, reading.now()).filter(it -> !it.isAfter(reading.now())).isPresent();
-      next(
-          () -> {
-            if (rewound.isEmpty() || table.updateJob(forWriting(), rewound.get())) {
-              invariants.noticedClock(readAt);
-            }
-            if (rewound.isEmpty()) {
-              restoreSchedule(row, reading.now(), readAt);
-            }
-            if (isDue) {
-              campaign(readAt);
-            } else {
-              awaitInstant(row, reading.now(), readAt);
-            }
-          });
-    }
-
-    /** Campaigns ahead if the instant comes before the next poll, without reading again. */
-    private void awaitInstant(JobRow row, Instant now, Instant readAt) {
-      Duration gap = seconds(90);
-      Optional<Instant> at = plan.dueAt(row, now).filter(now.plus(gap)::isAfter);
-      if (at.filter(it -> plan.mayLeadAhead(row, it)).isEmpty() || random.nextInt(4) == 0) {
-        later(gap, this::poll);
-        return;
-      }
-      invariants.note(time, "campaigning ahead for " + at.get());
-      Instant due = readAt.plus(Duration.between(now, at.get()));
-      later(until(due.minus(JobPlan.MAX_LEAD)), () -> campaign(due));
-    }
-
-    /** A leader waits until {@code due} by its own clock, whatever the database's does. */
-    private void campaign(Instant due) {
-      if (holder.filter(it -> time.isBefore(it.leaseEnds)).isPresent()) {
-        later(seconds(90), this::poll);
-        return;
-      }
-      holder = Optional.of(this);
-      leaseEnds = Instant.MAX;
-      Leader leader = new Leader("replica " + slot, ++granted);
-      next(() -> claim(leader, due));
-    }
-
-    private Duration until(Instant instant) {
-      return instant.isAfter(time) ? Duration.between(time, instant) : Duration.ZERO;
-    }
-
-    private void restoreSchedule(JobRow row, Instant now, Instant readAt) throws SQLException {
-      boolean hasConflict = read().rows().get(JOB).revision() != row.revision();
-      Optional<JobRow> restored =
-          writeBack.polled(row, now, Duration.between(START, readAt).toNanos());
-      if (!hasConflict && now.equals(readAt)) {
-        invariants.sawDue(JobCodec.text(plan.job().schedule()), readAt);
-      }
-      if (restored.isPresent() && table.updateJob(forWriting(), restored.get())) {
-        invariants.note(time, "replica " + slot + " stores '" + restored.get().schedule() + "'");
-        invariants.decided(readAt, time);
-        writeBack.reset();
-      }
-      polls.add(readAt);
-      Instant earlier = polls.floor(readAt.minusSeconds(10));
-      if (earlier != null && !hasConflict) {
-        invariants.polledAgain(earlier, time);
-      }
-    }
-
-    private void claim(Leader leader, Instant due) {
-      claimed = Math.max(claimed, leader.token());
-      if (due.isAfter(time)) {
-        invariants.electedAhead(time, due);
-        if (oneIn(10)) {
-          // Few of the regular faults would fall into these seconds.
-          after(until(due).dividedBy(2), JobSimulation.this::injectFault);
-        }
-      }
-      later(until(due), () -> next(() -> step(leader)));
-    }
-
-    private void step(Leader leader) throws SQLException {
-      Reading reading = read();
-      JobRow row = reading.rows().get(JOB);
-      Optional<Step> step = plan.step(row, reading.now(), leader);
-      Duration skewAtRead = skew;
-      Instant readAt = time;
-      if (step.isPresent() && oneIn(30)) {
-        cancel();
-      }
-      next(
-          () -> {
-            if (step.isEmpty() || claimed != leader.token()) {
-              resign();
-              return;
-            }
-            connection.setAutoCommit(false);
-            boolean written = table.write(forWriting(), row, step.get(), 3);
-            connection.setAutoCommit(true);
-            if (written) {
-              invariants.decided(readAt, time);
-              plan.secondary()
-                  .ifPresent(it -> invariants.secondaryWrote(it.delay(), plan.job(), step.get()));
-              invariants.checkRetryYield(plan.job(), step.get());
-              invariants.wrote(time, skewAtRead, row, step.get());
-            }
-            if (oneIn(30)) {
-              invariants.note(time, "the reply to the commit is lost");
-              resign();
-            } else if (written && step.get().row().isRunning()) {
-              next(() -> attempt(step.get().row().latest().orElseThrow()));
-            } else {
-              next(() -> step(leader));
-            }
-          });
-    }
-
-    private void attempt(RunRecord run) {
-      invariants.codeRuns(time, run, options.onUnknownOutcome());
-      Duration duration = oneIn(12) ? seconds(600) : seconds(10);
-      later(duration, () -> next(() -> end(run, run.startedAt().plus(duration))));
-    }
-
-    private void end(RunRecord run, Instant now) throws SQLException {
-      RunRecord result =
-          switch (isFaulty() ? random.nextInt(10) : -1) {
-            case 0, 1 -> plan.failed(run, now, "It threw.");
-            case 2 -> plan.timedOut(run, now);
-            case 3 -> plan.interrupted(run, now, "It was stopped.");
-            default -> run.succeeded(now);
-          };
-      // The model of the fence rejects a stale result only until the takeover is in the table. From
-      // then on, the statement itself must reject it.
-      if (claimed != run.token() && read().rows().get(JOB).latest().equals(Optional.of(run))) {
-        resign();
-        return;
-      }
-      boolean written =
-          transactional && result.state() == RunState.SUCCEEDED
-              ? table.complete(forWriting(), run, result)
-              : table.updateRun(forWriting(), run, result);
-      if (written) {
-        invariants.ended(time, result);
-      }
-      resign();
-    }
-
-    private void resign() {
-      holder = holder.filter(it -> it != this);
-      next(this::poll);
-    }
   }
 }

@@ -37,12 +37,6 @@ class JobSimulationTest {
     simulate(only == null ? 1 : only, only == null ? 5 : only);
   }
 
-  /** The clock goes back to before two deployments, and the job runs a later instant meanwhile. */
-  @Test
-  void recordsTheLossOfAReplacedSchedulesInstant() throws SQLException {
-    simulate(422_468_983, 422_468_983);
-  }
-
   @Test
   @Tag("simulation")
   void manySeedsKeepTheRules() throws SQLException {
@@ -179,6 +173,41 @@ class JobSimulationTest {
             "J-6"));
   }
 
+  static Stream<Arguments> dispatchDefects() {
+    return Stream.of(
+        arguments(
+            "a replica joins without deploying its job",
+            "JobDispatcher",
+            "it -> it.mustDeploy = true",
+            "it -> {}",
+            "no schedule that was deployed then has it"),
+        arguments(
+            "a replica that joins campaigns before it has deployed its job",
+            "JobDispatcher",
+            "&& !entry.mustDeploy",
+            "",
+            "no schedule that was deployed then has it"),
+        arguments(
+            "a deployment that has failed is not repeated",
+            "JobDispatcher",
+            "entryOf(job).mustDeploy = true;",
+            "",
+            "no schedule that was deployed then has it"),
+        arguments(
+            "a drained replica stores its schedule again",
+            "JobDispatcher",
+            "if (drained || (",
+            "if ((",
+            "J-4"),
+        arguments("a drained replica campaigns", "JobDispatcher", "&& !drained", "", "Drain"),
+        arguments(
+            "no replica stands by for a run",
+            "JobDispatcher",
+            "campaign(job.entry(), Kind.STANDBY, nowNanos);",
+            "",
+            "J-4|Request"));
+  }
+
   static Stream<Arguments> controlDefects() {
     return Stream.of(
         arguments(
@@ -220,7 +249,13 @@ class JobSimulationTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource({"scheduleDefects", "runDefects", "timingDefects", "controlDefects"})
+  @MethodSource({
+    "scheduleDefects",
+    "runDefects",
+    "timingDefects",
+    "dispatchDefects",
+    "controlDefects"
+  })
   @Tag("simulation")
   void detects(
       String defect, String type, String sound, String broken, String rule, @TempDir Path directory)

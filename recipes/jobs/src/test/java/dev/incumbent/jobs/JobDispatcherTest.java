@@ -1,0 +1,253 @@
+package dev.incumbent.jobs;
+
+import static dev.incumbent.jobs.JobPlanFixture.START;
+import static dev.incumbent.jobs.JobPlanFixture.hour;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.jobs.JobCampaign.Kind;
+import dev.incumbent.jobs.JobDispatcher.Poll;
+import dev.incumbent.jobs.JobDispatcher.Upkeep;
+import dev.incumbent.jobs.JobTable.Reading;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The timing rules, and the limits across jobs, which a simulation of one job does not reach. */
+class JobDispatcherTest implements JobDispatcher.Host {
+  private final JobDispatcher dispatcher =
+      new JobDispatcher(this, new JobLoad(), new Random(1), Duration.ofSeconds(1), 2, 3);
+  private final Map<String, JobRow> rows = new HashMap<>();
+  private final List<Campaign> campaigns = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private Instant now = START;
+
+  @Test
+  void campaignsOneToFourSecondsAheadForNoMoreJobsThanItsLimit() {
+    for (int i = 0; i < 5; i++) {
+      add("job" + i, "@hourly");
+    }
+    pollAt(hour(1).minusMillis(4_500));
+    assertThat(campaigns).isEmpty();
+
+    now = hour(1).minusSeconds(1);
+    dispatcher.advance(false, nanos());
+
+    assertThat(campaigns).extracting(it -> it.kind).containsOnly(Kind.AHEAD).hasSize(3);
+  }
+
+  @Test
+  void campaignsForTheOldestDueRunsThatItHasSlotsFor() {
+    add("newest", "0 50 * * * *");
+    add("oldest", "0 35 * * * *");
+    add("older", "0 40 * * * *");
+
+    pollAt(hour(1));
+
+    assertThat(campaigns).extracting(it -> it.job).containsExactly("oldest", "older");
+  }
+
+  @Test
+  void standsByOnlyForARunThatIsNotShort() {
+    JobPlan plan = add("job", "@hourly").plan();
+    JobPlan.Leader other = new JobPlan.Leader("other", 1);
+    rows.put("job", plan.step(rows.get("job"), hour(1), other).orElseThrow().row());
+
+    assertThat(pollAt(hour(1).plusMillis(10))).hasMillis(90);
+    assertThat(campaigns).isEmpty();
+    pollAt(hour(1).plusMillis(100));
+
+    assertThat(campaigns).extracting(it -> it.kind).containsExactly(Kind.STANDBY);
+  }
+
+  @Test
+  void standsByAfterFindingTheElectionOccupiedThreeTimes() {
+    add("job", "@hourly");
+
+    for (int second = 1; campaigns.size() < 4 && second < 60; second++) {
+      pollAt(hour(1).plusSeconds(second));
+      campaigns.forEach(it -> it.occupied = true);
+    }
+
+    assertThat(campaigns)
+        .extracting(it -> it.kind)
+        .containsExactly(Kind.IF_VACANT, Kind.IF_VACANT, Kind.IF_VACANT, Kind.STANDBY);
+  }
+
+  @Test
+  void anEventShortensTheWaitForAPollOnlyToTheGap() {
+    assertThat(pollAt(START)).hasSeconds(1);
+
+    assertThat(Duration.ofNanos(dispatcher.advance(true, nanos()))).hasMillis(20);
+  }
+
+  @Test
+  void j4_campaignsAfterADrainOnlyOnceTheJobIsDeployedAgain() {
+    Job job = add("job", "@hourly");
+    dispatcher.setDrained(true);
+    assertThat(dispatcher.takeUpkeep(job, nanos())).isEqualTo(Upkeep.NONE);
+    dispatcher.setDrained(false);
+
+    pollAt(hour(1).plusSeconds(1));
+    assertThat(dispatcher.takeUpkeep(job, nanos())).isEqualTo(Upkeep.DEPLOY);
+    dispatcher.deployFailed(job, new SQLException("The disk is full."), nanos());
+    assertThat(dispatcher.takeUpkeep(job, nanos())).as("during the backoff").isEqualTo(Upkeep.NONE);
+    pollAt(hour(1).plusSeconds(2));
+    assertThat(dispatcher.takeUpkeep(job, nanos())).isEqualTo(Upkeep.DEPLOY);
+    assertThat(campaigns).isEmpty();
+
+    pollAt(hour(1).plusSeconds(3));
+    assertThat(campaigns).hasSize(1);
+    assertThat(warnings).singleElement().asString().contains("The disk is full.");
+  }
+
+  @Test
+  void j4_deploysAgainOnlyAfterADrainAlsoOneDuringTheDeployment() {
+    Job job = add("job", "@hourly");
+    for (int i = 0; i < 2; i++) {
+      dispatcher.setDrained(true);
+      dispatcher.setDrained(false);
+      assertThat(dispatcher.takeUpkeep(job, nanos())).isEqualTo(Upkeep.DEPLOY);
+    }
+
+    dispatcher.setDrained(false);
+
+    assertThat(dispatcher.takeUpkeep(job, nanos())).isEqualTo(Upkeep.CHECK);
+  }
+
+  private Job add(String name, String cron) {
+    Job job = new Job(new JobPlan(JobDefinition.of(name, cron, ZoneOffset.UTC)));
+    rows.put(name, job.plan().created(0, now));
+    dispatcher.add(job, nanos());
+    return job;
+  }
+
+  /** Returns how long the host is to sleep. */
+  private Duration pollAt(Instant time) {
+    now = time;
+    Poll poll = new Poll(new Reading(now, rows, Map.of()), nanos());
+    dispatcher.polled(dispatcher.startPoll(nanos()), poll);
+    dispatcher.endPoll(false, nanos());
+    return Duration.ofNanos(dispatcher.advance(false, nanos()));
+  }
+
+  /** Overflows before the first instant, as {@link System#nanoTime} may. */
+  private long nanos() {
+    return Long.MAX_VALUE - 1_000 + Duration.between(START, now).toNanos();
+  }
+
+  @Override
+  public int freeSlots() {
+    return 2;
+  }
+
+  @Override
+  public CoordinatorHealth.State coordinatorState() {
+    return CoordinatorHealth.State.AVAILABLE;
+  }
+
+  @Override
+  public void warn(String message, boolean isRepeated) {
+    warnings.add(message);
+  }
+
+  private final class Job implements JobDispatcher.Job {
+    private final JobPlan plan;
+
+    Job(JobPlan plan) {
+      this.plan = plan;
+    }
+
+    @Override
+    public JobPlan plan() {
+      return plan;
+    }
+
+    @Override
+    public boolean isRetired() {
+      return false;
+    }
+
+    @Override
+    public boolean hasTooManyHungThreads() {
+      return false;
+    }
+
+    @Override
+    public JobCampaign campaign(Kind kind, long dueNanos) {
+      Campaign campaign = new Campaign(plan.job().name(), kind, dueNanos);
+      campaigns.add(campaign);
+      return campaign;
+    }
+
+    @Override
+    public void setObstacle(Optional<String> detail) {}
+  }
+
+  /** Waits for its grant, until the test lets it find the election occupied. */
+  private static final class Campaign implements JobCampaign {
+    final String job;
+    final Kind kind;
+    final long dueNanos;
+    boolean occupied;
+
+    Campaign(String job, Kind kind, long dueNanos) {
+      this.job = job;
+      this.kind = kind;
+      this.dueNanos = dueNanos;
+    }
+
+    @Override
+    public void dueBy(long nanos) {}
+
+    @Override
+    public void withdraw() {}
+
+    @Override
+    public void drain() {}
+
+    @Override
+    public boolean isAhead() {
+      return kind == Kind.AHEAD && !occupied;
+    }
+
+    @Override
+    public boolean isCampaigning() {
+      return !occupied;
+    }
+
+    @Override
+    public boolean isElected() {
+      return false;
+    }
+
+    @Override
+    public boolean foundOccupied() {
+      return occupied;
+    }
+
+    @Override
+    public boolean isFinished() {
+      return occupied;
+    }
+
+    @Override
+    public @Nullable Throwable error() {
+      return null;
+    }
+
+    @Override
+    public long dueNanos() {
+      return dueNanos;
+    }
+  }
+}

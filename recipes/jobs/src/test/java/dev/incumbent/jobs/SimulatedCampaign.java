@@ -1,0 +1,228 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.jobs.JobPlan.Leader;
+import dev.incumbent.jobs.JobPlan.Step;
+import dev.incumbent.jobs.JobTable.Reading;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A model of the election and the fence, and of the threads of {@link JobCandidate} and {@link
+ * JobRunner}, a round trip at a time.
+ */
+final class SimulatedCampaign implements JobCampaign {
+  private enum Phase {
+    WAITING,
+    ELECTED,
+    RUNNING,
+    LEAVING,
+    FINISHED
+  }
+
+  private final JobSimulation world;
+  private final SimulatedReplica replica;
+  private final JobPlan plan;
+  private final Kind kind;
+  private Phase phase = Phase.WAITING;
+  private long token;
+  private long dueNanos;
+  private boolean foundOccupied;
+  private @Nullable Throwable error;
+
+  SimulatedCampaign(JobSimulation world, SimulatedReplica replica, Kind kind, long dueNanos) {
+    this.world = world;
+    this.replica = replica;
+    this.kind = kind;
+    this.dueNanos = dueNanos;
+    plan = replica.plan();
+    replica.next(this::enter);
+  }
+
+  private void enter() {
+    if (phase != Phase.WAITING) {
+      return;
+    }
+    if (world.holder.filter(SimulatedReplica::hasLease).isEmpty()) {
+      world.holder = Optional.of(replica);
+      replica.renewLease();
+      token = ++world.granted;
+      replica.next(this::claim);
+    } else if (kind == Kind.STANDBY) {
+      replica.later(world.seconds(10), this::enter);
+    } else {
+      foundOccupied = true;
+      finish();
+    }
+  }
+
+  private void claim() {
+    world.claimed = Math.max(world.claimed, token);
+    if (phase != Phase.WAITING) {
+      return;
+    }
+    phase = Phase.ELECTED;
+    if (untilDue().toNanos() > 0) {
+      world.invariants.electedAhead(world.time, world.time.plus(untilDue()));
+      if (world.oneIn(10)) {
+        // Few of the regular faults would fall into these seconds.
+        world.after(untilDue().dividedBy(2), world::injectFault);
+      }
+    }
+    replica.later(untilDue(), this::start);
+  }
+
+  /** A leader waits by its own clock, whatever the database's does. */
+  private Duration untilDue() {
+    return Duration.ofNanos(Math.max(0, dueNanos - world.nanos()));
+  }
+
+  private void start() {
+    if (phase == Phase.ELECTED && replica.freeSlots() == 0) {
+      resign();
+    } else if (phase == Phase.ELECTED) {
+      phase = Phase.RUNNING;
+      replica.next(() -> step(new Leader(plan.replica(), token)));
+    }
+  }
+
+  private void step(Leader leader) throws SQLException {
+    Reading reading = world.read();
+    JobRow row = reading.rows().get(JobSimulation.JOB);
+    Optional<Step> step = plan.step(row, reading.now(), leader);
+    Duration skewAtRead = world.skew;
+    Instant readAt = world.time;
+    if (step.isPresent() && world.oneIn(30)) {
+      world.cancel();
+    }
+    replica.next(
+        () -> {
+          if (step.isEmpty() || world.claimed != leader.token()) {
+            resign();
+            return;
+          }
+          world.connection.setAutoCommit(false);
+          boolean written = world.table.write(world.forWriting(), row, step.get(), 3);
+          world.connection.setAutoCommit(true);
+          if (written) {
+            world.invariants.decided(readAt, world.time);
+            plan.secondary()
+                .ifPresent(
+                    it -> world.invariants.secondaryWrote(it.delay(), plan.job(), step.get()));
+            world.invariants.checkRetryYield(plan.job(), step.get());
+            world.invariants.wrote(world.time, skewAtRead, row, step.get());
+          }
+          if (world.oneIn(30)) {
+            world.invariants.note(world.time, "the reply to the commit is lost");
+            error = new SQLException("The connection was lost.");
+            resign();
+          } else if (written && step.get().row().isRunning()) {
+            replica.next(() -> attempt(step.get().row().latest().orElseThrow()));
+          } else {
+            replica.next(() -> step(leader));
+          }
+        });
+  }
+
+  private void attempt(RunRecord run) {
+    world.invariants.codeRuns(world.time, run, world.options.onUnknownOutcome());
+    Duration duration = world.oneIn(12) ? world.seconds(600) : world.seconds(10);
+    replica.later(duration, () -> replica.next(() -> end(run, run.startedAt().plus(duration))));
+  }
+
+  private void end(RunRecord run, Instant now) throws SQLException {
+    RunRecord result =
+        switch (world.isFaulty() ? world.random.nextInt(10) : -1) {
+          case 0, 1 -> plan.failed(run, now, "It threw.");
+          case 2 -> plan.timedOut(run, now);
+          case 3 -> plan.interrupted(run, now, "It was stopped.");
+          default -> run.succeeded(now);
+        };
+    // The model of the fence rejects a stale result only until the takeover is in the world.table.
+    // From
+    // then on, the statement itself must reject it.
+    if (world.claimed != run.token()
+        && world.read().rows().get(JobSimulation.JOB).latest().equals(Optional.of(run))) {
+      resign();
+      return;
+    }
+    boolean written =
+        world.transactional && result.state() == RunState.SUCCEEDED
+            ? world.table.complete(world.forWriting(), run, result)
+            : world.table.updateRun(world.forWriting(), run, result);
+    if (written) {
+      world.invariants.ended(world.time, result);
+    }
+    resign();
+  }
+
+  private void resign() {
+    phase = Phase.LEAVING;
+    replica.next(this::finish);
+  }
+
+  private void finish() {
+    phase = Phase.FINISHED;
+    world.holder = world.holder.filter(it -> it != replica);
+    if (JobDispatcher.wakes(this, world.nanos())) {
+      replica.wake();
+    }
+  }
+
+  @Override
+  public void dueBy(long nanos) {
+    if (nanos < dueNanos) {
+      dueNanos = nanos;
+      replica.later(untilDue(), this::start);
+    }
+  }
+
+  @Override
+  public void withdraw() {
+    if (isCampaigning() || isElected()) {
+      resign();
+    }
+  }
+
+  @Override
+  public void drain() {
+    withdraw();
+  }
+
+  @Override
+  public boolean isAhead() {
+    return kind == Kind.AHEAD && (isCampaigning() || isElected());
+  }
+
+  @Override
+  public boolean isCampaigning() {
+    return phase == Phase.WAITING;
+  }
+
+  @Override
+  public boolean isElected() {
+    return phase == Phase.ELECTED;
+  }
+
+  @Override
+  public boolean isFinished() {
+    return phase == Phase.FINISHED;
+  }
+
+  @Override
+  public boolean foundOccupied() {
+    return foundOccupied;
+  }
+
+  @Override
+  public @Nullable Throwable error() {
+    return error;
+  }
+
+  @Override
+  public long dueNanos() {
+    return dueNanos;
+  }
+}
