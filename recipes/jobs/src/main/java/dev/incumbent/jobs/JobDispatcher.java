@@ -430,7 +430,9 @@ final class JobDispatcher {
       long waitNanos = load.patience().toNanos() * 3 / 2 * Math.min(entry.occupied, MAX_OCCUPIED);
       return now.plusNanos(entry.occupiedNanos + waitNanos - nowNanos);
     }
-    return job.at().plusMillis(jitterMillis + Math.min(busy * BUSY_MILLIS, MAX_BUSY_MILLIS));
+    int delayMillis = jitterMillis + Math.min(busy * BUSY_MILLIS, MAX_BUSY_MILLIS);
+    // After the clock has gone back, a run is due "now" at every poll, and a delay would never end.
+    return job.at().equals(now) ? now : job.at().plusMillis(delayMillis);
   }
 
   private void campaign(Entry entry, Kind kind, long dueNanos) {

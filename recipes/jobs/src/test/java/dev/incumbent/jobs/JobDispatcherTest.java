@@ -57,6 +57,26 @@ class JobDispatcherTest implements JobDispatcher.Host {
   }
 
   @Test
+  void j4_campaignsForWhatWasPlannedWhileTheClockWasAhead() {
+    JobPlan plan = add("retried", "@hourly").plan();
+    add("requested", "@hourly");
+    // An idle poll draws the replica's jitter.
+    pollAt(START);
+    Instant ahead = START.plus(JobPlanFixture.YEAR);
+    JobRow row =
+        plan.step(rows.get("retried"), ahead, new JobPlan.Leader("a", 1)).orElseThrow().row();
+    rows.put("retried", row.withLatest(plan.failed(row.latest().orElseThrow(), ahead, "")));
+    rows.compute(
+        "requested", (name, it) -> JobPlan.requested(it, Optional.empty(), ahead).orElseThrow());
+
+    pollAt(START.plusSeconds(1));
+
+    assertThat(campaigns)
+        .extracting(it -> it.job)
+        .containsExactlyInAnyOrder("retried", "requested");
+  }
+
+  @Test
   void standsByOnlyForARunThatIsNotShort() {
     JobPlan plan = add("job", "@hourly").plan();
     JobPlan.Leader other = new JobPlan.Leader("other", 1);
