@@ -4,9 +4,11 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +58,22 @@ public final class Daemon {
   /** The same, with an unbounded queue. */
   public static ThreadPoolExecutor pool(int size, ThreadFactory threads) {
     return pool(size, Duration.ofSeconds(IDLE_SECONDS), new LinkedBlockingQueue<>(), threads);
+  }
+
+  /**
+   * Returns a pool that runs each task immediately, on an idle thread or else a new one. A thread
+   * ends when it has been idle for {@value #IDLE_SECONDS} s, and inherits no thread-local values.
+   * {@code execute} throws {@link OutOfMemoryError} if it needs a thread and none can be started.
+   */
+  public static ExecutorService cachedPool(String name) {
+    ThreadFactory threads =
+        work -> {
+          Thread thread = new Thread(null, work, name, 0, false);
+          thread.setDaemon(true);
+          return thread;
+        };
+    return new ThreadPoolExecutor(
+        0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }
 
   /**

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
  * One claim or move, seen from the caller. It waits no longer than the time that remained when it
  * started, and terminates the sessions that hold the row if the row is not released soon.
  *
- * <p>Threads: confined to the caller. It never interrupts the threads that it starts, because an
+ * <p>Threads: confined to the caller. It never interrupts the threads that it uses, because an
  * interrupt closes the files of an embedded H2 database.
  */
 final class ChangeRun {

@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -9,9 +10,6 @@ import java.sql.SQLException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -32,15 +30,14 @@ final class FenceDatabase {
   private final FailoverWatch failover;
   private final ClaimSurvey survey;
 
-  /** Each ends with its task, because a fence is never closed and must leave no idle thread. */
-  private final ExecutorService threads =
-      new ThreadPoolExecutor(
-          0, Integer.MAX_VALUE, 0, TimeUnit.SECONDS, new SynchronousQueue<>(), this::thread);
+  /** Frequent claims reuse them. They end by themselves, because a fence is never closed. */
+  private final ExecutorService threads;
 
   private volatile @Nullable ClaimReservation reservation;
 
   FenceDatabase(JdbcFenceConfig config) {
     this.config = config;
+    this.threads = Daemon.cachedPool("incumbent-claim-" + config.name());
     this.dialects = new DialectSource(config.schema());
     this.survey = new ClaimSurvey(config, dialects, threads);
     this.failover = new FailoverWatch(config, dialects, threads);
@@ -138,11 +135,5 @@ final class FenceDatabase {
   private @Nullable ClaimReservation openReservation() {
     ClaimReservation current = reservation;
     return current == null || current.change().isClosed() ? null : current;
-  }
-
-  private Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "incumbent-claim-" + config.name());
-    thread.setDaemon(true);
-    return thread;
   }
 }

@@ -32,8 +32,8 @@ import javax.sql.DataSource;
  * commit late, which is harmless, until a successor claims the fence. Until then, a transaction
  * from a host that has vanished keeps its locks.
  *
- * <p>Threads: thread-safe. {@link #claim} uses one or two background threads and waits at most for
- * the lease that remained when it was called. All other methods block on the database. Fenced
+ * <p>Threads: thread-safe. {@link #claim} uses one or two pooled threads, and waits at most for the
+ * lease that remained when it was called. All other methods block on the database. Fenced
  * transactions run one at a time per scope on H2, and per file on SQLite.
  *
  * <p>Errors: after {@code STALE_TOKEN}, {@code LEADERSHIP_LOST}, {@code REJECTED} or {@code

@@ -11,6 +11,8 @@ import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,28 @@ abstract class ClaimContract {
     assertThat(record.space()).isEqualTo(Scene.SPACE);
     assertThat(record.claimedAt()).isPresent();
     assertThat(counters.of("claims.made")).isEqualTo(1);
+  }
+
+  @Test
+  final void consecutiveClaimsReuseTheirThreadsAndLeaveNoneBehind() throws Exception {
+    Scene scene = Scene.created(database());
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    DataSource recording =
+        new DataSourceAround(database().dataSource()) {
+          @Override
+          Connection changed(Connection connection) {
+            threads.add(Thread.currentThread());
+            return connection;
+          }
+        };
+    JdbcFence fence = JdbcFence.of(recording, scene.scope(), "ledger");
+    for (int token = 1; token <= 30; token++) {
+      fence.claim(Scene.claim(token));
+    }
+
+    // A claim can arrive just before its predecessor's thread is idle, and a slow one needs two.
+    assertThat(threads).hasSizeLessThan(15).doesNotContain(Thread.currentThread());
+    Await.until("the threads have ended", () -> threads.stream().noneMatch(Thread::isAlive));
   }
 
   @Test
