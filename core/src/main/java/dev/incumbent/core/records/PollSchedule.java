@@ -11,15 +11,26 @@ import java.util.OptionalLong;
  * <p>A holder renews every fifth of its TTL, and a store that pushes notifies each renewal. While
  * those notifications arrive, the next poll is a quarter of the TTL away and so never happens. If
  * one is missing, polling returns to the store's own interval until the next notification.
+ *
+ * <p>A store also notifies a client of its own writes. The read for such an echo is postponed, so
+ * that the next write can replace it: a short leadership then costs two writes and no read.
  */
 final class PollSchedule {
   private static final int POLLS_A_LEASE = 4;
+
+  /** For how long after a write the read for its echo may be postponed. */
+  private static final long ECHO_NANOS = 50_000_000;
 
   private final RecordStep step;
   private long wantedStamp;
   private long pollNanos;
   private long intervalNanos;
   private boolean notified;
+  private int expectedEchoes;
+  private long echoEndNanos;
+
+  /** The event number of the last notification whose read is postponed, or 0. */
+  private long echoStamp;
 
   PollSchedule(RecordStep step) {
     this.step = step;
@@ -37,10 +48,43 @@ final class PollSchedule {
     wantedStamp = Math.max(wantedStamp, stamp);
   }
 
-  /** Requests a read, because the store has pushed a change notification. */
-  void notified() {
-    notified = true;
-    want();
+  /** Requests a read of a followed record, because the store has pushed a notification. */
+  void notified(boolean followed) {
+    notified |= followed;
+    if (expectedEchoes > 0) {
+      expectedEchoes--;
+      echoStamp = step.stamp();
+    } else if (followed) {
+      want();
+    }
+  }
+
+  /** Called when a write starts, because its echo can arrive before its reply. */
+  void writing() {
+    expectedEchoes++;
+  }
+
+  /** Called when a write has ended. Unless it succeeded, the record must be read. */
+  void wrote(boolean succeeded) {
+    echoEndNanos = step.nanos() + (succeeded ? ECHO_NANOS : 0);
+    if (!succeeded) {
+      want();
+    }
+  }
+
+  /**
+   * Requests a postponed read when it is due, in case the notification was of another's write.
+   *
+   * @param awaitsChange whether this client waits for such a write, and so postpones nothing
+   */
+  void reviewEchoes(boolean followed, boolean awaitsChange) {
+    if (awaitsChange || echoEndNanos - step.nanos() <= 0) {
+      wantSince(followed ? echoStamp : 0);
+      expectedEchoes = 0;
+      echoStamp = 0;
+    } else if (!followed) {
+      echoStamp = 0;
+    }
   }
 
   /** Schedules the next poll one interval after this read. */
@@ -74,6 +118,9 @@ final class PollSchedule {
   }
 
   OptionalLong nextPollNanos(boolean followed) {
-    return followed ? OptionalLong.of(pollNanos) : OptionalLong.empty();
+    boolean isEchoFirst = echoStamp > 0 && echoEndNanos - pollNanos < 0;
+    return followed
+        ? OptionalLong.of(isEchoFirst ? echoEndNanos : pollNanos)
+        : OptionalLong.empty();
   }
 }

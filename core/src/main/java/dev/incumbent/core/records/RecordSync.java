@@ -146,8 +146,10 @@ final class RecordSync {
 
   /** Handles the store's notification that the record has changed. */
   void notified() {
-    polls.notified();
-    missed.notified(step.nanos());
+    polls.notified(isActive());
+    if (isActive()) {
+      missed.notified(step.nanos());
+    }
   }
 
   /** This process's timers for the record's lease, or fresh ones if it knows a different lease. */
@@ -223,6 +225,8 @@ final class RecordSync {
     if (busy || backsOff || staleReads.isWaiting()) {
       return;
     }
+    polls.reviewEchoes(
+        isActive(), observed || part.filter(it -> !it.reported().queued().isEmpty()).isPresent());
     Optional<KnownRecord> known = knowledge.known();
     boolean admitted = isUrgent() || given == Turn.ANY || calls.window().hasRoom();
     if ((admitted || given == Turn.WRITE) && !mustRead() && known.isPresent() && part.isPresent()) {
@@ -376,6 +380,7 @@ final class RecordSync {
     busy = true;
     Participation participation = part.orElseThrow();
     participation.sent(write);
+    polls.writing();
     calls.set(name, write, knowledge.server(), new WriteCall(participation, write, step.nanos()));
   }
 
@@ -394,6 +399,7 @@ final class RecordSync {
     @Override
     public void wasSet(boolean done) {
       answered(true);
+      polls.wrote(done);
       if (done) {
         writeWorks();
         if (step.capabilities().staleReads()) {
@@ -403,7 +409,6 @@ final class RecordSync {
       } else {
         conflict = OptionalLong.of(write.baseVersion());
         participation.notApplied(write);
-        polls.want();
         knowledge.wasNotWritten();
         boolean leads = participation.binds(knowledge.known());
         staleReads.refuted(leads ? participation.session().ttlMillis() : Long.MAX_VALUE);
@@ -413,7 +418,7 @@ final class RecordSync {
     @Override
     public void failed(Failure failure) {
       answered(false);
-      polls.want();
+      polls.wrote(false);
       if (failure.code().surelyNotApplied()) {
         participation.notApplied(write);
       }

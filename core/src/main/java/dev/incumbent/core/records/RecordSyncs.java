@@ -98,7 +98,6 @@ final class RecordSyncs implements RecordSync.Listener {
   /** Handles the store's notification that a record has changed. */
   void changed(ElectionName name) {
     find(name)
-        .filter(RecordSync::isActive)
         .ifPresent(
             sync -> {
               sync.notified();

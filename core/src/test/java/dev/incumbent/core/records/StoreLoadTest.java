@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an election costs its store: when idle, and when the store rejects calls. */
 final class StoreLoadTest {
@@ -65,6 +67,50 @@ final class StoreLoadTest {
     world.run(TTL_MILLIS / 4);
     holder.release(holder.token(), EndReason.RESIGNED, Optional.empty());
     world.run(60);
+    assertThat(waiter.holds()).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 5})
+  void shortLeadershipsCostTwoWritesEachAndNoRead(long callMillis) {
+    world.saysThatItPushes(1_000);
+    StoreClient client = join("client");
+    client.callsTake(callMillis);
+    long writes = client.writes();
+    long reads = client.wire().reads();
+    for (int i = 0; i < 10; i++) {
+      client.release(client.token(), EndReason.RESIGNED, Optional.empty());
+      world.run(2 * callMillis + 1);
+      client.campaign("client " + i);
+      world.run(2 * callMillis + 1);
+    }
+    assertThat(client.holds()).isPresent();
+    assertThat(client.writes() - writes).isEqualTo(20);
+    assertThat(client.wire().reads() - reads).isZero();
+  }
+
+  @Test
+  void readsSoonIfANotificationWasMistakenForAnEcho() {
+    world.saysThatItPushes(1_000);
+    world.notifies(false);
+    StoreClient holder = join("holder");
+    world.notifies(true);
+    long reads = holder.wire().reads();
+    join("waiter");
+    assertThat(holder.wire().reads() - reads).isZero();
+    world.run(50);
+    assertThat(holder.wire().reads() - reads).isEqualTo(1);
+  }
+
+  @Test
+  void waiterPostponesNoReadThoughItsEchoIsMissing() {
+    world.saysThatItPushes(1_000);
+    StoreClient holder = join("holder");
+    world.notifies(false);
+    StoreClient waiter = join("waiter");
+    world.notifies(true);
+    holder.release(holder.token(), EndReason.RESIGNED, Optional.empty());
+    world.run(15);
     assertThat(waiter.holds()).isPresent();
   }
 
