@@ -33,6 +33,10 @@
       <artifactId>incumbent-shards</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-locks</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
@@ -142,6 +146,7 @@
                 <includes>
                   <include>dev.incumbent:incumbent</include>
                   <include>dev.incumbent:incumbent-shards</include>
+                  <include>dev.incumbent:incumbent-locks</include>
                   <include>dev.incumbent:incumbent-history</include>
                   <include>dev.incumbent:incumbent-simulation</include>
                   <include>dev.incumbent:incumbent-harness</include>

@@ -22,6 +22,7 @@
     <newest.jvm.skip>true</newest.jvm.skip>
     <shedlock.version>6.9.2</shedlock.version>
     <spring.version>6.2.19</spring.version>
+    <spring-integration.version>6.5.10</spring-integration.version>
     <db-scheduler.version>16.1.0</db-scheduler.version>
   </properties>
 
@@ -76,6 +77,12 @@
           <artifactId>netty-transport-native-epoll</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- The lock registry of `bench locks`. -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-jdbc</artifactId>
+      <version>${spring-integration.version}</version>
     </dependency>
     <!-- The schedulers of `bench jobs`. -->
     <dependency>

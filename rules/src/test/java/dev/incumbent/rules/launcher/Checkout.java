@@ -33,6 +33,7 @@ final class Checkout {
           "recipes/incumbent",
           "recipes/jobs",
           "recipes/shards",
+          "recipes/locks",
           "fences/files",
           "coordinators/redis",
           "coordinators/mongodb",

@@ -19,6 +19,8 @@ import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import dev.incumbent.lab.bench.jobs.BurstReport;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsReport;
+import dev.incumbent.lab.bench.locks.LocksBenchmark;
+import dev.incumbent.lab.bench.locks.LocksReport;
 import dev.incumbent.lab.bench.peers.PeerSystems;
 import dev.incumbent.lab.bench.regions.RegionsBenchmark;
 import dev.incumbent.lab.bench.shards.ShardsBenchmark;
@@ -48,11 +50,12 @@ import picocli.CommandLine.Parameters;
       "'bench jobs' runs scheduled jobs under faults beside ShedLock and db-scheduler, on a "
           + "PostgreSQL that it starts.",
       "'bench jobs-burst' measures jobs that are due together, beside db-scheduler.",
+      "'bench locks' measures fenced locks, beside Spring Integration's and Curator's.",
       "'bench regions' measures three distant regions beside etcd. It requires root.",
       "Exits with 1 if a guarantee is violated. Run it on an otherwise idle machine."
     })
 public final class BenchCommand implements Callable<Integer> {
-  private static final int MAX_BURST_RUNS = 50;
+  private static final int MAX_RUNS = 50;
 
   @Parameters(
       paramLabel = "NAME",
@@ -75,7 +78,8 @@ public final class BenchCommand implements Callable<Integer> {
               + "zookeeper-best for only their tuned settings. Requires a source "
               + "checkout. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
               + "default: all. For jobs-burst: db-scheduler (the default), none, or the jar of "
-              + "another version of Incumbent.")
+              + "another version of Incumbent. For locks: jdbc-lock-registry, curator or none; "
+              + "default: both.")
   private List<String> against = List.of();
 
   @Option(names = "--tls", description = "Also measure the built-in cluster with mutual TLS.")
@@ -136,6 +140,9 @@ public final class BenchCommand implements Callable<Integer> {
     if (name.equals(BurstBenchmark.NAME)) {
       return measureBursts();
     }
+    if (name.equals(LocksBenchmark.NAME)) {
+      return measureLocks();
+    }
     Benchmark benchmark = benchmark();
     int runCount = benchmark.requireRuns(runs == null ? benchmark.runs().byDefault() : runs);
     List<ComparedSystem> systems = new ArrayList<>(benchmark.procedure().systems());
@@ -177,11 +184,7 @@ public final class BenchCommand implements Callable<Integer> {
       throw CommandFailedException.badInput(
           "--tls is not for 'bench jobs-burst', which uses a database");
     }
-    int runCount = runs == null ? 1 : runs;
-    if (runCount < 1 || runCount > MAX_BURST_RUNS) {
-      throw CommandFailedException.badInput(
-          "--runs '" + runCount + "' is refused: allowed 1 to " + MAX_BURST_RUNS);
-    }
+    int runCount = requireRuns(1);
     List<Burst> bursts =
         scale.bursts().stream().flatMap(it -> Collections.nCopies(runCount, it).stream()).toList();
     Output output = options.output();
@@ -192,6 +195,35 @@ public final class BenchCommand implements Callable<Integer> {
       Runtime.getRuntime().addShutdownHook(cleanup);
       MachineDescription machine = MachineDescription.now(benchmark.directory());
       BurstReport report = benchmark.run(bursts);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
+      JsonObject json = report.json();
+      json.add("machine", machine.toJson());
+      output.answer(() -> report.text(machine.toString()), () -> json);
+      return report.violations().isEmpty() ? ExitCode.DONE : ExitCode.NO;
+    }
+  }
+
+  private int requireRuns(int byDefault) {
+    int runCount = runs == null ? byDefault : runs;
+    if (runCount < 1 || runCount > MAX_RUNS) {
+      throw CommandFailedException.badInput(
+          "--runs '" + runCount + "' is refused: allowed 1 to " + MAX_RUNS);
+    }
+    return runCount;
+  }
+
+  private int measureLocks() throws InterruptedException {
+    scale.rejectUnrelated(false, false);
+    if (tls) {
+      throw CommandFailedException.badInput("--tls is not for 'bench locks'");
+    }
+    int runCount = requireRuns(LocksBenchmark.DEFAULT_RUNS);
+    Output output = options.output();
+    try (LocksBenchmark benchmark = new LocksBenchmark(against, PeerSystems.jar(), output::note)) {
+      Thread cleanup = new Thread(benchmark::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
+      MachineDescription machine = MachineDescription.now(benchmark.directory());
+      LocksReport report = benchmark.run(runCount);
       Runtime.getRuntime().removeShutdownHook(cleanup);
       JsonObject json = report.json();
       json.add("machine", machine.toJson());

@@ -15,6 +15,7 @@ import dev.incumbent.lab.bench.failover.HandoverBenchmark;
 import dev.incumbent.lab.bench.failover.PauseBenchmark;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
+import dev.incumbent.lab.bench.locks.LocksBenchmark;
 import dev.incumbent.lab.bench.regions.RegionsBenchmark;
 import dev.incumbent.lab.bench.scale.MassAcquireBenchmark;
 import dev.incumbent.lab.bench.scale.MassFailoverBenchmark;
@@ -266,7 +267,11 @@ public final class Benchmarks {
   static List<String> names() {
     return Stream.concat(
             ALL.stream().map(Benchmark::name),
-            Stream.of(JobsBenchmark.NAME, BurstBenchmark.NAME, RegionsBenchmark.NAME))
+            Stream.of(
+                JobsBenchmark.NAME,
+                BurstBenchmark.NAME,
+                LocksBenchmark.NAME,
+                RegionsBenchmark.NAME))
         .toList();
   }
 

@@ -97,6 +97,10 @@ class BenchCommandTest {
           jobs-burst --mariadb --against db-scheduler | allowed none
           shards --mariadb | only for 'bench jobs-burst'
           jobs-burst | db-scheduler is not built
+          locks --runs 0 | allowed 1 to 50
+          locks --against etcd | allowed jdbc-lock-registry, curator or none
+          locks --tls | is not for 'bench locks'
+          locks | jdbc-lock-registry is not built
           regions --duration 30s | expected 1m to 1h
           regions --runs 21 | allowed 1 to 20
           regions --against zookeeper | always runs beside etcd

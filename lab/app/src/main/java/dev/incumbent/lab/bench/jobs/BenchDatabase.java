@@ -156,7 +156,7 @@ public final class BenchDatabase {
   }
 
   /** The first value of a query's result; 0 for NULL. */
-  double number(String database, String query) {
+  public double number(String database, String query) {
     return numbers(database, query).get(0);
   }
 

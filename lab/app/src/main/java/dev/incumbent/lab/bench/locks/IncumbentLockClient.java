@@ -1,0 +1,43 @@
+package dev.incumbent.lab.bench.locks;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.Incumbent;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.lab.harness.BusyClients;
+import dev.incumbent.lab.harness.JobWorkload;
+import dev.incumbent.lab.harness.LockWorkload;
+import dev.incumbent.locks.Locks;
+
+/**
+ * A process of {@code bench locks} with Incumbent at its defaults. Takes the database's URL, and
+ * the cluster's URI unless the elections are in that database.
+ */
+public final class IncumbentLockClient {
+  private IncumbentLockClient() {}
+
+  public static void main(String[] arguments) throws Exception {
+    HikariDataSource pool = new HikariDataSource();
+    pool.setJdbcUrl(arguments[0]);
+    pool.setMaximumPoolSize(JobWorkload.POOL_SIZE);
+    FencedDataSource database = FencedDataSource.of(pool);
+    database.create();
+    try (Incumbent incumbent =
+        arguments.length > 1 ? Incumbent.connect(arguments[1]) : Incumbent.connect(pool)) {
+      Locks fenced = Locks.builder(incumbent, "fenced").fencedBy(database.fence()).build();
+      Locks bare = Locks.builder(incumbent, "bare").build();
+      new LockWorkload(database, (key, updates, body) -> hold(updates ? fenced : bare, key, body))
+          .serve();
+    }
+  }
+
+  private static void hold(Locks locks, int key, BusyClients.Work body) throws Exception {
+    var unused =
+        locks.call(
+            key,
+            LockWorkload.WAIT,
+            lock -> {
+              body.once();
+              return key;
+            });
+  }
+}

@@ -1,0 +1,160 @@
+package dev.incumbent.lab.bench.locks;
+
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.cli.dev.TemporaryDirectory;
+import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
+import dev.incumbent.lab.bench.deployment.SystemServers;
+import dev.incumbent.lab.bench.jobs.BenchDatabase;
+import dev.incumbent.lab.bench.locks.LocksReport.LockResult;
+import dev.incumbent.lab.bench.peers.PeerSystems;
+import dev.incumbent.lab.harness.LockWorkload;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * {@code bench locks}: acquisitions per second on PostgreSQL beside Spring Integration's {@code
+ * JdbcLockRegistry}, and on the built-in cluster beside Curator's {@code InterProcessMutex}. The
+ * two systems of a pair take turns, run by run.
+ */
+public final class LocksBenchmark implements AutoCloseable {
+  public static final String NAME = "locks";
+  public static final int DEFAULT_RUNS = 3;
+
+  private static final String REGISTRY = "jdbc-lock-registry";
+  private static final String CURATOR = "curator";
+  private static final String PEERS = "dev.incumbent.lab.peers.";
+  private static final long RUN_MILLIS = 1_000;
+  private static final int THREADS = 8;
+
+  /**
+   * One test case.
+   *
+   * @param updates whether the body updates a row, under Incumbent's fence. If not, the body is
+   *     empty and the lock has no fence.
+   */
+  record LockCase(boolean updates, int threads, int keys) {
+    String body() {
+      return updates ? "update" : "empty";
+    }
+  }
+
+  private final List<String> against;
+  private final Path peers;
+  private final Consumer<String> progress;
+  private final TemporaryDirectory directory;
+  private final ChildProcesses clientProcesses;
+  private final ChildProcesses serverProcesses;
+  private final List<LockResult> results = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
+
+  /**
+   * @param against the peers, or {@code none}; empty for both
+   * @param peers the jar with their clients
+   * @throws CommandFailedException as bad input, if something is unknown or missing
+   */
+  public LocksBenchmark(List<String> against, Path peers, Consumer<String> progress) {
+    this.against = against.isEmpty() ? List.of(REGISTRY, CURATOR) : against;
+    for (String name : this.against) {
+      if (!List.of(REGISTRY, CURATOR, "none").contains(name)) {
+        throw CommandFailedException.badInput(
+            "--against '%s' is unknown: allowed %s, %s or none".formatted(name, REGISTRY, CURATOR));
+      }
+      if (!name.equals("none") && !Files.isRegularFile(peers)) {
+        throw CommandFailedException.badInput(
+            name
+                + " is not built. Run ./incumbent bench locks in a checkout, or add --against none");
+      }
+    }
+    BenchDatabase.requireInstalled();
+    this.peers = peers;
+    this.progress = progress;
+    this.directory = new TemporaryDirectory("incumbent-bench-locks");
+    this.clientProcesses = new ChildProcesses(directory.path());
+    this.serverProcesses = new ChildProcesses(directory.path());
+  }
+
+  /** The directory with the servers' data and the logs, until this is closed. */
+  public Path directory() {
+    return directory.path();
+  }
+
+  /** Measures each case that many times, after as many runs for warm-up. */
+  public LocksReport run(int runs) throws InterruptedException {
+    BenchDatabase server = new BenchDatabase(serverProcesses, directory().resolve("data"));
+    Path own = Path.of(System.getProperty("java.class.path"));
+    String main = IncumbentLockClient.class.getName();
+    List<LockClientProcess> pair = new ArrayList<>();
+    pair.add(start(server, "incumbent-postgresql", own, main));
+    if (against.contains(REGISTRY)) {
+      pair.add(start(server, REGISTRY, peers, PEERS + "RegistryLockClient"));
+    }
+    compare(pair, cases(true).toList(), runs);
+
+    pair.clear();
+    pair.add(start(server, "incumbent-cluster", own, main, serve(new IncumbentSystem())));
+    if (against.contains(CURATOR)) {
+      String ensemble = serve(PeerSystems.zooKeeper(peers));
+      pair.add(start(server, CURATOR, peers, PEERS + "CuratorLockClient", ensemble));
+    }
+    compare(pair, Stream.concat(cases(false), cases(true)).toList(), runs);
+    return new LocksReport(results, violations);
+  }
+
+  private static Stream<LockCase> cases(boolean updates) {
+    return Stream.of(
+        new LockCase(updates, 1, 1),
+        new LockCase(updates, THREADS, 1),
+        new LockCase(updates, THREADS, LockWorkload.MAX_KEYS));
+  }
+
+  private LockClientProcess start(BenchDatabase server, String name, Path classes, String... call) {
+    return new LockClientProcess(clientProcesses, server, name, classes, List.of(call));
+  }
+
+  private String serve(ComparedSystem system) throws InterruptedException {
+    progress.accept("starting the servers of " + system.name());
+    SystemServers servers = system.servers(serverProcesses, directory());
+    servers.start();
+    return servers.endpoints();
+  }
+
+  private void compare(List<LockClientProcess> pair, List<LockCase> cases, int runs)
+      throws InterruptedException {
+    String names = String.join(" and ", pair.stream().map(LockClientProcess::name).toList());
+    progress.accept("warming up " + names);
+    var unused = measure(pair, cases, runs);
+    progress.accept("measuring " + names);
+    results.addAll(measure(pair, cases, runs));
+    pair.forEach(client -> client.findLostUpdates().ifPresent(violations::add));
+  }
+
+  private static List<LockResult> measure(
+      List<LockClientProcess> pair, List<LockCase> cases, int runs) throws InterruptedException {
+    List<LockResult> measured = new ArrayList<>();
+    for (LockCase test : cases) {
+      pair.forEach(it -> measured.add(new LockResult(it.name(), test, Figure.in("per second"))));
+    }
+    for (int run = 0; run < runs; run++) {
+      for (int i = 0; i < measured.size(); i++) {
+        pair.get(i % pair.size())
+            .measure(measured.get(i).test(), RUN_MILLIS, measured.get(i).rate());
+      }
+    }
+    return measured;
+  }
+
+  /** Stops every process, and deletes their data. Idempotent. */
+  @Override
+  public synchronized void close() {
+    clientProcesses.close();
+    serverProcesses.close();
+    directory.close();
+  }
+}
