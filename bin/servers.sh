@@ -70,12 +70,16 @@ need_node() {
     from_conda INCUMBENT_TEST_NODE node nodejs=22
 }
 
+need_postgres() {
+  has_program initdb || from_debian '/usr/lib/postgresql/*/bin/initdb' postgresql
+}
+
 # need_servers SUITE…
 need_servers() {
   for needing; do
     case $needing in
       postgresql | spring)
-        has_program initdb || from_debian '/usr/lib/postgresql/*/bin/initdb' postgresql
+        need_postgres
         from_debian pgbouncer pgbouncer
         ;;
       mariadb)
@@ -94,7 +98,9 @@ need_servers() {
         from_debian etcdctl etcd-client
         ;;
       consul) from_conda INCUMBENT_TEST_CONSUL consul consul ;;
+      cluster) need_postgres ;;
       redis)
+        need_postgres
         from_debian redis-server redis-server
         from_debian openssl openssl
         from_conda INCUMBENT_TEST_VALKEY valkey-server valkey-server

@@ -13,7 +13,7 @@
   <artifactId>incumbent-coordinators-test</artifactId>
 
   <name>Incumbent over real servers</name>
-  <description>Tests of the runnable jar against a real server of each coordinator</description>
+  <description>Tests of the runnable jar and of locks against real servers</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -59,6 +59,24 @@
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
+
+    <!-- The processes that increment counters under locks. -->
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-locks</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-fence-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
       <scope>test</scope>
     </dependency>
 

@@ -1,7 +1,13 @@
 package dev.incumbent.coordinators.run;
 
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.NodeReport;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.session.NodeView;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,7 +15,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** A cluster of our own; to restart it is to restart one of its servers. */
-final class ThreeServers implements StoreServer {
+public final class ThreeServers implements StoreServer {
   private static final int SERVERS = 3;
 
   private final Path folder;
@@ -25,7 +31,7 @@ final class ThreeServers implements StoreServer {
     }
   }
 
-  static ThreeServers begin(Path folder) throws IOException {
+  public static ThreeServers begin(Path folder) throws IOException {
     ThreeServers servers = new ThreeServers(folder);
     servers.start();
     return servers;
@@ -73,6 +79,23 @@ final class ThreeServers implements StoreServer {
     processes.get(0).onExit().join();
     processes.set(0, launch(0));
     awaitReady(0);
+  }
+
+  /** Sends SIGKILL to the Raft leader. */
+  public void killLeader() {
+    try (Coordinator client = Coordinators.connect(url(), ClientConfig.of("test"))) {
+      Await.until(
+          "the Raft leader is killed", () -> client.nodes().stream().anyMatch(this::killIfLeader));
+    }
+  }
+
+  private boolean killIfLeader(NodeReport node) {
+    if (node.view().filter(it -> it.role() == NodeView.Role.LEADER).isEmpty()) {
+      return false;
+    }
+    int server = List.of(addresses().split(",")).indexOf(node.address());
+    processes.get(server).destroyForcibly().onExit().join();
+    return true;
   }
 
   private Process launch(int server) throws IOException {
