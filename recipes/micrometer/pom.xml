@@ -24,6 +24,10 @@
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-locks</artifactId>
+    </dependency>
     <!-- The application's own version: whatever registry it has brings it. -->
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -61,6 +61,10 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-locks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-micrometer</artifactId>
     </dependency>
     <!-- The application has Spring Boot, in its own version. -->

@@ -5,11 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Names;
+import dev.incumbent.election.WorkProblem;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -104,6 +109,24 @@ public final class LockNames {
     return name.matches() && Integer.parseInt(name.group(2)) < STRIPES
         ? Optional.of(new Stripe(name.group(1), Integer.parseInt(name.group(2))))
         : Optional.empty();
+  }
+
+  /** Returns the name under which monitoring shows all elections of a group. */
+  public static String entryName(String group) {
+    return prefix(group) + "*";
+  }
+
+  /** Keeps one problem of each kind for a group, under its {@link #entryName}. */
+  public static List<WorkProblem> fold(List<WorkProblem> problems) {
+    Set<String> seen = new TreeSet<>();
+    List<WorkProblem> folded = new ArrayList<>();
+    for (WorkProblem it : problems) {
+      Optional<String> entry = parse(it.name()).map(stripe -> entryName(stripe.group()));
+      if (entry.isEmpty() || seen.add(it.kind() + " " + entry.get())) {
+        folded.add(new WorkProblem(it.kind(), entry.orElse(it.name()), it.cause()));
+      }
+    }
+    return folded;
   }
 
   /** Returns the {@link #MARK} with the first 200 bytes of a key in hexadecimal, for operators. */

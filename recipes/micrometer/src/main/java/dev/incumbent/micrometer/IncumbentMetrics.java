@@ -11,6 +11,7 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.GrantId;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -103,7 +104,7 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
   }
 
   private List<String> namesWith(WorkProblem.Kind kind) {
-    return incumbent.coordinator().problems().stream()
+    return LockNames.fold(incumbent.coordinator().problems()).stream()
         .filter(it -> it.kind() == kind)
         .map(WorkProblem::name)
         .toList();

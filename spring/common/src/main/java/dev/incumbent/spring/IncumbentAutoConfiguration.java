@@ -76,9 +76,14 @@ public class IncumbentAutoConfiguration {
   @ConditionalOnClass(Endpoint.class)
   static class CampaignActuator {
     @Bean
-    IncumbentEndpoint incumbentEndpoint(CampaignSwitch campaign) {
-      return new IncumbentEndpoint(campaign);
+    IncumbentEndpoint incumbentEndpoint(CampaignSwitch campaign, LockCounts locks) {
+      return new IncumbentEndpoint(campaign, locks);
     }
+  }
+
+  @Bean
+  static LockCounts incumbentLockCounts() {
+    return new LockCounts();
   }
 
   @Bean
@@ -241,8 +246,9 @@ public class IncumbentAutoConfiguration {
       Incumbent incumbent,
       LeaderElections elections,
       CampaignSwitch campaign,
-      IncumbentProperties properties) {
-    return new ReplicaStatus(incumbent, elections, campaign, properties);
+      IncumbentProperties properties,
+      LockCounts locks) {
+    return new ReplicaStatus(incumbent, elections, campaign, properties, locks);
   }
 
   /** Also for a {@link LeadOptions} bean that the application declares itself. */

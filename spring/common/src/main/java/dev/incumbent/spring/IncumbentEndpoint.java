@@ -16,16 +16,21 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 @Endpoint(id = "incumbent", defaultAccess = Access.READ_ONLY)
 class IncumbentEndpoint {
   private final CampaignSwitch campaignSwitch;
+  private final LockCounts locks;
 
-  IncumbentEndpoint(CampaignSwitch campaignSwitch) {
+  IncumbentEndpoint(CampaignSwitch campaignSwitch, LockCounts locks) {
+    this.locks = locks;
     this.campaignSwitch = campaignSwitch;
   }
 
-  /** The setting, and whether work is still draining. */
+  /** The setting, whether work is still draining, and the use of locks. */
   @ReadOperation
   public Map<String, Object> status() {
     String state = campaignSwitch.state();
-    return Map.of("campaign", state.equals("on"), "state", state);
+    Map<String, Object> status =
+        new HashMap<>(Map.of("campaign", state.equals("on"), "state", state));
+    locks.addTo(status);
+    return status;
   }
 
   /** Switches without waiting. A failure has its reason in the body, where Spring Boot has none. */

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.micrometer.IncumbentMetrics;
+import dev.incumbent.micrometer.LockMetrics;
 import dev.incumbent.micrometer.RefusedWrites;
 import dev.incumbent.spi.Counters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -19,6 +20,12 @@ public class IncumbentMetricsAutoConfiguration {
   @Bean
   IncumbentMetrics incumbentMetrics(Incumbent incumbent) {
     return new IncumbentMetrics(incumbent);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  static LockMetrics incumbentLockMetrics() {
+    return new LockMetrics();
   }
 
   /** Static and without dependencies, because the fence is created early, with the data source. */

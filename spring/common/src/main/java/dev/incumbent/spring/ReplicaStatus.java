@@ -8,6 +8,7 @@ import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.LockNames;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,12 +35,15 @@ public final class ReplicaStatus {
   private final LeaderElections elections;
   private final CampaignSwitch campaign;
   private final IncumbentProperties properties;
+  private final LockCounts locks;
 
   ReplicaStatus(
       Incumbent incumbent,
       LeaderElections elections,
       CampaignSwitch campaign,
-      IncumbentProperties properties) {
+      IncumbentProperties properties,
+      LockCounts locks) {
+    this.locks = locks;
     this.campaign = campaign;
     this.properties = properties;
     this.incumbent = incumbent;
@@ -80,7 +84,7 @@ public final class ReplicaStatus {
    * Returns the health details: this replica's role in each election ({@code leading}, {@code
    * standby}, {@code cut off}, {@code denied} or {@code not campaigning}), each leader that is
    * known, the reason if this replica cannot lead, whether its campaign is {@code draining} or
-   * {@code off}, and its {@link WorkProblem}s.
+   * {@code off}, its use of locks, and its {@link WorkProblem}s.
    */
   public Map<String, Object> details() {
     CoordinatorHealth health = incumbent.coordinator().health();
@@ -104,7 +108,8 @@ public final class ReplicaStatus {
         .filter(it -> !it.equals("on"))
         .ifPresent(it -> details.put("campaign", it));
     details.put("elections", roles);
-    List<WorkProblem> problems = incumbent.coordinator().problems();
+    locks.addTo(details);
+    List<WorkProblem> problems = LockNames.fold(incumbent.coordinator().problems());
     if (!problems.isEmpty()) {
       details.put("problems", problems.stream().map(ReplicaStatus::fields).toList());
     }

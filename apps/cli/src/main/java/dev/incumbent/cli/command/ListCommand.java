@@ -7,17 +7,22 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.monitor.format.HealthOutput;
+import dev.incumbent.monitor.format.LockOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.output.Output;
-import java.util.Iterator;
+import java.time.Instant;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code list}: prints one line per election. */
+/** {@code list}: prints one line per election or lock group. */
 @Command(name = "list", description = "Lists elections by name, one per line.")
 public final class ListCommand implements Runnable {
   @Option(
@@ -46,17 +51,29 @@ public final class ListCommand implements Runnable {
     Freshness freshness = stale ? Freshness.STALE : Freshness.LINEARIZABLE;
     try (Coordinator coordinator = options.connect()) {
       List<Read<Elections.Page>> pages = ElectionMonitor.readAll(coordinator, prefix, freshness);
-      Iterator<ElectionHealth> judged =
-          database
-              .judge(pages.stream().flatMap(it -> it.value().elections().stream()).toList())
-              .iterator();
+      IdentityHashMap<Elections.Listed, Read<?>> reads = new IdentityHashMap<>();
       for (Read<Elections.Page> read : pages) {
         StaleReadNotice.note(output, read);
-        for (int i = 0; i < read.value().elections().size(); i++) {
-          ElectionHealth it = judged.next();
+        read.value().elections().forEach(it -> reads.put(it, read));
+      }
+      List<ElectionHealth> judged =
+          database.judge(pages.stream().flatMap(it -> it.value().elections().stream()).toList());
+      for (List<ElectionHealth> entry : LockEntry.fold(judged, this::entryName)) {
+        ElectionHealth it = entry.get(0);
+        Read<?> read = Objects.requireNonNull(reads.get(it.listed()));
+        if (entryName(it).equals(it.name())) {
           output.answer(() -> HealthOutput.line(it), () -> HealthOutput.json(it, read));
+        } else {
+          LockEntry group = LockEntry.of(entry, Instant.now()).orElseThrow();
+          output.answer(() -> LockOutput.line(group), () -> LockOutput.json(group, read));
         }
       }
     }
+  }
+
+  /** A prefix inside a lock group asks for its elections one by one. */
+  private String entryName(ElectionHealth it) {
+    boolean isInside = it.lockGroup().map(LockNames::prefix).filter(prefix::startsWith).isPresent();
+    return isInside ? it.name() : it.entryName();
   }
 }

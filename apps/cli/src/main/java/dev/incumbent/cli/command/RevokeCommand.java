@@ -9,6 +9,7 @@ import dev.incumbent.fencing.FencingToken;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,6 +33,8 @@ public final class RevokeCommand implements Runnable {
       description = "The leadership's token.")
   private String token = "";
 
+  @Mixin private final KeyOption key = new KeyOption();
+
   private final GlobalOptions options;
 
   public RevokeCommand(GlobalOptions options) {
@@ -40,7 +43,7 @@ public final class RevokeCommand implements Runnable {
 
   @Override
   public void run() {
-    ElectionName name = new ElectionName(election);
+    ElectionName name = key.resolve(election);
     FencingToken revoked = WriterOptions.token(token);
     try (Coordinator coordinator = options.connectWithoutBound();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
@@ -50,15 +53,15 @@ public final class RevokeCommand implements Runnable {
         throw CommandFailures.outcomeUnknown(
             "the revocation of token " + token, timeout.orElse(Duration.ZERO));
       }
-      options.output().answer(() -> "token " + token + " is revoked", () -> object(revoked));
+      options.output().answer(() -> "token " + token + " is revoked", () -> object(name, revoked));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private JsonObject object(FencingToken revoked) {
+  private static JsonObject object(ElectionName name, FencingToken revoked) {
     JsonObject object = new JsonObject();
-    object.addProperty("election", election);
+    object.addProperty("election", name.value());
     object.addProperty("endedToken", revoked.value());
     return object;
   }

@@ -9,15 +9,21 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Names;
 import dev.incumbent.election.Read;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.monitor.format.HealthOutput;
+import dev.incumbent.monitor.format.LockOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.monitor.health.ShardName;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.output.Output;
 import dev.incumbent.spi.Coordinators;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +37,7 @@ import picocli.CommandLine.Parameters;
     name = "show",
     description = "Shows an election's holder, token, lease, queue and history.")
 public final class ShowCommand implements Runnable {
-  @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
+  @Parameters(index = "0", paramLabel = "ELECTION", description = "The election, or a lock group.")
   private String election = "";
 
   @Option(
@@ -39,6 +45,7 @@ public final class ShowCommand implements Runnable {
       description = "Read from any reachable node. The result may be out of date.")
   private boolean stale;
 
+  @Mixin private final KeyOption key = new KeyOption();
   @Mixin private final JobDatabase database;
 
   private final GlobalOptions options;
@@ -50,17 +57,26 @@ public final class ShowCommand implements Runnable {
 
   @Override
   public void run() {
-    ElectionName name = new ElectionName(election);
+    ElectionName name = key.resolve(election);
     Output output = options.output();
     Freshness freshness = stale ? Freshness.STALE : Freshness.LINEARIZABLE;
     try (Coordinator coordinator = options.connect()) {
       Read<Optional<Elections.Listed>> read =
           Waiting.on(coordinator.elections().find(name, freshness));
       StaleReadNotice.note(output, read);
+      if (read.value().isEmpty() && key.key().isEmpty() && showGroup(coordinator, freshness)) {
+        return;
+      }
+      key.key()
+          .ifPresent(
+              it ->
+                  output.aside(
+                      "key '%s' shares election '%s' with other keys"
+                          .formatted(HealthOutput.printable(it), name)));
       List<Elections.Listed> known = new ArrayList<>();
       known.add(read.value().orElseThrow(() -> notFound(name)));
       // Only the members know whether the group still has this shard.
-      ShardName.parse(election).filter(it -> !it.isSlot()).stream()
+      ShardName.parse(name.value()).filter(it -> !it.isSlot()).stream()
           .flatMap(it -> ElectionMonitor.readAll(coordinator, it.slotPrefix(), freshness).stream())
           .forEach(page -> known.addAll(page.value().elections()));
       ElectionHealth it = database.judge(known).get(0);
@@ -75,6 +91,29 @@ public final class ShowCommand implements Runnable {
                 + " uses fast failover on PostgreSQL, MySQL or MariaDB");
       }
     }
+  }
+
+  /** Returns false if there is no lock group of that name. */
+  private boolean showGroup(Coordinator coordinator, Freshness freshness) {
+    String prefix =
+        LockNames.prefix(new ElectionName(KeyOption.group(election)).composed().value());
+    if (prefix.getBytes(StandardCharsets.UTF_8).length > Names.MAX_BYTES) {
+      return false;
+    }
+    List<Read<Elections.Page>> pages = ElectionMonitor.readAll(coordinator, prefix, freshness);
+    List<ElectionHealth> stripes =
+        database
+            .judge(pages.stream().flatMap(it -> it.value().elections().stream()).toList())
+            .stream()
+            .filter(it -> it.entryName().equals(prefix + "*"))
+            .toList();
+    Optional<LockEntry> group = LockEntry.of(stripes, Instant.now());
+    group.ifPresent(
+        it ->
+            options
+                .output()
+                .answer(() -> LockOutput.full(it), () -> LockOutput.json(it, pages.get(0))));
+    return group.isPresent();
   }
 
   /** While another library's elector holds the lock there is no record to show. */

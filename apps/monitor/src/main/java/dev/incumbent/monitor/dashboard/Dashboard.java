@@ -49,6 +49,7 @@ public final class Dashboard implements AutoCloseable {
           "election.js",
           "jobs.js",
           "shards.js",
+          "locks.js",
           "nodes.js");
 
   /**
@@ -176,7 +177,8 @@ public final class Dashboard implements AutoCloseable {
               HealthReport.of(read.map(TimedRead::values).orElse(List.of()), at, overview.read())
                   .judgeExpected(settings.prefix()),
               it -> new ElectionConcerns(it, source, at).concerns(),
-              reports.map(TimedRead::values).orElse(List.of()));
+              reports.map(TimedRead::values).orElse(List.of()),
+              at);
       status.add("jobs", jobViews.status(overview));
       status.addProperty("readAtMillis", read.map(it -> it.at().toEpochMilli()).orElse(null));
       status.addProperty("ageMillis", read.map(TimedRead::ageMillis).orElse(null));

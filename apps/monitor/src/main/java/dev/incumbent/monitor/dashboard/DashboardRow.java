@@ -3,6 +3,7 @@ package dev.incumbent.monitor.dashboard;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionHealth.Kind;
 import dev.incumbent.monitor.health.ElectionHealth.Problem;
+import dev.incumbent.monitor.health.ShardName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,7 +14,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One row of the list: an election, or a shard group with all of its shards and member slots.
+ * One row of the list: an election, a lock group, or a shard group with its shards and member
+ * slots.
  *
  * @param concerns the most urgent first; a group has one for each cause
  */
@@ -27,8 +29,10 @@ record DashboardRow(
     Map<String, List<ElectionHealth>> groups = new HashMap<>();
     for (ElectionHealth it : elections) {
       it.shard()
+          .map(ShardName::group)
+          .or(() -> it.lockGroup().map(any -> it.entryName()))
           .ifPresentOrElse(
-              shard -> groups.computeIfAbsent(shard.group(), name -> new ArrayList<>()).add(it),
+              group -> groups.computeIfAbsent(group, name -> new ArrayList<>()).add(it),
               () -> rows.add(new DashboardRow(it.name(), false, List.of(it), explain.apply(it))));
     }
     groups.forEach(
@@ -43,7 +47,8 @@ record DashboardRow(
   }
 
   Kind kind() {
-    return isGroup ? Kind.SHARD : elections.get(0).kind();
+    Kind first = elections.get(0).kind();
+    return isGroup && first != Kind.STRIPE ? Kind.SHARD : first;
   }
 
   /** The shards by number, without vacant ones that the group has retired. */

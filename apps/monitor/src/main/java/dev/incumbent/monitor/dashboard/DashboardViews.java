@@ -8,9 +8,11 @@ import dev.incumbent.election.Read;
 import dev.incumbent.monitor.dashboard.Concern.Remedy;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.format.Json;
+import dev.incumbent.monitor.format.LockOutput;
 import dev.incumbent.monitor.health.ClusterSummary;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionHealth.Kind;
+import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.output.Output;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,8 +42,8 @@ final class DashboardViews {
           "attention", it -> !it.concerns().isEmpty(),
           "services", it -> it.kind() == Kind.SERVICE,
           "jobs", it -> it.kind() == Kind.JOB,
-          "shards", DashboardRow::isGroup,
-          "locks", it -> it.kind() == Kind.LOCK);
+          "shards", it -> it.kind() == Kind.SHARD,
+          "locks", it -> it.kind() == Kind.LOCK || it.kind() == Kind.STRIPE);
 
   private record Affected(DashboardRow row, Concern concern) {}
 
@@ -51,11 +53,14 @@ final class DashboardViews {
   private final List<List<Affected>> causes;
   private final List<NodeReport> nodes;
   private final List<Concern> nodeConcerns;
+  private final Instant at;
 
   DashboardViews(
       List<ElectionHealth> elections,
       Function<ElectionHealth, List<Concern>> explain,
-      List<NodeReport> nodes) {
+      List<NodeReport> nodes,
+      Instant at) {
+    this.at = at;
     this.elections = elections;
     this.explain = explain;
     this.rows = DashboardRow.of(elections, explain);
@@ -70,9 +75,16 @@ final class DashboardViews {
   JsonObject counts() {
     JsonObject counts = new JsonObject();
     FILTERS.forEach((name, it) -> counts.addProperty(name, rows.stream().filter(it).count()));
-    counts.addProperty("elections", elections.size());
-    counts.addProperty("led", elections.stream().filter(it -> it.leader().isPresent()).count());
-    counts.addProperty("idle", elections.stream().filter(ElectionHealth::isIdle).count());
+    List<List<ElectionHealth>> entries = LockEntry.fold(elections, ElectionHealth::entryName);
+    counts.addProperty("elections", entries.size());
+    counts.addProperty(
+        "led",
+        entries.stream()
+            .filter(all -> all.stream().anyMatch(it -> it.leader().isPresent()))
+            .count());
+    counts.addProperty(
+        "idle",
+        entries.stream().filter(all -> all.stream().allMatch(ElectionHealth::isIdle)).count());
     counts.addProperty(
         "unknownJobs", elections.stream().filter(ElectionHealth::hasUnknownRuns).count());
     counts.addProperty("concerns", nodeConcerns.size() + causes.size());
@@ -119,7 +131,7 @@ final class DashboardViews {
   }
 
   JsonObject elections(Map<String, String> query) {
-    return page(query, query.getOrDefault("show", "all"), DashboardViews::row);
+    return page(query, query.getOrDefault("show", "all"), this::row);
   }
 
   /**
@@ -161,7 +173,7 @@ final class DashboardViews {
 
   private static boolean contains(DashboardRow row, String text) {
     return row.elections().stream()
-        .flatMap(it -> Stream.concat(Stream.of(it.name()), leader(it).stream()))
+        .flatMap(it -> Stream.concat(Stream.of(row.name(), it.name()), leader(it).stream()))
         .anyMatch(it -> it.toLowerCase(Locale.ROOT).contains(text));
   }
 
@@ -169,10 +181,15 @@ final class DashboardViews {
     return election.leader().map(it -> it.candidate().value());
   }
 
-  private static JsonObject row(DashboardRow from) {
+  private JsonObject row(DashboardRow from) {
     JsonObject row = new JsonObject();
     row.addProperty("name", from.name());
     row.add("concerns", concerns(from.concerns()));
+    LockEntry.of(from.elections(), at).ifPresent(it -> row.add("locks", LockOutput.usage(it)));
+    if (from.isGroup() && from.kind() == Kind.STRIPE) {
+      row.addProperty("kind", LockEntry.GROUP_KIND);
+      return row;
+    }
     if (from.isGroup()) {
       JsonObject owners = new JsonObject();
       List<ElectionHealth> shards = from.shards();
@@ -222,13 +239,18 @@ final class DashboardViews {
     return detail;
   }
 
-  /** An empty object if there is no such shard group. */
+  /** An empty object if there is no such group. */
   JsonObject group(String name) {
     JsonObject view = new JsonObject();
     for (DashboardRow it : rows) {
       if (it.isGroup() && it.name().equals(name)) {
         view.add("row", row(it));
         view.add("shards", array(it.shards().stream().map(DashboardViews::shard)));
+        it.elections()
+            .get(0)
+            .lockGroup()
+            .map(group -> Remedy.of("", "show", group, "--key <key>").command())
+            .ifPresent(command -> view.addProperty("findKey", command));
       }
     }
     return view;

@@ -4,6 +4,7 @@ import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.monitor.health.RecentError;
 import dev.incumbent.monitor.health.ShardName;
 import dev.incumbent.monitor.health.TimedRead;
@@ -17,6 +18,7 @@ import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.periodic.PeriodicRun;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -78,21 +80,47 @@ public final class ElectionMetrics {
         "incumbent_exporter_job_table_up",
         "0 if the job table cannot be read, or if there are jobs whose table was not named.",
         jobs.problem().isPresent() || isMissing ? 0 : 1);
-    for (ElectionHealth it : elections) {
-      ElectionMetrics metrics = new ElectionMetrics(text, it.name());
-      metrics.addJudgement(it);
-      RecentError.of(it, at)
-          .filter(any -> !it.problems().isEmpty())
-          .ifPresent(error -> metrics.addError(it, error));
-      metrics.addElection(it);
-      metrics.addJob(it);
+    for (List<ElectionHealth> entry : LockEntry.fold(elections, ElectionHealth::entryName)) {
+      new ElectionMetrics(text, entry.get(0).entryName()).add(entry, at);
     }
     return text;
   }
 
-  private void addJudgement(ElectionHealth it) {
-    String kind = Output.word(it.kind());
-    String group = it.shard().map(ShardName::group).orElse("");
+  /** Adds one election, or a lock group as if it were one. */
+  private void add(List<ElectionHealth> entry, Instant at) {
+    ElectionHealth first = entry.get(0);
+    Optional<LockEntry> lock = LockEntry.of(entry, at);
+    String group = first.shard().map(ShardName::group).or(first::lockGroup).orElse("");
+    if (first.lockGroup().isPresent()) {
+      addJudgement(LockEntry.GROUP_KIND, group, lock.orElseThrow().problems());
+    } else {
+      addJudgement(Output.word(first.kind()), group, first.problems());
+      addElection(first);
+      addJob(first);
+    }
+    entry.stream()
+        .filter(it -> !it.problems().isEmpty())
+        .flatMap(it -> RecentError.of(it, at).stream())
+        .max(Comparator.comparing(RecentError::at))
+        .ifPresent(error -> addError(group, error));
+    lock.ifPresent(this::addLock);
+  }
+
+  private void addLock(LockEntry it) {
+    gauge("lock_holders", "Elections of the lock that have a live holder.", it.held().size());
+    gauge("lock_waiters", "Candidates that are waiting for the lock.", it.waiting());
+    gauge("lock_recent_timeouts", "Timeouts in the recent history.", (double) it.timeouts());
+    seconds(
+        "lock_longest_wait_seconds",
+        "The longest wait in the recent history.",
+        Optional.of(it.longestWaitMillis()));
+    seconds(
+        "lock_longest_hold_seconds",
+        "The longest current or recent hold.",
+        Optional.of(it.longestHoldMillis()));
+  }
+
+  private void addJudgement(String kind, String group, List<ElectionHealth.Problem> problems) {
     text.gauge(
         "incumbent_election_info",
         "Always 1. The labels state what the election is for.",
@@ -103,7 +131,7 @@ public final class ElectionMetrics {
         kind,
         "group",
         group);
-    for (ElectionHealth.Problem problem : it.problems()) {
+    for (ElectionHealth.Problem problem : problems) {
       text.gauge(
           "incumbent_election_problem",
           "1 for each current problem of the election; absent otherwise.",
@@ -119,7 +147,7 @@ public final class ElectionMetrics {
     }
   }
 
-  private void addError(ElectionHealth it, RecentError error) {
+  private void addError(String group, RecentError error) {
     text.gauge(
         "incumbent_election_error",
         "1 for the recent error of an election that has a problem.",
@@ -127,7 +155,7 @@ public final class ElectionMetrics {
         "election",
         election,
         "group",
-        it.shard().map(ShardName::group).orElse(""),
+        group,
         "cause",
         error.cause());
   }

@@ -4,6 +4,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobRecord;
 import java.time.Duration;
@@ -146,7 +147,9 @@ public final class ElectionText {
   private static String shown(Bytes metadata) {
     String text = metadata.toUtf8();
     if (JobRecord.strip(text).isEmpty()) {
-      return "";
+      return LockNames.findKey(metadata)
+          .map(it -> " for key '" + HealthOutput.printable(it) + "'")
+          .orElse("");
     }
     boolean plain =
         metadata.length() <= MAX_SHOWN_BYTES

@@ -6,11 +6,13 @@ import dev.incumbent.election.Read;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.jobs.JobSummary.Outcome;
 import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,15 @@ public final class HealthOutput {
   /** One line of {@code list}. */
   public static String line(ElectionHealth it) {
     String runs = it.job().map(job -> "; " + brief(job)).orElse(JobOutput.brief(it.records()));
-    return ElectionText.line(it.listed()) + "; " + condition(it) + runs;
+    return ElectionText.line(it.listed())
+        + "; "
+        + condition(it)
+        + runs
+        + namedLock(it).map(lock -> "; " + LockOutput.recent(lock)).orElse("");
+  }
+
+  private static Optional<LockEntry> namedLock(ElectionHealth it) {
+    return LockEntry.of(List.of(it), Instant.now()).filter(lock -> lock.group().isEmpty());
   }
 
   /** The output of {@code show}. */
@@ -45,7 +55,11 @@ public final class HealthOutput {
 
   /** The problems in capitals; empty if there are none. */
   public static String problems(ElectionHealth it) {
-    return it.problems().stream()
+    return problems(it.problems());
+  }
+
+  static String problems(List<ElectionHealth.Problem> problems) {
+    return problems.stream()
         .map(problem -> problem.name().replace('_', ' '))
         .collect(Collectors.joining(", "));
   }
@@ -95,6 +109,8 @@ public final class HealthOutput {
     JsonObject object = Json.election(it.listed(), read);
     object.addProperty("kind", Output.word(it.kind()));
     addTo(object, it);
+    LockEntry.of(List.of(it), Instant.now())
+        .ifPresent(lock -> object.add("locks", LockOutput.usage(lock)));
     it.lastError().ifPresent(error -> object.addProperty("lastError", error));
     it.job()
         .ifPresent(

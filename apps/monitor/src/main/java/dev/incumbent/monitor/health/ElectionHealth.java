@@ -1,8 +1,10 @@
 package dev.incumbent.monitor.health;
 
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
@@ -42,6 +44,9 @@ public record ElectionHealth(
   /** Longer than the longest backoff of failing work. */
   private static final Duration STEADY = Duration.ofMinutes(2);
 
+  /** Shorter than the delay of the alert, so that one failed claim raises none. */
+  private static final Duration LOCK_RETRY = Duration.ofSeconds(30);
+
   /** The libraries' elections are recognized by their names. */
   public enum Kind {
     /** Should always have a leader and a standby. */
@@ -50,8 +55,10 @@ public record ElectionHealth(
     SHARD,
     /** The slot of a member of a shard group. */
     MEMBER,
-    /** Held now and then, by {@code run --once} or {@code run --wait}. */
-    LOCK
+    /** Held now and then, by {@code run --once}, {@code run --wait} or a named lock. */
+    LOCK,
+    /** One of the elections that the keys of a lock group share. */
+    STRIPE
   }
 
   /** In order of urgency. */
@@ -101,20 +108,64 @@ public record ElectionHealth(
     if (sharded.isPresent()) {
       return sharded.get();
     }
-    if (JobRecord.isLock(view)) {
+    if (LockNames.parse(name).isPresent()
+        && ((view.holder().isEmpty() && view.history().isEmpty()) || wasFencedLock(view))) {
+      return Kind.STRIPE;
+    }
+    if (JobRecord.isLock(view) || wasFencedLock(view)) {
       return Kind.LOCK;
     }
     return name.startsWith(HealthReport.JOB_PREFIX) ? Kind.JOB : Kind.SERVICE;
+  }
+
+  /** A crash leaves no mark in the history, except for the end of the candidate's name. */
+  private static boolean wasFencedLock(ElectionView view) {
+    return candidates(view)
+        .findFirst()
+        .filter(it -> it.value().endsWith(LockNames.CANDIDATE_SUFFIX))
+        .isPresent();
+  }
+
+  /** The holder and the earlier ones, without those that crashed before they left any mark. */
+  private static Stream<CandidateName> candidates(ElectionView view) {
+    return Stream.concat(
+        view.holder().stream().map(ElectionView.Holder::candidate),
+        view.history().stream()
+            .filter(
+                it ->
+                    it.candidate().value().endsWith(LockNames.CANDIDATE_SUFFIX)
+                        || !JobStatus.isCutShort(it.reason()))
+            .map(ElectionView.Past::candidate));
+  }
+
+  /** Whether it belongs to a {@code Locks} group or a {@code NamedLock}. */
+  public boolean isFencedLock() {
+    return kind == Kind.STRIPE || (kind == Kind.LOCK && wasFencedLock(view()));
+  }
+
+  /** Present for a stripe. */
+  public Optional<String> lockGroup() {
+    return kind == Kind.STRIPE
+        ? LockNames.parse(name()).map(LockNames.Stripe::group)
+        : Optional.empty();
+  }
+
+  /** The name under which it is listed: its own, or {@code GROUP/lock/*} for a stripe. */
+  public String entryName() {
+    return lockGroup().map(LockNames::entryName).orElse(name());
   }
 
   private List<Problem> judge(Optional<JobSummary> summary, boolean isRetired, Instant now) {
     Conditions conditions = view().conditions();
     // Only a later promotion clears a failed one, and an idle job has none until its next run.
     boolean needsLeader = row.filter(it -> it.overdue().isZero()).isEmpty();
+    // A lock may never be used again, and its callers are told of a failure.
+    long since = isFencedLock() ? now.minus(LOCK_RETRY).toEpochMilli() : Long.MIN_VALUE;
     boolean isBlocked =
         conditions.heldOff()
             || conditions.lockDelay().isPresent()
-            || (conditions.failedPromotion().isPresent() && needsLeader);
+            || (conditions.failedPromotion().filter(it -> it.atMillis() >= since).isPresent()
+                && needsLeader);
     // A pause or a block already explains a vacancy.
     boolean isVacant = leader().isEmpty() && !isBlocked && !conditions.paused();
     Predicate<Problem> applies =
@@ -128,7 +179,7 @@ public record ElectionHealth(
               case UNREADABLE -> unreadableSchedule().isPresent();
               case FAILED -> summary.filter(JobSummary::failed).isPresent();
               case FAILING -> leader().flatMap(ServiceErrors::of).isPresent();
-              case FLAPPING -> isFlapping(now);
+              case FLAPPING -> !isFencedLock() && isFlapping(now);
               case RETRYING -> row.filter(it -> !it.failed() && isRetrying(it)).isPresent();
               case SLOW ->
                   row.filter(JobInfo::slow).isPresent()

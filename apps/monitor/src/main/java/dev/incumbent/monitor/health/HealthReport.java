@@ -145,7 +145,7 @@ public record HealthReport(
     return JOB_PREFIX + name.substring(0, Math.min(name.length(), MAX_JOB_NAME));
   }
 
-  private static Elections.Listed vacant(String name) {
+  static Elections.Listed vacant(String name) {
     ElectionView view =
         new ElectionView(new ElectionName(name), Optional.empty(), List.of(), List.of());
     return new Elections.Listed(view, -1, OptionalLong.empty(), false);

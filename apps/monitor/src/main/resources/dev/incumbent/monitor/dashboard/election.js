@@ -1,5 +1,6 @@
 import {h} from './dom.js';
 import {runHistory, unknownRuns} from './jobs.js';
+import {lockTiles} from './locks.js';
 import {
   ago, badge, card, concernItem, count, duration, empty, kindOf, link, none, result, stateBadges, table, tile, time, words,
 } from './parts.js';
@@ -21,6 +22,7 @@ export function election({status, row, detail, group, job}, {name}) {
       tile('Renewed', row.renewalAgeMillis === null ? none() : ago(row.renewalAgeMillis),
         holder && `TTL ${duration(holder.ttlMillis)}`),
       tile('Standbys', row.standbys, row.standbys > 0 && `next: ${detail.queue[0].candidate}`)),
+    row.locks && lockTiles(row.locks),
     h('ul.concerns', row.concerns.map(concernItem(() => null))),
     group && shardMap(group.shards, row.name),
     row.job && !row.inTable && jobHistory(row, detail, now),
@@ -106,6 +108,7 @@ function jobHistory(row, {history, lastSuccess, lastFailure, dueAtMillis}, now) 
 const NO_CANDIDATE = {
   job: 'None between two runs. A host joins the election when a run is due.',
   lock: 'The lock is free.',
+  stripe: 'None of its keys is locked.',
 };
 
 function candidates({holder, queue}, kind) {

@@ -1,4 +1,5 @@
 import {h} from './dom.js';
+import {lockSummary} from './locks.js';
 import {
   ago, count, electionLink, empty, groupLink, kindOf, link, none, number, pager, search, stateBadges, table,
 } from './parts.js';
@@ -23,6 +24,10 @@ export function elections(data, {q = '', show = 'all'}) {
 }
 
 function cells(row, status) {
+  if (row.kind === 'lock-group') {
+    return [[groupLink(row.name), h('div.note', 'Lock group')],
+      stateBadges(row, status), lockSummary(row.locks), none(), none(), none()];
+  }
   if (row.kind === 'group') {
     return [[groupLink(row.name), h('div.note', `Shard group, ${count(row.shards, 'shard')}`)],
       stateBadges(row, status), ownerList(row), none(), none(), none()];

@@ -1,7 +1,9 @@
 // Formats and components that several views use.
 import {h} from './dom.js';
 
-const KINDS = {service: 'Service', job: 'Job', shard: 'Shard', member: 'Shard member', lock: 'Occasional lock'};
+const KINDS = {
+  service: 'Service', job: 'Job', shard: 'Shard', member: 'Shard member', lock: 'Occasional lock', stripe: 'Keys of a lock group',
+};
 const RESULT_TONES = {succeeded: 'good', running: 'past', retrying: 'warn', missed: 'warn', cancelled: 'idle'};
 const TIME = new Intl.DateTimeFormat('en', {
   month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23',
@@ -34,6 +36,7 @@ export function stateBadges(row, {jobs}) {
   if (row.concerns.length > 0) return row.concerns.map(concern => badge(toneOf(concern), concern.title));
   if (row.unknownRuns || (row.inTable && jobs.state === 'lost')) return badge('idle', 'Unknown');
   if (row.job?.runningOn) return badge('past', 'Running');
+  if (row.locks) return row.locks.holders.length > 0 ? badge('good', 'Held') : badge('idle', 'Idle');
   return row.leader === null && !row.job ? badge('idle', 'Idle') : badge('good', 'Healthy');
 }
 

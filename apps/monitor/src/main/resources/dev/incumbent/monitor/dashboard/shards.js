@@ -1,5 +1,6 @@
 // Shard groups: their row in the list, their page and their map.
 import {h} from './dom.js';
+import {lockGroup} from './locks.js';
 import {badge, card, concernItem, count, empty, link, none, stateBadges} from './parts.js';
 
 const COLORS = 6;
@@ -17,9 +18,11 @@ export function ownerList({owners}) {
   ];
 }
 
-export function group({status, row, shards}, {name}) {
+export function group(data, {name}) {
+  const {status, row, shards} = data;
   const back = h('a.note', {href: link('elections')}, '← Elections');
-  if (!row) return [back, h('h1', name), empty('No such shard group', 'It was deleted, or has never had a member.')];
+  if (!row) return [back, h('h1', name), empty('No such group', 'It was deleted, or has never been used.')];
+  if (row.locks) return [back, lockGroup(data)];
   return [
     back,
     h('div.title', h('h1', row.name), badge('idle', 'Shard group'), stateBadges(row, status)),

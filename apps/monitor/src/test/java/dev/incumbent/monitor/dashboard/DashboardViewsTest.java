@@ -27,7 +27,8 @@ class DashboardViewsTest {
                           : new Listing("tenant-%04d".formatted(n)).led(1)));
 
   private static DashboardViews views(Stream<Listing> listings) {
-    return new DashboardViews(Listing.judge(listings.toList()), Listing::explain, List.of());
+    return new DashboardViews(
+        Listing.judge(listings.toList()), Listing::explain, List.of(), Listing.NOW);
   }
 
   private static List<String> values(JsonObject view, String array, String field) {

@@ -33,6 +33,7 @@ final class Listing {
   private final List<ElectionView.Past> history = new ArrayList<>();
   private Optional<ElectionView.Holder> holder = Optional.empty();
   private OptionalLong renewalAgeMillis = OptionalLong.empty();
+  private CandidateName candidate = ANNA;
   private Bytes metadata = Bytes.EMPTY;
   private Optional<ElectionView.Run> lastRun = Optional.empty();
   private Conditions conditions = Conditions.NONE;
@@ -41,13 +42,19 @@ final class Listing {
     this.name = name;
   }
 
+  /** Names the candidate of the leaderships that are added next. */
+  Listing by(String name) {
+    candidate = new CandidateName(name);
+    return this;
+  }
+
   /** With a TTL of 5 s. */
   Listing led(long renewedMillisAgo) {
     holder =
         Optional.of(
             new ElectionView.Holder(
                 SESSION,
-                ANNA,
+                candidate,
                 "host",
                 metadata,
                 TOKEN,
@@ -68,7 +75,8 @@ final class Listing {
 
   Listing ended(EndReason reason, Duration ago, String detail) {
     long at = NOW.minus(ago).toEpochMilli();
-    history.add(new ElectionView.Past(ANNA, SESSION, TOKEN, GRANT, reason, at - 1, at, detail));
+    history.add(
+        new ElectionView.Past(candidate, SESSION, TOKEN, GRANT, reason, at - 1, at, detail));
     return this;
   }
 

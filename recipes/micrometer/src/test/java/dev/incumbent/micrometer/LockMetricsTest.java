@@ -1,0 +1,89 @@
+package dev.incumbent.micrometer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.election.WorkProblem;
+import dev.incumbent.locks.LockTimeoutException;
+import dev.incumbent.locks.Locks;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("client")
+class LockMetricsTest {
+  private static final Duration WAIT = Duration.ofMinutes(1);
+
+  private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+  private final LockMetrics metrics = new LockMetrics();
+
+  @Test
+  void registersFiveMetersForAnyNumberOfKeys() throws Exception {
+    try (Incumbent incumbent = Incumbent.connect("jdbc:h2:mem:locks;DB_CLOSE_DELAY=-1");
+        IncumbentMetrics elections = new IncumbentMetrics(incumbent)) {
+      elections.bindTo(registry);
+      metrics.bindTo(registry);
+      int before = registry.getMeters().size();
+      Locks orders = Locks.builder(incumbent, "orders").listener(metrics).build();
+
+      for (int key = 0; key < 500; key++) {
+        double inside = orders.call(key, WAIT, lock -> held());
+        assertThat(inside).isOne();
+      }
+      FutureTask<Double> other =
+          new FutureTask<>(() -> orders.call(1, Duration.ZERO, lock -> held()));
+      orders.call(
+          1,
+          WAIT,
+          lock -> {
+            new Thread(other).start();
+            return assertThatThrownBy(other::get).hasCauseInstanceOf(LockTimeoutException.class);
+          });
+
+      assertThat(registry.getMeters()).hasSize(before + 5);
+      assertThat(held()).isZero();
+      assertThat(registry.get("incumbent.lock.wait").timer().count()).isEqualTo(501);
+      assertThat(registry.get("incumbent.lock.hold").timer().count()).isEqualTo(501);
+      assertThat(registry.get("incumbent.lock.timeouts").counter().count()).isOne();
+      assertThat(registry.get("incumbent.lock.expired").counter().count()).isZero();
+    }
+  }
+
+  @Test
+  void countsAnExpiredHoldThatStartedBeforeTheRegistryWasBound() {
+    metrics.acquired("orders", Duration.ZERO);
+    metrics.bindTo(registry);
+    metrics.released("orders", WAIT, true);
+
+    assertThat(held()).isZero();
+    assertThat(registry.get("incumbent.lock.expired").counter().count()).isOne();
+  }
+
+  @Test
+  void registersOneGaugeForTheProblemsOfAGroup() {
+    try (Incumbent incumbent = Incumbent.connect("jdbc:h2:mem:stripes;DB_CLOSE_DELAY=-1");
+        IncumbentMetrics elections = new IncumbentMetrics(incumbent)) {
+      elections.bindTo(registry);
+      List<WorkProblem> problems =
+          IntStream.range(0, 256)
+              .mapToObj(n -> new WorkProblem(WorkProblem.Kind.SLOW, "orders/lock/" + n, "waits"))
+              .toList();
+      var unused = incumbent.coordinator().reportProblems(() -> problems);
+
+      assertThat(registry.get(IncumbentMetrics.PROBLEMS).tag("problem", "slow").gauge().value())
+          .isOne();
+      assertThat(registry.get(IncumbentMetrics.WORK_PROBLEM).gauges())
+          .extracting(it -> it.getId().getTag("name"))
+          .containsExactly("orders/lock/*");
+    }
+  }
+
+  private double held() {
+    return registry.get("incumbent.lock.held").tag("name", "orders").gauge().value();
+  }
+}

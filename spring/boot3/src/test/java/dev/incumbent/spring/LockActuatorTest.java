@@ -1,0 +1,40 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.locks.LockListener;
+import dev.incumbent.locks.Locks;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("spring")
+class LockActuatorTest {
+  @Test
+  void showsAGroupAsOneEntryInTheHealthTheEndpointAndTheMeters() throws Exception {
+    try (Replica replica = Replica.start("a", Replica.memory("lockActuator"))) {
+      Locks.Builder builder = Locks.builder(replica.bean(Incumbent.class), "orders");
+      replica.context().getBeanProvider(LockListener.class).forEach(builder::listener);
+      Locks orders = builder.build();
+      assertThat(replica.bean(IncumbentEndpoint.class).status()).doesNotContainKey("locks");
+
+      for (int key = 0; key < 50; key++) {
+        orders.call(key, Duration.ofMinutes(1), lock -> 0);
+      }
+
+      Object locks = replica.bean(IncumbentEndpoint.class).status().get("locks");
+      assertThat(String.valueOf(locks))
+          .startsWith("{orders={acquired=50, expired=0, held=0, longestHoldMillis=")
+          .endsWith("timeouts=0}}");
+      assertThat(replica.bean(ReplicaStatus.class).details()).containsEntry("locks", locks);
+      assertThat(replica.bean(ReplicaStatus.class).details().toString()).doesNotContain("/lock/");
+      MeterRegistry registry = replica.bean(MeterRegistry.class);
+      assertThat(registry.getMeters())
+          .filteredOn(it -> it.getId().getTags().toString().contains("orders"))
+          .hasSize(5);
+      assertThat(registry.get("incumbent.lock.hold").timer().count()).isEqualTo(50);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.locks.LockListener;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Counts this replica's calls of each lock group and named lock, for Actuator. Thread-safe. */
+final class LockCounts implements LockListener {
+  private static final Map<String, Long> NONE =
+      Map.of(
+          "held", 0L,
+          "acquired", 0L,
+          "timeouts", 0L,
+          "expired", 0L,
+          "longestWaitMillis", 0L,
+          "longestHoldMillis", 0L);
+
+  private final Map<String, Map<String, Long>> byName = new TreeMap<>();
+
+  @Override
+  public synchronized void acquired(String name, Duration waited) {
+    of(name).merge("held", 1L, Long::sum);
+    of(name).merge("acquired", 1L, Long::sum);
+    of(name).merge("longestWaitMillis", waited.toMillis(), Math::max);
+  }
+
+  @Override
+  public synchronized void timedOut(String name, Duration waited) {
+    of(name).merge("timeouts", 1L, Long::sum);
+  }
+
+  @Override
+  public synchronized void released(String name, Duration held, boolean expired) {
+    of(name).merge("held", -1L, Long::sum);
+    of(name).merge("expired", expired ? 1L : 0L, Long::sum);
+    of(name).merge("longestHoldMillis", held.toMillis(), Math::max);
+  }
+
+  private Map<String, Long> of(String name) {
+    return byName.computeIfAbsent(name, any -> new TreeMap<>(NONE));
+  }
+
+  /** Adds the entry {@code locks}, once a lock has been used. */
+  synchronized void addTo(Map<String, Object> details) {
+    Map<String, Object> copy = new TreeMap<>();
+    byName.forEach((name, counts) -> copy.put(name, new TreeMap<>(counts)));
+    if (!copy.isEmpty()) {
+      details.put("locks", copy);
+    }
+  }
+}
