@@ -9,7 +9,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executors that keep a task for which no thread can be started, and run it once {@link
@@ -20,17 +22,40 @@ final class ThreadPools {
 
   static final class Pool extends ThreadPoolExecutor {
     private final Runnable start = this::startThreads;
+    private final AtomicInteger unfinished = new AtomicInteger();
 
     Pool(int size, Duration idle, BlockingQueue<Runnable> queue, ThreadFactory threads) {
       super(size, size, idle.toNanos(), TimeUnit.NANOSECONDS, queue, threads);
       allowCoreThreadTimeOut(true);
+      setThreadFactory(worker -> threads.newThread(() -> runWorker(worker)));
     }
 
     @Override
     public void execute(Runnable task) {
+      unfinished.incrementAndGet();
       if (isShutdown() || !getQueue().offer(task) || (isShutdown() && remove(task))) {
+        unfinished.decrementAndGet();
         getRejectedExecutionHandler().rejectedExecution(task, this);
-      } else if (!ThreadStarts.tries(this::prestartCoreThread)) {
+      } else {
+        startUnlessIdle();
+      }
+    }
+
+    @Override
+    protected void afterExecute(Runnable task, @Nullable Throwable error) {
+      unfinished.decrementAndGet();
+    }
+
+    /** A task that arrives while this thread times out may have counted on it. */
+    private void runWorker(Runnable worker) {
+      worker.run();
+      if (!isShutdown()) {
+        startUnlessIdle();
+      }
+    }
+
+    private void startUnlessIdle() {
+      if (unfinished.get() > getPoolSize() && !ThreadStarts.tries(this::prestartCoreThread)) {
         ThreadStarts.soon(start);
       }
     }

@@ -37,6 +37,9 @@ final class StoreCalls {
   private static final int THREADS = 8;
   private static final int MAX_WAITING = 4_096;
 
+  /** Longer than an idle client pauses between its calls. */
+  private static final Duration IDLE = Duration.ofSeconds(5);
+
   /**
    * A call that has not timed out.
    *
@@ -59,7 +62,7 @@ final class StoreCalls {
     threads =
         Daemon.pool(
             THREADS,
-            Duration.ofSeconds(1),
+            IDLE,
             new ArrayBlockingQueue<>(MAX_WAITING),
             work -> Daemon.thread("incumbent-store-call", work));
   }
