@@ -53,6 +53,13 @@ public interface LivenessLocks {
    */
   default void requestOwnLock() {}
 
+  /**
+   * Signals whether this client is idle: no record advertises its lock, and no candidate wants to.
+   * A store that polls for a loss may then poll rarely, but must check as soon as that ends.
+   * Initially false; does not block.
+   */
+  default void setIdle(boolean isIdle) {}
+
   /** Determines in one request which of these locks are currently held. It keeps none of them. */
   Probe probe(Set<Long> keys);
 }

@@ -3,8 +3,10 @@ package dev.incumbent.client.store;
 import dev.incumbent.client.SerialLoop;
 import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.store.LeaseStore;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -19,6 +21,9 @@ final class SharedStore {
 
   /** Orders the lock's events, so that a node that joins never gets an outdated one last. */
   private final Object lockEvents = new Object();
+
+  /** Guarded by its own monitor. */
+  private final Set<SerialLoop<StoreEvent>> lockUsers = new HashSet<>();
 
   private Optional<StoreEvent> lastLockEvent = Optional.empty();
 
@@ -39,17 +44,33 @@ final class SharedStore {
     }
     if (first) {
       LivenessLockCalls.start(store, this::lockChanged);
+      reportIdleness();
       store.onChange(election -> tellAll(new StoreEvent.Changed(election)));
     }
   }
 
   void leave(SerialLoop<StoreEvent> node) {
+    setNeedsLock(node, false);
     boolean last;
     synchronized (nodes) {
       last = nodes.remove(node) && nodes.isEmpty();
     }
     if (last) {
       store.close();
+    }
+  }
+
+  void setNeedsLock(SerialLoop<StoreEvent> node, boolean needsLock) {
+    synchronized (lockUsers) {
+      if (needsLock ? lockUsers.add(node) : lockUsers.remove(node)) {
+        reportIdleness();
+      }
+    }
+  }
+
+  private void reportIdleness() {
+    synchronized (lockUsers) {
+      store.livenessLocks().ifPresent(it -> it.setIdle(lockUsers.isEmpty()));
     }
   }
 

@@ -131,7 +131,9 @@ final class StoreNode implements Transport {
         trouble = "";
       }
       if (!closed) {
-        coordinator.on(event, setup.clocks().read()).forEach(this::obey);
+        List<StoreAction> actions = coordinator.on(event, setup.clocks().read());
+        setup.shared().setNeedsLock(loop, coordinator.needsLock());
+        actions.forEach(this::obey);
       }
     }
 

@@ -55,6 +55,21 @@ final class SharedStoreTest {
     assertThat(store.closes).isOne();
   }
 
+  @Test
+  void theLockIsIdleOnlyWhileNoNodeNeedsIt() {
+    shared.join(first.loop);
+    shared.join(second.loop);
+    assertThat(store.isIdle).isTrue();
+
+    shared.setNeedsLock(first.loop, true);
+    shared.setNeedsLock(second.loop, true);
+    shared.setNeedsLock(first.loop, false);
+    assertThat(store.isIdle).isFalse();
+
+    shared.leave(second.loop);
+    assertThat(store.isIdle).isTrue();
+  }
+
   /** Its loop has no thread, so each event is handled by the thread that submits it. */
   private static final class RecordingNode implements SerialLoop.Handler<StoreEvent> {
     final List<StoreEvent> events = new ArrayList<>();
@@ -83,6 +98,12 @@ final class SharedStoreTest {
     final List<Owner> owners = new ArrayList<>();
     final List<Consumer<ElectionName>> listeners = new ArrayList<>();
     int closes;
+    boolean isIdle;
+
+    @Override
+    public void setIdle(boolean value) {
+      isIdle = value;
+    }
 
     @Override
     public Optional<LivenessLocks> livenessLocks() {

@@ -2,10 +2,13 @@ package dev.incumbent.core.records;
 
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Revocation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The holder's side of fast failover. It advertises this client's liveness lock in a record, but
@@ -15,6 +18,7 @@ final class AdvertisedLock {
   static final String HINT = "lock";
 
   private final RecordStep step;
+  private final Set<ElectionName> elections = new TreeSet<>();
   private OptionalLong key = OptionalLong.empty();
   private Optional<String> unreported = Optional.empty();
 
@@ -46,6 +50,21 @@ final class AdvertisedLock {
   /** A hint belongs to the session, so all its candidates in the election must have opted in. */
   static boolean isWanted(List<Operation.Campaign> campaigns) {
     return !campaigns.isEmpty() && campaigns.stream().allMatch(Operation.Campaign::fastFailover);
+  }
+
+  /** An election needs the lock from its campaign until its release has been written. */
+  void follow(List<RecordSync> changed) {
+    for (RecordSync sync : changed) {
+      if (sync.part().filter(it -> isWanted(it.campaigns())).isPresent()) {
+        elections.add(sync.name());
+      } else if (!sync.binds()) {
+        elections.remove(sync.name());
+      }
+    }
+  }
+
+  boolean isNeeded() {
+    return !elections.isEmpty();
   }
 
   void changed(StoreEvent.LockChanged event) {

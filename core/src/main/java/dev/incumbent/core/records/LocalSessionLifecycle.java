@@ -47,7 +47,7 @@ final class LocalSessionLifecycle {
       return;
     }
     if (find(message.session()).isEmpty()) {
-      syncs.all().forEach(RecordSync::leave);
+      syncs.leaveAll();
       session =
           Optional.of(
               new LocalSession(
@@ -107,7 +107,7 @@ final class LocalSessionLifecycle {
     if (closed) {
       LocalSession it = session.orElseThrow();
       session = Optional.empty();
-      syncs.all().forEach(RecordSync::leave);
+      syncs.leaveAll();
       it.send(new ServerMessage.SessionGone(it.id()));
     }
   }

@@ -92,11 +92,17 @@ public final class RecordCoordinator {
       List<RecordSync> settled = syncs.settle();
       renewing.settle(settled);
       crashes.follow(settled);
+      step.lock().follow(settled);
     } while (syncs.anyTouched());
     crashes.settle();
     observers.settle();
     sessions.settle();
     reachability.settle();
+  }
+
+  /** Whether a record may advertise this client's liveness lock, now or with the next write. */
+  public boolean needsLock() {
+    return step.lock().isNeeded();
   }
 
   /** When the host must deliver {@link StoreEvent.Woken}, unless another event comes first. */

@@ -134,6 +134,11 @@ final class RecordSync {
     return part.filter(it -> it.holdsUp(knowledge.known(), renewal)).isPresent();
   }
 
+  /** See {@link Participation#binds}. */
+  boolean binds() {
+    return part.filter(it -> it.binds(knowledge.known())).isPresent();
+  }
+
   /** Requests a read that starts now or later. */
   void want() {
     polls.want();

@@ -76,6 +76,12 @@ final class RecordSyncs implements RecordSync.Listener {
     return new ArrayList<>(byName.values());
   }
 
+  /** Ends the session's participation in every election. */
+  void leaveAll() {
+    byName.values().forEach(RecordSync::leave);
+    step.lock().follow(all());
+  }
+
   boolean anyActive() {
     return byName.values().stream().anyMatch(RecordSync::isActive);
   }

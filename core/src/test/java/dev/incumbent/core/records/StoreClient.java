@@ -124,6 +124,10 @@ final class StoreClient {
     return wire.writes();
   }
 
+  boolean needsLock() {
+    return host.needsLock();
+  }
+
   long probes() {
     return wire.probes();
   }

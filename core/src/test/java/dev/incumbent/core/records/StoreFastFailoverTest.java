@@ -84,6 +84,47 @@ final class StoreFastFailoverTest {
     return world.nowMillis() - start;
   }
 
+  @Test
+  void needsTheLockFromTheCampaignUntilTheReleaseIsWritten() {
+    StoreClient client = world.client("leader");
+    client.open();
+    acquire(client, LOCK);
+    assertThat(client.needsLock()).isFalse();
+
+    client.request(campaign(StoreWorld.ELECTION, "leader", true));
+    assertThat(client.needsLock()).isTrue();
+    world.run(100);
+    client.release(client.token(), EndReason.RESIGNED, Optional.empty());
+    assertThat(client.needsLock()).isTrue();
+    world.run(100);
+
+    assertThat(AdvertisedLock.of(world.record())).isEmpty();
+    assertThat(client.needsLock()).isFalse();
+  }
+
+  @Test
+  void needsTheLockWhileAClosingSessionIsStillTheHolder() {
+    StoreClient leader = leader();
+    leader.callsTake(50);
+    leader.close();
+
+    while (AdvertisedLock.of(world.record()).isPresent()) {
+      assertThat(leader.needsLock()).isTrue();
+      world.run(1);
+    }
+    world.run(200);
+
+    assertThat(leader.needsLock()).isFalse();
+  }
+
+  @Test
+  void needsTheLockOnlyForAWaiterThatHasOptedIn() {
+    leader();
+
+    assertThat(standby().needsLock()).isFalse();
+    assertThat(candidate("fast", 3, true).needsLock()).isTrue();
+  }
+
   private void assertReplacedByLease(StoreClient standby) {
     assertThat(millisUntilLeads(standby)).isGreaterThan(StoreWorld.TTL_MILLIS / 2);
     assertThat(world.record().endOf(new FencingToken(1))).contains(EndReason.EXPIRED);

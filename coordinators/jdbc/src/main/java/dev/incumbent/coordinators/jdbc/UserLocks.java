@@ -12,6 +12,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -31,6 +33,9 @@ final class UserLocks extends SessionLocks {
   /** A third of the standbys' grace period, which leaves time to withdraw or regain the lock. */
   private static final int CHECK_MILLIS = 40;
 
+  /** While no record advertises the lock, its loss harms nothing. */
+  private static final int IDLE_CHECK_MILLIS = 10_000;
+
   /** Giving up releases the lock, so a stall that a lease survives must not time out. */
   private static final int NETWORK_MILLIS = 60_000;
 
@@ -40,6 +45,8 @@ final class UserLocks extends SessionLocks {
   private final JdbcAddress address;
   private final DedicatedConnection dedicated;
   private final AtomicBoolean requested = new AtomicBoolean();
+  private final Semaphore wakeUps = new Semaphore(0);
+  private volatile boolean isIdle;
 
   UserLocks(JdbcLeaseStore store, JdbcAddress address, StoreTimeouts timeouts) {
     super(store);
@@ -65,12 +72,22 @@ final class UserLocks extends SessionLocks {
     }
   }
 
+  @Override
+  public void setIdle(boolean value) {
+    boolean wasIdle = isIdle;
+    isIdle = value;
+    if (wasIdle && !value && wakeUps.availablePermits() == 0) {
+      wakeUps.release();
+    }
+  }
+
   void resume() {
     dedicated.resume();
   }
 
   void close() {
     dedicated.close();
+    wakeUps.release();
   }
 
   @Override
@@ -122,10 +139,18 @@ final class UserLocks extends SessionLocks {
         }
         dedicated.markEstablished();
         setHeld(true);
-      } while (dedicated.staysOpenFor(CHECK_MILLIS));
+      } while (awaitNextCheck());
     } finally {
       setHeld(false);
     }
+  }
+
+  /** Returns false once the store is closed. */
+  private boolean awaitNextCheck() throws InterruptedException {
+    if (dedicated.staysOpenFor(CHECK_MILLIS) && isIdle) {
+      boolean unused = wakeUps.tryAcquire(IDLE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    return dedicated.staysOpenFor(0);
   }
 
   /**

@@ -209,6 +209,24 @@ abstract class MysqlFastFailoverContract {
   }
 
   @Test
+  final void anIdleClientChecksItsLockRarelyAndImmediatelyOnceItIsNeeded() throws Exception {
+    JdbcLeaseStore store = closing(Stores.open(leaderUrl(server().port())));
+    LivenessLocks locks = store.livenessLocks().orElseThrow();
+    locks.setIdle(true);
+    BlockingQueue<String> events = request(store);
+    assertThat(events.take()).isEqualTo("acquired");
+    String session = "SELECT id FROM information_schema.processlist WHERE user = '%s'";
+    Stores.execute(url(), "KILL " + Stores.query(url(), session.formatted(database)).get(0));
+    assertThat(events.poll(1, TimeUnit.SECONDS)).isNull();
+
+    locks.setIdle(false);
+
+    // Well before the next of the rare checks.
+    assertThat(events.poll(5, TimeUnit.SECONDS)).isEqualTo("lost");
+    assertThat(events.take()).isEqualTo("acquired");
+  }
+
+  @Test
   final void aLeaderWaitsOnOneConnectionWhileAnotherSessionHasItsLock() throws Exception {
     Leadership leadership = leadHere();
     String lock = awaitAdvertisedLock();
