@@ -42,6 +42,9 @@ public interface SqlFence {
    * Its parameters are the election, the token and the grant id. It returns a row, which it has
    * locked, only if the fence has that grant. Send it together with its commit. A warning means
    * that a synchronous standby may not have that commit. Does not block.
+   *
+   * <p>On MariaDB, it is part of a compound statement, and sets its variable {@code granted} to 1
+   * instead of returning the row.
    */
   default Optional<String> findLockQuery() {
     return Optional.empty();

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a job's row as its leader, and commits the next step under the fence. On PostgreSQL, the
- * start of a new run takes two round trips, and finding nothing to do takes one.
+ * Reads a job's row as its leader, and commits the next step under the fence. On PostgreSQL and
+ * MariaDB, the start of a new run takes two round trips, and finding nothing to do takes one.
  */
 record JobStepWriter(JobPlan plan, JobSettings settings, Leadership leader) {
   /** Returns the runs that it wrote: none after a conflict, and empty if nothing is due. */

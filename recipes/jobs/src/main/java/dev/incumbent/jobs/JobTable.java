@@ -41,6 +41,9 @@ final class JobTable {
   /** MySQL reports it without a specific SQL state. */
   private static final int INCORRECT_STRING_VALUE = 1366;
 
+  /** A syntax error, as under {@code sql_mode = ORACLE}; a statement that cannot be prepared. */
+  private static final List<Integer> NOT_PARSED = List.of(1064, 1295);
+
   private static final String DDL =
       """
       CREATE TABLE IF NOT EXISTS {table} (
@@ -76,8 +79,10 @@ final class JobTable {
   private static final String READ =
       "SELECT "
           + RUN_COLUMNS
-          + ", c.db_now, j.job, j.revision, j.schedule, j.closed, j.paused, j.requested_at,"
-          + " j.scheduled_for, j.last_run, j.succeeded_at, j.failures, j.detail, j.runner, j.attempts"
+          + ", c.db_now, j.job AS job_name, j.revision, j.schedule, j.closed, j.paused, j.last_run,"
+          + " j.succeeded_at, j.requested_at AS job_requested_at, j.failures AS job_failures,"
+          + " j.scheduled_for AS job_scheduled_for, j.detail AS job_detail,"
+          + " j.runner AS job_runner, j.attempts AS job_attempts"
           + " FROM (SELECT {now} AS db_now) c"
           + " LEFT JOIN {table} j ON j.run = 0 %s"
           + " LEFT JOIN {table} r ON r.run = j.last_run AND r.job = j.job AND r.run > 0";
@@ -113,6 +118,24 @@ final class JobTable {
         pruned AS (DELETE FROM {table} WHERE job = (TABLE updated) AND run = ANY (ARRAY(%s)))
       %s SELECT %s FROM updated"""
           .formatted(UPDATE_JOB, OLD_RUNS, INSERT_RUN, RUN_VALUES);
+
+  /**
+   * {@link #START} on MariaDB. It looks for old runs before its transaction, so as to lock none,
+   * and leaves it to {@link #write} if there are several.
+   */
+  private static final String COMPOUND_START =
+      """
+      BEGIN NOT ATOMIC DECLARE granted, written, expired, oldest BIGINT DEFAULT 0;
+        DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN ROLLBACK; RESIGNAL; END;
+        SELECT COUNT(*), MIN(run) INTO expired, oldest FROM (%s) old_runs;
+        START TRANSACTION; {lock};
+        IF granted = 1 AND expired <= 1 THEN %s; SET written = ROW_COUNT(); END IF;
+        IF written = 1 THEN %s VALUES (%s);
+          IF expired = 1 THEN DELETE FROM {table} WHERE run = oldest AND job = ?; END IF;
+        END IF;
+        COMMIT; SELECT written;
+      END"""
+          .formatted(OLD_RUNS, UPDATE_JOB, INSERT_RUN, RUN_VALUES);
 
   /** The result of {@link #start}. */
   enum StartOutcome {
@@ -210,55 +233,55 @@ final class JobTable {
             connection,
             query,
             row -> {
-              if (row.getString(15) != null) {
-                rows.put(row.getString(15), jobRow(row));
-                applications.put(row.getString(15), text(row, 26));
+              if (row.getString("job_name") != null) {
+                rows.put(row.getString("job_name"), jobRow(row));
+                applications.put(row.getString("job_name"), text(row, "job_runner"));
               }
-              return Instant.ofEpochMilli(row.getLong(14));
+              return Instant.ofEpochMilli(row.getLong("db_now"));
             },
             values);
     return new Reading(times.get(0), rows, applications);
   }
 
   private static JobRow jobRow(ResultSet row) throws SQLException {
-    Optional<Instant> requestedFor = instant(row, 21);
+    Optional<Instant> requestedFor = instant(row, "job_scheduled_for");
     return new JobRow(
-        row.getString(15),
-        row.getLong(16),
-        JobCodec.schedule(text(row, 17), row.getInt(27)),
-        JobCursor.parse(row.getString(18), JobCodec.skips(text(row, 25))),
-        ScheduleChanges.parse(JobCodec.changes(text(row, 25))),
-        row.getInt(19) != 0,
-        instant(row, 20).map(at -> new Request(at, requestedFor)),
-        row.getLong(22),
-        instant(row, 23),
-        JobCodec.wasFailing(row.getInt(24)),
-        row.getString(1) == null ? Optional.empty() : Optional.of(run(row)));
+        row.getString("job_name"),
+        row.getLong("revision"),
+        JobCodec.schedule(text(row, "schedule"), row.getInt("job_attempts")),
+        JobCursor.parse(row.getString("closed"), JobCodec.skips(text(row, "job_detail"))),
+        ScheduleChanges.parse(JobCodec.changes(text(row, "job_detail"))),
+        row.getInt("paused") != 0,
+        instant(row, "job_requested_at").map(at -> new Request(at, requestedFor)),
+        row.getLong("last_run"),
+        instant(row, "succeeded_at"),
+        JobCodec.wasFailing(row.getInt("job_failures")),
+        row.getString("job") == null ? Optional.empty() : Optional.of(run(row)));
   }
 
   private static RunRecord run(ResultSet row) throws SQLException {
     return new RunRecord(
-        row.getString(1),
-        row.getLong(2),
-        Instant.ofEpochMilli(row.getLong(3)),
-        instant(row, 4),
-        RunState.valueOf(row.getString(5).toUpperCase(Locale.ROOT)),
-        row.getInt(6),
-        row.getInt(7),
-        Instant.ofEpochMilli(row.getLong(8)),
-        instant(row, 9),
-        instant(row, 10),
-        text(row, 11),
-        row.getLong(12),
-        text(row, 13));
+        row.getString("job"),
+        row.getLong("run"),
+        Instant.ofEpochMilli(row.getLong("scheduled_for")),
+        instant(row, "requested_at"),
+        RunState.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
+        row.getInt("attempts"),
+        row.getInt("failures"),
+        Instant.ofEpochMilli(row.getLong("started_at")),
+        instant(row, "finished_at"),
+        instant(row, "retry_at"),
+        text(row, "runner"),
+        row.getLong("token"),
+        text(row, "detail"));
   }
 
-  private static Optional<Instant> instant(ResultSet row, int column) throws SQLException {
+  private static Optional<Instant> instant(ResultSet row, String column) throws SQLException {
     long millis = row.getLong(column);
     return row.wasNull() ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
-  private static String text(ResultSet row, int column) throws SQLException {
+  private static String text(ResultSet row, String column) throws SQLException {
     return Optional.ofNullable(row.getString(column)).orElse("");
   }
 
@@ -386,8 +409,8 @@ final class JobTable {
   }
 
   /**
-   * {@link #write} in one round trip on PostgreSQL, in autocommit mode, for a step that only adds a
-   * run. Also writes nothing if the fence has another grant.
+   * {@link #write} in one round trip, in autocommit mode, for a step that only adds a run. Also
+   * writes nothing if the fence has another grant.
    *
    * @param lock from {@link SqlFence#findLockQuery}
    */
@@ -398,7 +421,14 @@ final class JobTable {
     values.add(leader.space().election().value());
     values.addAll(List.of(leader.token().value(), leader.grant().toString()));
     values.addAll(jobValues(step.row()));
-    values.addAll(List.of(step.row().job(), step.row().lastRun() - historySize));
+    List<Object> oldRuns = List.of(step.row().job(), step.row().lastRun() - historySize);
+    if (isMysql()) {
+      values.addAll(0, oldRuns);
+      values.addAll(newRunValues(step.runs().get(0)));
+      values.add(step.row().job());
+      return startInCompound(connection, COMPOUND_START.replace("{lock}", lock), values.toArray());
+    }
+    values.addAll(oldRuns);
     values.addAll(newRunValues(step.runs().get(0)));
     return execute(
         connection,
@@ -410,6 +440,19 @@ final class JobTable {
                 : statement.getWarnings() == null
                     ? StartOutcome.COMMITTED
                     : StartOutcome.UNCONFIRMED);
+  }
+
+  private StartOutcome startInCompound(Connection connection, String sql, @Nullable Object[] values)
+      throws SQLException {
+    try {
+      boolean written = query(connection, sql, row -> row.getBoolean("written"), values).get(0);
+      return written ? StartOutcome.COMMITTED : StartOutcome.NOT_WRITTEN;
+    } catch (SQLException e) {
+      if (NOT_PARSED.contains(e.getErrorCode())) {
+        return StartOutcome.NOT_WRITTEN;
+      }
+      throw e;
+    }
   }
 
   boolean remove(Connection connection, String job) throws SQLException {
@@ -457,8 +500,9 @@ final class JobTable {
     String upsert =
         "INSERT INTO {table} AS r (run, job) VALUES (?, ?) ON CONFLICT (run, job) DO UPDATE "
             + SET_RUN.formatted("r.")
-            + " RETURNING state IS NOT NULL";
-    List<Boolean> existed = query(connection, upsert, row -> row.getBoolean(1), values.toArray());
+            + " RETURNING state IS NOT NULL AS existed";
+    List<Boolean> existed =
+        query(connection, upsert, row -> row.getBoolean("existed"), values.toArray());
     if (existed.contains(false)) {
       // The job was removed during the attempt.
       deleteRun(connection, before.job(), before.number());
@@ -487,7 +531,7 @@ final class JobTable {
 
   /** Deletes by key: on MySQL a range would lock the rows of other jobs. */
   private void prune(Connection connection, String job, long upToRun) throws SQLException {
-    for (long run : query(connection, OLD_RUNS, row -> row.getLong(1), job, upToRun)) {
+    for (long run : query(connection, OLD_RUNS, row -> row.getLong("run"), job, upToRun)) {
       deleteRun(connection, job, run);
     }
   }
@@ -587,7 +631,8 @@ final class JobTable {
       }
       return reader.read(statement);
     } catch (SQLException e) {
-      if (wraps) {
+      // A statement that is killed skips its handler.
+      if (wraps || template.startsWith("BEGIN NOT ATOMIC")) {
         try (Statement statement = connection.createStatement()) {
           statement.execute("ROLLBACK");
         } catch (SQLException suppressed) {

@@ -180,6 +180,11 @@ sealed interface FenceDialect
     return Optional.empty();
   }
 
+  /** See {@link dev.incumbent.fencing.internal.SqlFence#findLockQuery}. */
+  default Optional<String> findLockQuery() {
+    return Optional.empty();
+  }
+
   /** Fails if the database answered {@link #committing} without having made it durable. */
   void requireDurable(Statement committed) throws SQLException;
 

@@ -255,10 +255,7 @@ public final class FencedDataSource implements DataSource {
 
     @Override
     public Optional<String> findLockQuery() {
-      return table
-          .knownDialect()
-          .filter(PostgresFenceDialect.class::isInstance)
-          .map(it -> it.table().sql(PostgresFenceDialect.LOCK_IF_GRANTED));
+      return table.knownDialect().flatMap(FenceDialect::findLockQuery);
     }
 
     @Override

@@ -196,6 +196,11 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
+  public Optional<String> findLockQuery() {
+    return lock.findLockQuery();
+  }
+
+  @Override
   public String ddl() {
     return table.sql(DDL);
   }

@@ -47,6 +47,10 @@ final class MysqlRowLock {
       "BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR %d BEGIN END; %s; %s; SAVEPOINT %s; END"
           .formatted(DUPLICATE_KEY, HOLD, GET_NUMBER, SAVEPOINT);
 
+  private static final String LOCK_IF_GRANTED =
+      "SELECT COUNT(*) INTO granted FROM {table} WHERE scope = ? AND token = ? AND grant_id = ?"
+          + (" AND " + MysqlFenceDialect.IS_WRITABLE + " LOCK IN SHARE MODE");
+
   /** A syntax error, as under {@code sql_mode = ORACLE}; a statement that cannot be prepared. */
   private static final Set<Integer> NOT_PARSED = Set.of(1064, 1295);
 
@@ -60,6 +64,7 @@ final class MysqlRowLock {
   private final FenceTable table;
   private final boolean isMariadb;
   private volatile boolean usesCompound;
+  private volatile boolean hasUsedCompound;
 
   MysqlRowLock(FenceTable table, boolean isMariadb) {
     this.table = table;
@@ -80,7 +85,9 @@ final class MysqlRowLock {
       boolean isPrepared = false;
       try (PreparedStatement statement = connection.prepareStatement(table.sql(COMPOUND))) {
         isPrepared = true;
-        return acquireInCompound(statement, scope);
+        Optional<FenceRecord> row = acquireInCompound(statement, scope);
+        hasUsedCompound = true;
+        return row;
       } catch (SQLException e) {
         // A filter refuses to prepare, without a state. Other errors can have ended the
         // transaction, which locking again would hide.
@@ -103,6 +110,13 @@ final class MysqlRowLock {
       MysqlFenceDialect.execute(connection, "SAVEPOINT " + SAVEPOINT);
     }
     return row;
+  }
+
+  /** Empty until a transaction has shown that the driver and pool allow a compound statement. */
+  Optional<String> findLockQuery() {
+    return usesCompound && hasUsedCompound
+        ? Optional.of(table.sql(LOCK_IF_GRANTED))
+        : Optional.empty();
   }
 
   private static Optional<FenceRecord> acquireInCompound(PreparedStatement statement, String scope)

@@ -96,7 +96,7 @@ final class PostgresFenceDialect implements FenceDialect {
   private static final String HEAR_WARNINGS = "set_config('client_min_messages', 'warning', true)";
 
   /** The locks of {@link #HOLD}, inside another statement that is sent with its commit. */
-  static final String LOCK_IF_GRANTED =
+  private static final String LOCK_IF_GRANTED =
       "SELECT %s, %s FROM {table} WHERE scope = ? AND token = ? AND grant_id = ? FOR SHARE"
           .formatted(FenceQueue.SHARED, HEAR_WARNINGS);
 
@@ -432,6 +432,11 @@ final class PostgresFenceDialect implements FenceDialect {
   public String committing(String update) {
     String queued = "(SELECT CURRENT_TIMESTAMP FROM " + FenceQueue.EXCLUSIVE + ")";
     return update.replace("CURRENT_TIMESTAMP", queued) + " RETURNING " + SYNCHRONOUS;
+  }
+
+  @Override
+  public Optional<String> findLockQuery() {
+    return Optional.of(table.sql(LOCK_IF_GRANTED));
   }
 
   @Override
