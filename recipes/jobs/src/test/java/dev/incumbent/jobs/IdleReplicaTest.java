@@ -7,12 +7,13 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.MysqlServer;
-import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,20 +39,29 @@ class IdleReplicaTest {
         Await.until(
             () -> jobs.history("job", 1).stream().anyMatch(it -> it.state() == RunState.SUCCEEDED));
 
-        Await.until("the replica is quiet for %d s".formatted(SECONDS), () -> isQuiet(admin));
+        // The release of the election follows the run.
+        TimeUnit.SECONDS.sleep(3);
+        assertQuiet(admin);
       }
     } finally {
       server.stop();
     }
   }
 
-  /** The first period can include the end of the run. */
-  private static boolean isQuiet(Connection admin) throws Exception {
-    long threads = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
+  /** Samples the threads, because the pool and the test runner start some of their own. */
+  private static void assertQuiet(Connection admin) throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    Set<Thread> started = new HashSet<>();
     long statements = statements(admin);
-    TimeUnit.SECONDS.sleep(SECONDS);
-    return statements(admin) - statements < 5 * SECONDS
-        && ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() == threads;
+    long startNanos = System.nanoTime();
+    for (int i = 0; i < 10 * SECONDS; i++) {
+      TimeUnit.MILLISECONDS.sleep(100);
+      started.addAll(Thread.getAllStackTraces().keySet());
+    }
+    double sent = statements(admin) - statements;
+    assertThat(sent * 1e9 / (System.nanoTime() - startNanos)).isLessThan(5);
+    started.removeAll(before);
+    assertThat(started).extracting(Thread::getName).noneMatch(it -> it.startsWith("incumbent"));
   }
 
   private static long statements(Connection admin) throws SQLException {

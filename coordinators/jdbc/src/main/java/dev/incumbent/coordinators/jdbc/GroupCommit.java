@@ -68,14 +68,14 @@ final class GroupCommit {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(work -> Daemon.thread("incumbent-jdbc-batch", work));
   private final ScheduledExecutorService watchdog =
-      Daemon.timer(work -> Daemon.thread("incumbent-jdbc-watchdog", work));
+      Daemon.readyTimer(work -> Daemon.thread("incumbent-jdbc-watchdog", work));
   private final CallQueue<RowRead, Sighting> reads;
   private final CallQueue<RowWrite, Boolean> updates;
   private final CallQueue<RowWrite, Boolean> inserts;
   private final CallQueue<RowWrite, Boolean> singles;
 
   /**
-   * Starts no thread before the first call.
+   * Starts the watchdog, whose thread would otherwise end and restart while the client is idle.
    *
    * @param singleWriters how many single writes may be in progress
    */
