@@ -30,8 +30,8 @@ class LocksBenchmarkTest {
     assertThat(results).hasSize(9);
     JsonObject costs =
         results.get(0).getAsJsonObject().getAsJsonObject("rate").getAsJsonObject("beside");
-    assertThat(median(costs, LocksReport.ROUND_TRIPS)).as(run.out()).isBetween(5.5, 7.5);
-    assertThat(median(costs, LocksReport.COMMITS)).as(run.out()).isBetween(3.5, 4.5);
+    assertThat(median(costs, LocksReport.ROUND_TRIPS)).as(run.out()).isBetween(6.5, 8.5);
+    assertThat(median(costs, LocksReport.COMMITS)).as(run.out()).isBetween(4.5, 5.5);
     assertThat(median(costs, LocksReport.THREAD_STARTS)).as(run.out()).isLessThan(0.5);
   }
 
