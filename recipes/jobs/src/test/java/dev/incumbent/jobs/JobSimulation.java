@@ -193,6 +193,10 @@ final class JobSimulation {
     Optional<Instant> instant = Optional.of(START).filter(it -> random.nextBoolean());
     if (control().request(instant)) {
       invariants.requested(time, instant);
+      // The scheduler starts a requested retry too soon for a regular cancellation to meet it.
+      if (JobPlan.requestsRetry(read().rows().get(JOB)) && oneIn(2)) {
+        cancel();
+      }
     }
   }
 
