@@ -20,6 +20,8 @@
     <lint.deprecation>deprecation</lint.deprecation>
     <!-- Its tests start applications: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
+    <!-- The tests' lock keys name parameters. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- What the applications log goes to target/surefire-reports: it would bury the build's own words. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>

@@ -9,6 +9,7 @@ import dev.incumbent.spi.ThisHost;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -254,6 +255,11 @@ public final class LeadOptions {
   /** The delay before rejoining after the work returns; empty if the candidate does not rejoin. */
   Optional<Duration> pause() {
     return pause;
+  }
+
+  /** Returns the fences that a candidate with these options claims. */
+  public List<Fence> fences() {
+    return campaign("any").fences();
   }
 
   /** Returns the period passed to {@link #every}, or empty if the work is not periodic. */

@@ -2,6 +2,7 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
@@ -10,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -103,12 +105,21 @@ public final class JobRun {
   private boolean writeCompletion(Connection connection) throws SQLException {
     RunRecord succeeded = record.succeeded(now());
     completion = Optional.of(succeeded);
+    LeadershipFrame caller = LeadershipFrame.innermost();
+    boolean isOwn =
+        LeadershipFrame.findBeyondLocks()
+            .filter(it -> it.grant().equals(leadership.grant()))
+            .isPresent();
+    Callable<Boolean> write =
+        () -> {
+          if (isOwn && caller != null && caller.isLock()) {
+            // The transaction began under the job's lock, and checks both.
+            LeadershipFrame.set(caller);
+          }
+          return store.table(connection).complete(connection, record, succeeded);
+        };
     try {
-      return CurrentLeadership.call(
-          leadership,
-          () ->
-              FencedDataSource.withFence(
-                  () -> store.table(connection).complete(connection, record, succeeded)));
+      return CurrentLeadership.call(leadership, () -> FencedDataSource.withFence(write));
     } catch (SQLException | RuntimeException e) {
       throw e;
     } catch (Exception e) {

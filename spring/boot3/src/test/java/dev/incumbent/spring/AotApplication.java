@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.shards.Shard;
@@ -33,6 +34,7 @@ public class AotApplication {
       Await.until(() -> shards.owned().size() == shards.count());
       context.getBean(Work.class).perShard();
       context.getBean(Work.class).leaderOnly();
+      context.getBean(Work.class).locked(new Order(7));
       Await.until(context.getBean(Feed.class)::isRunning);
       JobTester.run(context.getBean(Jobs.class), "job", Instant.EPOCH);
     }
@@ -63,6 +65,8 @@ public class AotApplication {
     }
   }
 
+  record Order(long id) {}
+
   static class Work {
     @PerShard("tenants")
     @Transactional
@@ -73,6 +77,12 @@ public class AotApplication {
     @LeaderOnly("leader")
     public void leaderOnly() {
       System.out.println("ran leader");
+    }
+
+    @ClusterLock(name = "orders", key = "#order.id", waitFor = "1m")
+    @Transactional
+    public void locked(Order order) {
+      System.out.println("ran " + CurrentLeadership.find().orElseThrow().election().value());
     }
 
     @ClusterJob(name = "job", cron = "-")

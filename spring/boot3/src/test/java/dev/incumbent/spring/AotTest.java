@@ -29,6 +29,9 @@ class AotTest {
     String processor = SpringApplicationAotProcessor.class.getName();
     assertThat(java(processor, main, sources, out, out, "group", "artifact", TENANTS + 1))
         .endsWith("exit 0");
+    try (Stream<Path> files = Files.list(Path.of(out, "META-INF/native-image/group/artifact"))) {
+      assertThat(files).anySatisfy(it -> assertThat(it).content().contains("AotApplication$Order"));
+    }
     List<String> javac = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", out));
     try (Stream<Path> files = Files.walk(Path.of(sources))) {
       files.map(Path::toString).filter(it -> it.endsWith(".java")).forEach(javac::add);
@@ -37,7 +40,7 @@ class AotTest {
 
     assertThat(java("-Dspring.aot.enabled=true", main, TENANTS + 2))
         .contains("AOT-processed", "ran shard 0", "ran shard 1", "ran leader", "ran job")
-        .contains("stopped feed")
+        .contains("stopped feed", "ran orders/lock/")
         .endsWith("exit 0");
     assertThat(java("-Dspring.aot.enabled=true", main, TENANTS + 2, "--incumbent.shards.x.count=1"))
         .contains("Set incumbent.shards.x.count in the build");

@@ -17,10 +17,20 @@ class SuspendFunctionTest {
         .hasMessageContainingAll("@LeaderOnly on Relay.relay()", "Remove 'suspend'", "runBlocking");
   }
 
+  @Test
+  void cannotHoldALock() throws Exception {
+    var method = Relay.class.getDeclaredMethod("relay", Continuation.class);
+    var locks = new ClusterLockInterceptor(new DefaultListableBeanFactory());
+
+    assertThatThrownBy(() -> locks.register(method))
+        .hasMessageContainingAll("@ClusterLock on Relay.relay()", "Remove 'suspend'");
+  }
+
   /** What the Kotlin compiler generates for {@code suspend fun relay()}. */
   @Metadata
   static class Relay {
     @LeaderOnly("relay")
+    @ClusterLock(name = "relay")
     public Object relay(Continuation<? super Unit> continuation) {
       return Unit.INSTANCE;
     }

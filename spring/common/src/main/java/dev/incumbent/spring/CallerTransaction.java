@@ -42,7 +42,7 @@ final class CallerTransaction {
 
   /**
    * Unbinds the EntityManager that Spring Boot opens for each web request. Changes to its entities
-   * would be written by a later transaction of the request, outside the leadership.
+   * would be written by a later transaction of the request, outside the leadership or lock.
    *
    * @return binds it again
    */

@@ -6,11 +6,13 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.fence.jdbc.ClaimReservation;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.locks.LockListener;
 import dev.incumbent.spi.CoordinatorSource;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -24,14 +26,15 @@ import org.springframework.util.function.ThrowingSupplier;
 
 /**
  * Checks that the application's pool and database user suit the elections and the fence, and
- * reserves connections for claims when this replica first campaigns.
+ * reserves connections for claims when this replica first campaigns or locks.
  *
  * <p>Unless the starter creates tables, creating the beans needs no database: the elections connect
  * at first use, or in the first phase of the context's start.
  *
  * <p>Threads: thread-safe.
  */
-final class DatabaseSetup implements LeadershipListener, SmartLifecycle, DisposableBean {
+final class DatabaseSetup
+    implements LeadershipListener, LockListener, SmartLifecycle, DisposableBean {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
   /** The maximum size of a pool, if it is of a known kind. */
@@ -131,6 +134,11 @@ final class DatabaseSetup implements LeadershipListener, SmartLifecycle, Disposa
   /** In the background: with an external coordinator, the database may be down at startup. */
   @Override
   public void stands(ElectionName election, CandidateName candidate) {
+    prepareOnce();
+  }
+
+  @Override
+  public void acquired(String name, Duration waited) {
     prepareOnce();
   }
 

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** Resolves the {@code fences} attribute of {@link LeaderOnly} and {@link ClusterJob}. */
+/** Resolves the {@code fences} attribute of {@link LeaderOnly} and the other annotations. */
 final class FenceBeans {
   private FenceBeans() {}
 

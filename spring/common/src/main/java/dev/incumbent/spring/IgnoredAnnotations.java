@@ -32,6 +32,7 @@ final class IgnoredAnnotations
   private static final List<Feature> FEATURES =
       List.of(
           new Feature(LeaderOnly.class, "leaderOnlyPostProcessor", "runs on every replica"),
+          new Feature(ClusterLock.class, "leaderOnlyPostProcessor", "runs without its lock"),
           new Feature(PerShard.class, "perShardPostProcessor", "runs on every replica"),
           new Feature(ClusterJob.class, "clusterJobRegistrar", "is never scheduled"));
 

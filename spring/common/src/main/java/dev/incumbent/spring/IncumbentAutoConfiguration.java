@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.locks.LockListener;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Counters;
 import java.sql.Connection;
@@ -249,6 +250,16 @@ public class IncumbentAutoConfiguration {
       IncumbentProperties properties,
       LockCounts locks) {
     return new ReplicaStatus(incumbent, elections, campaign, properties, locks);
+  }
+
+  @Bean
+  @ConditionalOnBean(Incumbent.class)
+  ClusterLocks incumbentClusterLocks(
+      Incumbent incumbent,
+      LeadOptions options,
+      IncumbentProperties properties,
+      ObjectProvider<LockListener> listeners) {
+    return new ClusterLocks(incumbent, options, properties, listeners);
   }
 
   /** Also for a {@link LeadOptions} bean that the application declares itself. */

@@ -1,8 +1,8 @@
 package dev.incumbent.spring;
 
-import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
@@ -65,8 +65,7 @@ final class LeaderOnlyInterceptor {
   /** The outer advice: binds the leadership to the thread before any transaction begins. */
   @Nullable Object enter(MethodInvocation invocation) throws Exception {
     Method target = targetMethod(invocation);
-    GuardedCall call =
-        new GuardedCall(invocation, AnnotatedElementUtils.hasAnnotation(target, Unfenced.class));
+    GuardedCall call = new GuardedCall(invocation, target);
     Optional<LeaderOnlyMethod> declared = find(target);
     if (declared.isEmpty()) {
       return call.call().orElse(null);
@@ -155,9 +154,17 @@ final class LeaderOnlyInterceptor {
   /** Runs even after the stop signal, so that work that has begun can finish as a whole. */
   private static Optional<Object> callNested(Leadership leadership, GuardedCall call)
       throws Exception {
+    LeadershipFrame caller = LeadershipFrame.innermost();
     try {
       // Counts the call, which can be on another thread than the job that started it.
-      return leadership.call(call);
+      return leadership.call(
+          () -> {
+            if (caller != null && caller.isLock()) {
+              // A lock stays innermost, as its open transaction requires.
+              LeadershipFrame.set(caller);
+            }
+            return call.call();
+          });
     } catch (LeadershipLostException e) {
       if (call.begun) {
         throw e;
@@ -204,11 +211,11 @@ final class LeaderOnlyInterceptor {
 
   private static Optional<Leadership> findOwn(LeaderOnlyMethod method) {
     ElectionName election = new ElectionName(method.election());
-    return CurrentLeadership.find()
+    return LeadershipFrame.findBeyondLocks()
         .filter(it -> it.election().composed().equals(election.composed()));
   }
 
-  private static Method targetMethod(MethodInvocation invocation) {
+  static Method targetMethod(MethodInvocation invocation) {
     Object bean = invocation.getThis();
     return bean == null || Proxy.isProxyClass(bean.getClass())
         ? invocation.getMethod()
@@ -216,14 +223,18 @@ final class LeaderOnlyInterceptor {
   }
 
   /** The rest of the advice and the method, with or without the fence. */
-  private static final class GuardedCall implements Callable<Optional<Object>> {
+  static final class GuardedCall implements Callable<Optional<Object>> {
     private final MethodInvocation invocation;
     private final boolean isUnfenced;
     private boolean begun;
 
-    GuardedCall(MethodInvocation invocation, boolean isUnfenced) {
+    GuardedCall(MethodInvocation invocation, Method target) {
       this.invocation = invocation;
-      this.isUnfenced = isUnfenced;
+      isUnfenced = AnnotatedElementUtils.hasAnnotation(target, Unfenced.class);
+    }
+
+    boolean hasBegun() {
+      return begun;
     }
 
     @Override

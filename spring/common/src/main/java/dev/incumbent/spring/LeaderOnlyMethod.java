@@ -109,7 +109,7 @@ record LeaderOnlyMethod(
     }
     requireNotSuspending(method, "@LeaderOnly");
     requireOverridable(method, "@LeaderOnly");
-    requireDoneOnReturn(method, beans);
+    requireDoneOnReturn(method, "@LeaderOnly", beans);
     String election =
         Objects.requireNonNullElse(
             beans.resolveEmbeddedValue(annotation.value()), annotation.value());
@@ -189,14 +189,14 @@ record LeaderOnlyMethod(
     }
   }
 
-  private static void requireDoneOnReturn(Method method, ConfigurableListableBeanFactory beans) {
+  static void requireDoneOnReturn(
+      Method method, String annotation, ConfigurableListableBeanFactory beans) {
     Class<?> returned = method.getReturnType();
-    boolean isAsync =
-        AnnotatedElementUtils.hasAnnotation(method, Async.class)
-            || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
+    boolean isAsync = isAsync(method);
     if (!isAsync && isDeferred(returned)) {
       throw new IllegalStateException(
-          "@LeaderOnly on "
+          annotation
+              + " on "
               + name(method)
               + " ends when it returns, but its "
               + returned.getSimpleName()
@@ -206,8 +206,15 @@ record LeaderOnlyMethod(
       throw new IllegalStateException(
           name(method)
               + " would run without its leadership, because @Async is woven in with AspectJ. Move"
-              + " @LeaderOnly to a method of another bean, and call that from the @Async method.");
+              + " "
+              + annotation
+              + " to a method of another bean, and call that from the @Async method.");
     }
+  }
+
+  static boolean isAsync(Method method) {
+    return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+        || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
   }
 
   private static boolean isDeferred(Class<?> returned) {

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
@@ -18,27 +19,33 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
- * Intercepts each {@link LeaderOnly} and {@link Unfenced} method, and registers the elections that
- * they name.
+ * Intercepts each {@link LeaderOnly}, {@link ClusterLock} and {@link Unfenced} method, and
+ * registers the elections that they name.
  *
  * <p>Whatever order the application gives its own advice, a call passes through {@code @Async},
- * {@link LeaderOnlyInterceptor#enter}, transactions and other advice, and then {@link
+ * {@link LeaderOnlyInterceptor#enter}, the lock, transactions and other advice, and then {@link
  * LeaderOnlyInterceptor#verify}.
  */
-final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+    implements SmartInitializingSingleton {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
   private final transient ConfigurableListableBeanFactory beans;
   private final transient LeaderOnlyInterceptor interceptor;
+  private final transient ClusterLockInterceptor locks;
+  private final transient Advisor placeholder;
   private final transient Advisor outer;
+  private final transient Advisor lock;
   private final transient Advisor inner;
 
   LeaderOnlyPostProcessor(ConfigurableListableBeanFactory beans) {
@@ -51,7 +58,14 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
             new ComposablePointcut(leaderOnly).union(unfenced),
             (MethodInterceptor) interceptor::enter);
     inner = new DefaultPointcutAdvisor(leaderOnly, (MethodInterceptor) interceptor::verify);
-    advisor = outer;
+    locks = new ClusterLockInterceptor(beans);
+    Pointcut locked = new AnnotationMatchingPointcut(null, ClusterLock.class, true);
+    lock = new DefaultPointcutAdvisor(locked, locks);
+    placeholder =
+        new DefaultPointcutAdvisor(
+            new ComposablePointcut(leaderOnly).union(unfenced).union(locked),
+            (MethodInterceptor) MethodInvocation::proceed);
+    advisor = placeholder;
     setBeforeExistingAdvisors(true);
     setOrder(LOWEST_PRECEDENCE - 1);
     setProxyTargetClass(true);
@@ -65,15 +79,20 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     if (bean instanceof AopInfrastructureBean || !isEligible(type)) {
       return bean;
     }
-    register(type);
+    register(type, beanName);
     Object proxy = super.postProcessAfterInitialization(bean, beanName);
-    if (proxy instanceof Advised advised && advised.removeAdvisor(outer)) {
+    if (proxy instanceof Advised advised && advised.removeAdvisor(placeholder)) {
       insertAdvisors(advised, beanName);
     }
     return proxy;
   }
 
-  private void register(Class<?> type) {
+  @Override
+  public void afterSingletonsInstantiated() {
+    locks.start();
+  }
+
+  private void register(Class<?> type, String beanName) {
     LeaderElections elections = beans.getBean(LeaderElections.class);
     List<LeaderOnlyMethod> methods = new ArrayList<>();
     for (Method method : MethodIntrospector.selectMethods(type, LeaderOnlyPostProcessor::isOurs)) {
@@ -82,6 +101,11 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
       if (AnnotatedElementUtils.hasAnnotation(method, Unfenced.class)) {
         LeaderOnlyMethod.requireOverridable(method, "@Unfenced");
         elections.registerUnfenced();
+      }
+      if (AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class)) {
+        var unused = locks.register(method);
+        // So that the coordinator is closed after this bean and its users.
+        beans.registerDependentBean("incumbentClusterLocks", beanName);
       }
     }
     elections.register(methods);
@@ -102,10 +126,12 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
 
   private static boolean isOurs(Method method) {
     return AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
+        || AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class)
         || AnnotatedElementUtils.hasAnnotation(method, Unfenced.class);
   }
 
   /** The leadership is bound to a thread, so it has to be entered after the last change of one. */
+  @SuppressWarnings("ReferenceEquality") // Of proxies.
   private void insertAdvisors(Advised outermost, String beanName) {
     Advised proxy = outermost;
     int position = 0;
@@ -123,13 +149,29 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
           "The @Async methods of bean '"
               + beanName
               + "' would run without their leadership, because its proxy is frozen. Move"
-              + " @LeaderOnly to a method of another bean.");
+              + " @LeaderOnly and @ClusterLock to methods of another bean.");
     }
     proxy.addAdvisor(position, outer);
+    proxy.addAdvisor(position + 1, lock);
     // Without a target, the last advisor implements the method.
     int end = proxy.getAdvisorCount();
     boolean hasTarget = !AdvisedSupport.EMPTY_TARGET_SOURCE.equals(proxy.getTargetSource());
-    proxy.addAdvisor(hasTarget ? end : Math.max(position + 1, end - 1), inner);
+    proxy.addAdvisor(hasTarget ? end : Math.max(position + 2, end - 1), inner);
+    if (proxy != outermost || position > 1) {
+      // Other advice precedes @Async. The lock is reentrant, so it can be taken before that too.
+      outermost.addAdvisor(0, new DefaultPointcutAdvisor(new SynchronousLocks(), locks));
+    }
+  }
+
+  /** The locked methods that need neither another thread nor a leadership first. */
+  private static final class SynchronousLocks extends StaticMethodMatcherPointcut {
+    @Override
+    public boolean matches(Method called, Class<?> type) {
+      Method method = AopUtils.getMostSpecificMethod(called, type);
+      return AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class)
+          && !AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
+          && !LeaderOnlyMethod.isAsync(method);
+    }
   }
 
   private static @Nullable Advised wrappedProxy(Advised proxy) {

@@ -1,0 +1,60 @@
+package dev.incumbent.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
+
+/**
+ * Runs a bean method under a fenced lock that all replicas share.
+ *
+ * <pre>{@code
+ * @ClusterLock(name = "orders", key = "#orderId", waitFor = "2s")
+ * @Transactional
+ * public Receipt charge(long orderId) { … }
+ * }</pre>
+ *
+ * <p>The lock is acquired inside {@code @Async} and {@link LeaderOnly}, and outside all other
+ * advice, so a transaction begins after the lock and commits before the release. A call inside an
+ * open transaction is rejected, unless the thread already holds the lock. As with {@link
+ * LeaderOnly}, a call from within the same bean bypasses this annotation, and the method must be
+ * overridable and finish its work before it returns.
+ *
+ * <p>Guarantees and errors: those of {@link dev.incumbent.locks.Locks#call}. The method's own
+ * exceptions pass through unchanged. If the wait is interrupted and the method cannot throw {@link
+ * InterruptedException}, the call throws {@link dev.incumbent.error.UnavailableException} and the
+ * thread stays interrupted.
+ *
+ * @see ClusterLocks
+ */
+@Documented
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+@Reflective(ClusterLockMethod.Hints.class)
+public @interface ClusterLock {
+  /**
+   * The name of the lock, or of the group of keys. All attributes but the key take placeholders.
+   */
+  String name();
+
+  /**
+   * A SpEL expression over the parameters, such as {@code "#order.id"} or {@code "#p0"}. Its value
+   * is a string, an integer, a UUID or an enum. A collection or array of them, such as {@code
+   * "{#from, #to}"}, locks all of them. Without a key, all calls share one named lock.
+   */
+  String key() default "";
+
+  /** How long a call waits for the lock. With {@code "0s"}, it makes one attempt. */
+  String waitFor() default "10s";
+
+  /** Sets the stop signal once the lock has been held this long. Default: no limit. */
+  String maxHold() default "";
+
+  /**
+   * The names of {@link dev.incumbent.fencing.Fence} beans that each holder claims, besides the
+   * data source's fence. All methods of a lock must name the same fences.
+   */
+  String[] fences() default {};
+}

@@ -1,0 +1,202 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.locks.LockBody;
+import dev.incumbent.locks.Locks;
+import dev.incumbent.locks.NamedLock;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
+import org.springframework.aot.hint.ReflectionHints;
+import org.springframework.aot.hint.annotation.SimpleReflectiveProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.expression.ExpressionException;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.PropertyOrFieldReference;
+import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.expression.spel.standard.SpelExpression;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** One {@link ClusterLock} method. The constructor and {@link #bind} reject what cannot work. */
+final class ClusterLockMethod {
+  private static final ParameterNameDiscoverer PARAMETERS = new DefaultParameterNameDiscoverer();
+
+  private interface BoundLock {
+    @Nullable Object call(@Nullable Object[] arguments, LockBody<@Nullable Object, Exception> body)
+        throws Exception;
+  }
+
+  private final Method method;
+  private final ConfigurableListableBeanFactory beans;
+  private final String name;
+  private final Optional<SpelExpression> key;
+  private final Duration wait;
+  private final Optional<Duration> maxHold;
+  private final List<String> fences;
+
+  /** Kept, because the factory hands out no beans while it is destroying them. */
+  private final Supplier<BoundLock> lock = SingletonSupplier.of(() -> check(this::createLock));
+
+  ClusterLockMethod(Method method, ClusterLock declared, ConfigurableListableBeanFactory beans) {
+    LeaderOnlyMethod.requireNotSuspending(method, "@ClusterLock");
+    LeaderOnlyMethod.requireOverridable(method, "@ClusterLock");
+    LeaderOnlyMethod.requireDoneOnReturn(method, "@ClusterLock", beans);
+    this.method = method;
+    this.beans = beans;
+    name = resolve(declared.name());
+    if (name.startsWith("#") || name.contains("#{")) {
+      throw invalid("The name is not evaluated. Put the expression into 'key'.");
+    }
+    key = Optional.of(declared.key()).filter(it -> !it.isEmpty()).map(this::parseKey);
+    wait = duration("waitFor", resolve(declared.waitFor()));
+    maxHold =
+        Optional.of(resolve(declared.maxHold()))
+            .filter(it -> !it.isEmpty())
+            .map(it -> duration("maxHold", it));
+    fences = FenceBeans.names(declared.fences(), beans);
+  }
+
+  private String resolve(String text) {
+    return Objects.requireNonNullElse(beans.resolveEmbeddedValue(text), text);
+  }
+
+  private Duration duration(String attribute, String text) {
+    Duration value = check(() -> DurationStyle.detectAndParse(text));
+    if (value.isNegative()) {
+      throw invalid("%s is '%s'. Use a duration such as 2s.".formatted(attribute, text));
+    }
+    return value;
+  }
+
+  private SpelExpression parseKey(String text) {
+    SpelExpression expression = check(() -> new SpelExpressionParser().parseRaw(text));
+    String[] names = PARAMETERS.getParameterNames(method);
+    Set<String> known = new HashSet<>(names == null ? List.of() : List.of(names));
+    known.add("this");
+    for (int i = 0; i < method.getParameterCount(); i++) {
+      known.addAll(List.of("p" + i, "a" + i));
+    }
+    requireVariables(expression.getAST(), known, names != null);
+    SpelNode first = expression.getAST();
+    while (first.getChildCount() > 0) {
+      first = first.getChild(0);
+    }
+    if (first instanceof PropertyOrFieldReference) {
+      throw invalid("The key '%s' names no parameter. Write #name, or 'text'.".formatted(text));
+    }
+    return expression;
+  }
+
+  /** SpEL evaluates an unknown variable to null, which a concatenation would hide. */
+  private void requireVariables(SpelNode node, Set<String> known, boolean hasNames) {
+    if (node instanceof VariableReference && !known.contains(node.toStringAST().substring(1))) {
+      throw invalid(
+          "The key uses %s, which is not a parameter. %s, or use its position, such as #p0."
+              .formatted(
+                  node.toStringAST(), hasNames ? "Correct the name" : "Compile with -parameters"));
+    }
+    for (int i = 0; i < node.getChildCount(); i++) {
+      requireVariables(node.getChild(i), known, hasNames);
+    }
+  }
+
+  /** A named lock does not exclude the keys of the same name. */
+  void requireCompatible(ClusterLockMethod other) {
+    if (name.equals(other.name)
+        && (key.isPresent() != other.key.isPresent() || !fences.equals(other.fences))) {
+      throw invalid(
+          "%s also locks '%s', but differs in its fences or in having a key. Declare both alike, or use another name."
+              .formatted(LeaderOnlyMethod.name(other.method), name));
+    }
+  }
+
+  /** Resolves the beans that the lock needs. */
+  void bind() {
+    var unused = lock.get();
+  }
+
+  private BoundLock createLock() {
+    ClusterLocks locks = beans.getBeanProvider(ClusterLocks.class).getIfAvailable();
+    if (locks == null) {
+      throw invalid("It needs a coordinator. Set incumbent.coordinator to datasource or to a URI.");
+    }
+    Locks.Builder builder =
+        locks.builder(name, FenceBeans.resolve(fences, beans).toArray(Fence[]::new));
+    maxHold.ifPresent(builder::maxHold);
+    if (key.isEmpty()) {
+      NamedLock named = builder.buildNamed();
+      return (arguments, body) -> named.call(wait, body);
+    }
+    Locks group = builder.build();
+    return (arguments, body) -> group.callAll(keys(key.get(), arguments, group), wait, body);
+  }
+
+  @Nullable Object call(@Nullable Object[] arguments, LockBody<@Nullable Object, Exception> body)
+      throws Exception {
+    return lock.get().call(arguments, body);
+  }
+
+  private Collection<?> keys(SpelExpression expression, @Nullable Object[] arguments, Locks group) {
+    var context = new MethodBasedEvaluationContext(null, method, arguments, PARAMETERS);
+    context.setBeanResolver(new BeanFactoryResolver(beans));
+    try {
+      Object value = expression.getValue(context);
+      Collection<?> keys =
+          value instanceof Collection<?> several
+              ? several
+              : ObjectUtils.isArray(value) && !(value instanceof byte[])
+                  ? Arrays.asList(ObjectUtils.toObjectArray(value))
+                  : Collections.singleton(value);
+      keys.forEach(group::electionOf);
+      return keys;
+    } catch (ExpressionException | IllegalArgumentException e) {
+      String problem =
+          "Invalid key %s: %s".formatted(expression.getExpressionString(), e.getMessage());
+      throw new IllegalArgumentException(describe(problem), e);
+    }
+  }
+
+  /** Without the cause, because a failed start shows only the innermost message. */
+  private <T> T check(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (ExpressionException | IllegalArgumentException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private IllegalStateException invalid(String problem) {
+    return new IllegalStateException(describe(problem));
+  }
+
+  private String describe(String problem) {
+    return "@ClusterLock on " + LeaderOnlyMethod.name(method) + ": " + problem;
+  }
+
+  /** In a native image, the key needs the names and the properties of the parameters. */
+  static final class Hints extends SimpleReflectiveProcessor {
+    @Override
+    protected void registerMethodHint(ReflectionHints hints, Method method) {
+      super.registerMethodHint(hints, method);
+      new BindingReflectionHintsRegistrar()
+          .registerReflectionHints(hints, method.getGenericParameterTypes());
+    }
+  }
+}
