@@ -12,6 +12,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.HealthConfig;
 import dev.incumbent.election.LeaderTask;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Preference;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
@@ -170,8 +171,14 @@ final class ClientCandidacies {
   boolean runsOwnThread() {
     return byId.values().stream().anyMatch(ClientCandidacy::isOwnThread)
         || LeadershipFrame.all()
-            .anyMatch(
-                it -> it.isLock() && !it.isPropagated() && held.containsValue(it.leadership()));
+            .filter(it -> it.isLock() && !it.isPropagated())
+            .anyMatch(it -> runs(it.leadership()));
+  }
+
+  /** Does not use {@link #held}, because on a store two elections can have the same token. */
+  private boolean runs(Leadership leadership) {
+    return byId.values().stream()
+        .anyMatch(it -> it.findLeadership().filter(leadership::equals).isPresent());
   }
 
   /**

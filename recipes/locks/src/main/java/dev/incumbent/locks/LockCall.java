@@ -87,7 +87,7 @@ final class LockCall {
       LockCall holder, LockBody<T, E> body) throws E {
     List<Leadership> locks = targets.stream().map(it -> requireHeld(holder, it)).toList();
     LeadershipFrame before = LeadershipFrame.innermost();
-    LeadershipFrame frame = before;
+    LeadershipFrame frame = checkedOuter(before);
     for (Leadership lock : locks) {
       lock.requireValid();
       // An open transaction requires that the innermost leadership stays the same.
@@ -127,10 +127,8 @@ final class LockCall {
       while (holds.size() < targets.size()) {
         target = targets.get(holds.size());
         holds.add(LockQueue.acquire(config, target, wait.isZero(), deadlineNanos));
-        if (holds.stream()
-            .anyMatch(
-                it ->
-                    it.leadership().stopSignal().cause().filter(LockCall::endsLease).isPresent())) {
+        // A signal keeps its first cause, so a maximum hold hides a later loss.
+        if (isExpired() || holds.stream().anyMatch(it -> isEnding(it.leadership()))) {
           release();
         }
       }
@@ -159,6 +157,10 @@ final class LockCall {
                     }
                   });
     }
+  }
+
+  private static boolean isEnding(Leadership lock) {
+    return lock.stopSignal().cause().filter(LockCall::endsLease).isPresent();
   }
 
   /** After a maximum hold, the lease is still renewed. */

@@ -181,6 +181,24 @@ class LockNestingTest extends LockFixture {
   }
 
   @Test
+  void k8_checksThePropagatedLeadershipOfATaskThatReentersOnTheHoldersThread() throws Exception {
+    LeadOptions options = LeadOptions.defaults().fencedBy(database.fence());
+    coordinator.connect().lead("service", options, it -> it.stopSignal().await());
+    LockBody<Integer, SQLException> body =
+        lock -> {
+          write();
+          pause("service");
+          return write();
+        };
+    Callable<Integer> task =
+        coordinator
+            .awaitLeadership("service")
+            .call(() -> CurrentLeadership.wrapCallable(() -> orders.call(1, ZERO, body)));
+
+    assertStale(() -> orders.call(1, LONG, it -> task.call()));
+  }
+
+  @Test
   void k8_checksAnOuterLock() {
     Locks customers = fenced(coordinator.connect(), "customers");
     LockBody<Integer, SQLException> inner =

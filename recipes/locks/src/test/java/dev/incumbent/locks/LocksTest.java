@@ -212,6 +212,16 @@ class LocksTest extends LockFixture {
   }
 
   @Test
+  void k6_waitsOfZeroBetweenShortWaitsOutlastADeadHolder() throws Exception {
+    Holder dead = hold(orders(connect(Duration.ofSeconds(3))), 1);
+    Runnable wake = coordinator.cutOff(dead.lock().election().value());
+    Locks caller = orders(connect(Duration.ofSeconds(3)));
+
+    Await.until(() -> acquires(caller, SHORT) || acquires(caller, ZERO));
+    wake.run();
+  }
+
+  @Test
   void k6_stopsWatchingALiveHolder() throws Exception {
     Incumbent client = connect(Duration.ofSeconds(5));
     Holder holder = hold(orders(client), 1);
@@ -298,6 +308,21 @@ class LocksTest extends LockFixture {
   }
 
   @Test
+  void k7_acquiresTheFirstKeyAgainIfItIsLostAfterTheMaximumHold() throws Exception {
+    Locks limited = Locks.builder(replica, "orders").maxHold(Duration.ofSeconds(1)).build();
+    Holder last = hold(other, 1);
+    Call<Leadership> both =
+        start(() -> limited.callAll(List.of(1, 2), LONG, it -> limited.call(2, ZERO, own -> own)));
+    Leadership first = coordinator.awaitLeadership(limited.electionOf(2).value());
+    Await.answer(first.stopSignal().asStage());
+    first.giveUp("planted");
+
+    last.finish();
+
+    assertThat(both.answer().token()).isGreaterThan(first.token());
+  }
+
+  @Test
   void k9_revokingAnyKeyOfACallSetsItsStopSignal() throws Exception {
     Holder holder = hold(orders, 1, 2);
     int first = orders.electionOf(1).equals(holder.lock().election()) ? 2 : 1;
@@ -329,6 +354,19 @@ class LocksTest extends LockFixture {
   @Test
   void k9_aBodyCanCloseItsOwnClient() throws Exception {
     assertThat(orders.<Boolean, RuntimeException>call(1, LONG, lock -> close(replica))).isTrue();
+  }
+
+  @Test
+  void k9_aBodyCanCloseItsOwnClientAfterAnotherKeyHadTheSameToken() throws Exception {
+    LockBody<Boolean, Exception> body =
+        lock -> {
+          Holder same = hold(orders, 2);
+          assertThat(same.lock().token()).isEqualTo(lock.token());
+          same.finish();
+          return close(replica);
+        };
+
+    assertThat(orders.call(1, LONG, body)).isTrue();
   }
 
   @Test
@@ -387,6 +425,14 @@ class LocksTest extends LockFixture {
     var end = view(locks.electionOf(1)).history().get(0);
     assertThat(end.detail()).matches("\\[job lock=1 wait=\\d+ timeouts=1]");
     assertThat(end.candidate().value()).isEqualTo("a#lock");
+  }
+
+  private static boolean acquires(Locks locks, Duration wait) {
+    try {
+      return locks.call(1, wait, lock -> true);
+    } catch (LockTimeoutException | InterruptedException e) {
+      return false;
+    }
   }
 
   private static boolean close(Incumbent client) {
