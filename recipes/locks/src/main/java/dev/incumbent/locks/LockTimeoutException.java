@@ -6,7 +6,8 @@ import dev.incumbent.error.IncumbentException;
 
 /**
  * The lock was not acquired in time. The body did not run and never will, so it is safe to retry.
- * Its code is {@link FailureCode#UNAVAILABLE}.
+ * Its code is {@link FailureCode#UNAVAILABLE}. The timeout of a nested lock also passes through the
+ * outer call, whose body has then run in part.
  *
  * <p>It does not prove that the key is held (K-5): another key may occupy the same election, or the
  * coordinator or a fence may be unreachable.

@@ -86,7 +86,8 @@ public final class Locks {
   /**
    * Like {@link #call}, for several keys. They are locked in a fixed order, so that two such calls
    * cannot deadlock. The body gets the leadership of the last, and a {@code FencedDataSource}
-   * checks all of them. A reentrant {@link #call} gives you the leadership of any other.
+   * checks all of them, but only the last in a task on another thread. A reentrant {@link #call}
+   * gives you the leadership of any other.
    *
    * @param wait for all keys together
    */

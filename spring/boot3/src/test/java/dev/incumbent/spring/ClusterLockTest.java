@@ -360,6 +360,14 @@ class ClusterLockTest {
   }
 
   @Test
+  void rejectsALeadersLockIfTheOrderOfAsyncPutsItsTransactionFirst() {
+    try (Replica a = start(PostgresTest.FirstAsync.class, Advised.class)) {
+      var unused = coordinator.awaitLeadership("job");
+      assertThatThrownBy(a.bean(Advised.class)::leadAndLock).isInstanceOf(RejectedException.class);
+    }
+  }
+
+  @Test
   void honoursUnfencedAndTheMaximumHold() throws Exception {
     try (Replica a = start()) {
       a.bean(Orders.class)
@@ -460,6 +468,11 @@ class ClusterLockTest {
     public CompletableFuture<Leadership> async() {
       return CompletableFuture.completedFuture(current());
     }
+
+    @LeaderOnly("job")
+    @ClusterLock(name = "advised", waitFor = "1m")
+    @Transactional
+    public void leadAndLock() {}
 
     @Cacheable("values")
     @ClusterLock(name = "advised", waitFor = "0s")
