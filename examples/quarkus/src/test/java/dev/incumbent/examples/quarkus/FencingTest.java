@@ -1,0 +1,87 @@
+package dev.incumbent.examples.quarkus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.RejectedException;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.jobs.JobTester;
+import dev.incumbent.jobs.Jobs;
+import dev.incumbent.test.FenceAudit;
+import dev.incumbent.test.TestCoordinator;
+import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.quarkus.test.junit.QuarkusTest;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+
+@QuarkusTest
+class FencingTest {
+  @Inject FencedDataSource database;
+  @Inject TestCoordinator coordinator;
+  @Inject Jobs jobs;
+  @Inject HeartbeatService service;
+  @Inject Orders orders;
+
+  @Test
+  void fencesTheWritesOfTheServiceTheJobAndTheLock() throws Exception {
+    Instant instant = Instant.parse("2027-01-31T03:00:00Z");
+    try (FenceAudit audit = FenceAudit.of(database)) {
+      audit.awaitWrites(1, Duration.ofMinutes(1)); // a heartbeat
+      JobTester.run(jobs, "invoices", instant);
+      assertThat(orders.pay(1)).isEqualTo("paid");
+      assertThat(orders.pay(1)).isEqualTo("already paid");
+
+      audit.assertAllWritesFenced();
+    }
+    assertThat(Invoice.count("period", instant)).isEqualTo(1);
+    assertThat(Payment.count("orderId", 1L)).isEqualTo(1);
+  }
+
+  @Test
+  void auditReportsAWriteOutsideTheLock() {
+    try (FenceAudit audit = FenceAudit.of(database)) {
+      orders.payOnce(2);
+
+      assertThatThrownBy(audit::assertAllWritesFenced)
+          .hasMessageContainingAll("insert into Payment", "was not fenced");
+    }
+  }
+
+  /** The entity has its id already, so the flush at the commit is the only statement. */
+  @Test
+  void rejectsAPausedLeadersWriteThatIsFlushedAtTheCommit() {
+    Leadership paused = coordinator.awaitLeadership("heartbeat");
+    Callable<Object> write = Executors.callable(() -> service.beat(-1));
+    Runnable wake = coordinator.pause("heartbeat");
+    try {
+      assertThatThrownBy(() -> CurrentLeadership.call(paused, write))
+          .hasStackTraceContaining("StaleTokenException");
+    } finally {
+      wake.run();
+    }
+    assertThat(Heartbeat.count("token", -1L)).isZero();
+  }
+
+  @Test
+  void hibernateFailsWithoutARequestContext() {
+    FutureTask<String> task = new FutureTask<>(() -> orders.pay(4));
+    new Thread(task).start();
+
+    assertThatThrownBy(task::get).hasStackTraceContaining("no tenant identifier specified");
+  }
+
+  @Test
+  void rejectsALockInsideATransaction() {
+    assertThatThrownBy(() -> QuarkusTransaction.requiringNew().call(() -> orders.pay(3)))
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("inside a transaction");
+    assertThat(Payment.count("orderId", 3L)).isZero();
+  }
+}
