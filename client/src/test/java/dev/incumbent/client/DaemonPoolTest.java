@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,6 +37,56 @@ final class DaemonPoolTest {
       }
     }
 
+    pool.shutdownNow();
+    assertThat(threads).hasSize(1);
+  }
+
+  /** The JDK asks for a new thread's state under the lock that also guards the pool's size. */
+  @Test
+  void startsAThreadForATaskThatAnotherOvertakes() throws Exception {
+    CountDownLatch running = new CountDownLatch(3);
+    Runnable task =
+        () -> {
+          running.countDown();
+          Uninterruptibles.quietly(running);
+        };
+    ThreadPoolExecutor pool = Daemon.pool(8, Thread::new);
+    ThreadFactory threads = pool.getThreadFactory();
+    Thread overtaken = new Thread(() -> pool.execute(task));
+    pool.setThreadFactory(
+        work ->
+            new Thread(work) {
+              @Override
+              public State getState() {
+                pool.setThreadFactory(threads);
+                overtaken.start();
+                while (overtaken.getState() != State.WAITING) {
+                  Thread.yield();
+                }
+                pool.execute(task);
+                return super.getState();
+              }
+            });
+
+    pool.execute(task);
+
+    overtaken.join();
+    assertThat(pool.getLargestPoolSize()).isEqualTo(3);
+    pool.shutdown();
+  }
+
+  @Test
+  void startsNoThreadForAPurgedTask() throws Exception {
+    CountDownLatch purged = new CountDownLatch(1);
+    ThreadPoolExecutor pool =
+        Daemon.pool(1, Duration.ofMillis(1), new LinkedBlockingQueue<>(), this::thread);
+    pool.execute(() -> Uninterruptibles.quietly(purged));
+    pool.submit(() -> {}).cancel(true);
+
+    pool.purge();
+
+    purged.countDown();
+    threads.get(0).join();
     pool.shutdownNow();
     assertThat(threads).hasSize(1);
   }

@@ -3,6 +3,7 @@ package dev.incumbent.threads.internal;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.RunnableScheduledFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -33,11 +34,25 @@ final class ThreadPools {
     @Override
     public void execute(Runnable task) {
       unfinished.incrementAndGet();
-      if (isShutdown() || !getQueue().offer(task) || (isShutdown() && remove(task))) {
+      if (isShutdown() || !getQueue().offer(task) || (isShutdown() && super.remove(task))) {
         unfinished.decrementAndGet();
         getRejectedExecutionHandler().rejectedExecution(task, this);
       } else {
         startUnlessIdle();
+      }
+    }
+
+    @Override
+    public boolean remove(Runnable task) {
+      boolean removed = super.remove(task);
+      unfinished.addAndGet(removed ? -1 : 0);
+      return removed;
+    }
+
+    @Override
+    public void purge() {
+      for (Runnable task : getQueue()) {
+        boolean unused = task instanceof Future<?> future && future.isCancelled() && remove(task);
       }
     }
 
@@ -54,8 +69,9 @@ final class ThreadPools {
       }
     }
 
+    /** Counts the threads first, or it could count one that was started for a later task. */
     private void startUnlessIdle() {
-      if (unfinished.get() > getPoolSize() && !ThreadStarts.tries(this::prestartCoreThread)) {
+      if (getPoolSize() < unfinished.get() && !ThreadStarts.tries(this::prestartCoreThread)) {
         ThreadStarts.soon(start);
       }
     }
