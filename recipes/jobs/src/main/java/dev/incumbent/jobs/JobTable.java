@@ -121,19 +121,20 @@ final class JobTable {
 
   /**
    * {@link #START} on MariaDB. It looks for old runs before its transaction, so as to lock none,
-   * and leaves it to {@link #write} if there are several.
+   * and leaves it to {@link #write} if there are several. It overrides {@code completion_type},
+   * which could return the connection to its pool in a transaction.
    */
   private static final String COMPOUND_START =
       """
       BEGIN NOT ATOMIC DECLARE granted, written, expired, oldest BIGINT DEFAULT 0;
-        DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN ROLLBACK; RESIGNAL; END;
+        DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN ROLLBACK AND NO CHAIN; RESIGNAL; END;
         SELECT COUNT(*), MIN(run) INTO expired, oldest FROM (%s) old_runs;
         START TRANSACTION; {lock};
         IF granted = 1 AND expired <= 1 THEN %s; SET written = ROW_COUNT(); END IF;
         IF written = 1 THEN %s VALUES (%s);
           IF expired = 1 THEN DELETE FROM {table} WHERE run = oldest AND job = ?; END IF;
         END IF;
-        COMMIT; SELECT written;
+        COMMIT AND NO CHAIN; SELECT written;
       END"""
           .formatted(OLD_RUNS, UPDATE_JOB, INSERT_RUN, RUN_VALUES);
 
@@ -634,7 +635,7 @@ final class JobTable {
       // A statement that is killed skips its handler.
       if (wraps || template.startsWith("BEGIN NOT ATOMIC")) {
         try (Statement statement = connection.createStatement()) {
-          statement.execute("ROLLBACK");
+          statement.execute(wraps ? "ROLLBACK" : "ROLLBACK AND NO CHAIN");
         } catch (SQLException suppressed) {
           e.addSuppressed(suppressed);
         }

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.GrantId;
+import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
@@ -20,8 +24,11 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
@@ -37,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("mariadb")
 class MariadbStartTest {
   private static final String START = "START TRANSACTION";
+  private static final String CANDIDATE = "a'\\?;{table}";
   private static MysqlServer server;
 
   private interface Hook {
@@ -49,9 +57,11 @@ class MariadbStartTest {
   private final HikariDataSource pool = new HikariDataSource();
   private final List<String> statements = new CopyOnWriteArrayList<>();
   private final AtomicReference<Hook> beforeStart = new AtomicReference<>(it -> {});
+  private final Map<Object, Hook> beforeClose = new ConcurrentHashMap<>();
   private final AtomicInteger runs = new AtomicInteger();
   private Incumbent incumbent;
   private Jobs jobs;
+  private volatile TokenSpace space;
 
   @BeforeAll
   static void startServer() throws Exception {
@@ -81,8 +91,13 @@ class MariadbStartTest {
     ClientConfig client = ClientConfig.of("a").withTtl(Duration.ofMinutes(1));
     incumbent = Incumbent.connect(coordinator.uri(), client);
     FencedDataSource database = FencedDataSource.of(watched(DataSource.class, pool));
-    jobs = Jobs.builder(incumbent, database).historySize(2).build();
-    jobs.scheduleTransactional(JobDefinition.onRequest("job"), (run, tx) -> runs.incrementAndGet());
+    jobs = Jobs.builder(incumbent, database).candidate(CANDIDATE).historySize(2).build();
+    jobs.scheduleTransactional(
+        JobDefinition.onRequest("job"),
+        (run, tx) -> {
+          space = run.leadership().space();
+          runs.incrementAndGet();
+        });
     run();
     statements.clear();
   }
@@ -94,7 +109,8 @@ class MariadbStartTest {
         "&useServerPrepStmts=true",
         "&useAffectedRows=true",
         "&transactionIsolation=SERIALIZABLE",
-        "&sessionVariables=sql_safe_updates=1"
+        "&sessionVariables=sql_safe_updates=1",
+        "&sessionVariables=sql_mode='NO_BACKSLASH_ESCAPES,ANSI,TRADITIONAL'"
       })
   void aRunStartsInOneStatementThatAlsoPrunesTheHistory(String options) throws Exception {
     schedule(options);
@@ -112,6 +128,7 @@ class MariadbStartTest {
             completion -> assertThat(completion).startsWith("UPDATE incumbent_job SET state"),
             lock -> assertThat(lock).contains("SAVEPOINT"));
     assertThat(jobs.history("job", 10)).extracting(RunRecord::number).containsExactly(3L, 2L);
+    assertThat(jobs.history("job", 10)).extracting(RunRecord::runner).containsOnly(CANDIDATE);
   }
 
   @ParameterizedTest
@@ -137,6 +154,21 @@ class MariadbStartTest {
 
     assertThat(jobs.history("job", 10)).hasSize(1);
     assertThat(runs).hasValue(1);
+  }
+
+  /** The next borrower's statements would otherwise never commit. */
+  @Test
+  void leavesNoTransactionOpenIfCommitsChain() throws Exception {
+    schedule("&sessionVariables=completion_type=1");
+    AtomicReference<String> inTransaction = new AtomicReference<>();
+    beforeStart.set(
+        started ->
+            beforeClose.put(
+                started, it -> inTransaction.set(column(it, "SELECT @@in_transaction").get(0))));
+
+    run();
+
+    assertThat(inTransaction).hasValue("0");
   }
 
   @Test
@@ -194,6 +226,33 @@ class MariadbStartTest {
         .satisfies(run -> assertThat(run.token()).isGreaterThan(2));
   }
 
+  /** It has written nothing, and yet a claim must be able to find its session. */
+  @Test
+  void s4_aClaimEvictsAStartThatWaitsForTheJobsRow() throws Exception {
+    schedule("");
+    String lockFence =
+        "SELECT 1 FROM incumbent_fence WHERE scope = 'job/job' FOR UPDATE SKIP LOCKED";
+    try (Connection blocker = DriverManager.getConnection(url)) {
+      blocker.setAutoCommit(false);
+      CountDownLatch starting = new CountDownLatch(1);
+      beforeStart.set(
+          it -> {
+            column(blocker, "SELECT 1 FROM incumbent_job WHERE run = 0 AND job = 'job' FOR UPDATE");
+            starting.countDown();
+          });
+      jobs.runNow("job");
+      starting.await();
+      Await.until(() -> column(lockFence).isEmpty());
+
+      Claim claim =
+          new Claim(space, new FencingToken(1000), new GrantId(7, 7), () -> Duration.ofSeconds(20));
+      FencedDataSource.of(pool).fence().claim(claim);
+      blocker.rollback();
+    }
+
+    assertThat(jobs.history("job", 10)).noneMatch(it -> it.token() == 2);
+  }
+
   private void run() {
     int next = runs.get() + 1;
     jobs.runNow("job");
@@ -212,9 +271,14 @@ class MariadbStartTest {
   }
 
   private List<String> column(String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url)) {
+      return column(connection, sql);
+    }
+  }
+
+  private static List<String> column(Connection connection, String sql) throws SQLException {
     List<String> values = new ArrayList<>();
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement();
+    try (Statement statement = connection.createStatement();
         ResultSet rows = statement.execute(sql) ? statement.getResultSet() : null) {
       while (rows != null && rows.next()) {
         values.add(rows.getString(1));
@@ -231,6 +295,9 @@ class MariadbStartTest {
             if (sql.contains(START)) {
               beforeStart.getAndSet(it -> {}).run((Connection) target);
             }
+          }
+          if (method.getName().equals("close") && beforeClose.containsKey(target)) {
+            beforeClose.remove(target).run((Connection) target);
           }
           try {
             Object answer = method.invoke(target, args);
