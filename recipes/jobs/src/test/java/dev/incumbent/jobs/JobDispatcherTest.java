@@ -144,6 +144,20 @@ class JobDispatcherTest implements JobDispatcher.Host {
     assertThat(dispatcher.takeUpkeep(job, nanos())).isEqualTo(Upkeep.CHECK);
   }
 
+  @Test
+  void l6_aDrainedReplicaReportsOnlyWhatTheStoredScheduleOwes() {
+    add("job", "@hourly");
+    dispatcher.setDrained(true);
+    JobPlan green = new JobPlan(JobDefinition.of("job", "0 10 * * * *", ZoneOffset.UTC));
+    rows.put("job", green.deployed(rows.get("job"), hour(1).minusSeconds(1)).orElseThrow());
+
+    pollAt(hour(1).plus(Duration.ofMinutes(5)));
+    assertThat(warnings).isEmpty();
+
+    pollAt(hour(1).plus(Duration.ofMinutes(15)));
+    assertThat(warnings).singleElement().asString().contains(":10:00Z", "out of service");
+  }
+
   private Job add(String name, String cron) {
     Job job = new Job(new JobPlan(JobDefinition.of(name, cron, ZoneOffset.UTC)));
     rows.put(name, job.plan().created(0, now));
