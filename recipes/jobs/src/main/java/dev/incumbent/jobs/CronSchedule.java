@@ -87,11 +87,25 @@ public final class CronSchedule {
    * result has the picked values in its {@link #expression}, and is {@linkplain #adjustForDst
    * adjusted} for daylight saving time.
    *
-   * @throws IllegalArgumentException if it is malformed, or matches no date
+   * @throws IllegalArgumentException if it is malformed, or matches no date for some name
    */
   public static CronSchedule parse(String expression, ZoneId zone, String name) {
     CronSchedule schedule = parse(expression, zone, Optional.of(name), true);
-    return HashedFields.occurIn(expression) ? schedule.adjustForDst() : schedule;
+    if (!HashedFields.occurIn(expression)) {
+      return schedule;
+    }
+    String text = expression.strip().replaceAll("\\s+", " ");
+    for (String other : HashedFields.sample(text).toList()) {
+      try {
+        CronSchedule unused = parse(other, zone);
+      } catch (IllegalArgumentException e) {
+        throw rejected(
+            text,
+            "for some names it matches no date, as in '%s'. Narrow the range of H, or write a number."
+                .formatted(other));
+      }
+    }
+    return schedule.adjustForDst();
   }
 
   /**

@@ -7,9 +7,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Replaces Jenkins's {@code H} by values that depend on a job's name. The hash is fixed (J-7):
@@ -35,6 +38,8 @@ final class HashedFields {
           new Field("month", 1, 12, 12),
           new Field("weekday", 0, 6, 7));
 
+  private static final int DAY = 3;
+
   private HashedFields() {}
 
   static boolean occurIn(String expression) {
@@ -45,14 +50,25 @@ final class HashedFields {
    * @throws IllegalArgumentException with the reason, if the expression is malformed
    */
   static String resolve(String expression, String name) {
+    ByteBuffer digest = ByteBuffer.wrap(sha256(name));
+    return resolve(expression, it -> Integer.toUnsignedLong(digest.getInt(it * Integer.BYTES)));
+  }
+
+  /** What other names would give: each day, month and weekday at least once, at the first time. */
+  static Stream<String> sample(String expression) {
+    return LongStream.range(0, FIELDS.get(DAY).last())
+        .mapToObj(hash -> resolve(expression, field -> field < DAY ? 0 : hash))
+        .distinct();
+  }
+
+  private static String resolve(String expression, IntToLongFunction hashOfField) {
     String[] fields = expression.split(" ", -1);
     if (fields.length != 5 && fields.length != 6) {
       throw new IllegalArgumentException("it does not have 5 or 6 fields");
     }
-    ByteBuffer digest = ByteBuffer.wrap(sha256(name));
     for (int i = 0; i < fields.length; i++) {
       int index = i + FIELDS.size() - fields.length;
-      long hash = Integer.toUnsignedLong(digest.getInt(index * Integer.BYTES));
+      long hash = hashOfField.applyAsLong(index);
       fields[i] =
           Arrays.stream(fields[i].split(",", -1))
               .map(item -> occurIn(item) ? resolveItem(item, FIELDS.get(index), hash) : item)
@@ -81,7 +97,9 @@ final class HashedFields {
           "the %s %s needs a step of at least 2 and at most %d, or none"
               .formatted(field.name(), item, size));
     }
-    return WrappingRanges.range(from + (int) (hash % step), to, step);
+    int first = from + (int) (hash % step);
+    // The library rejects 0-7/7, which has Sunday twice.
+    return WrappingRanges.range(first, Math.min(to, first + field.last() - field.min()), step);
   }
 
   private static byte[] sha256(String name) {

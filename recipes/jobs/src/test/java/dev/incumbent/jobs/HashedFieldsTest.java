@@ -66,7 +66,10 @@ class HashedFieldsTest {
         "H/7 H/59 H/5 * * *",
         "0 0 H(8-15)/2 H/3 H/5 *",
         "0 0 0 * * H/2",
-        "0 0 0 * * H(1-7)/3"
+        "0 0 0 * * H(1-7)/3",
+        "0 0 0 * * H(0-7)/2",
+        "0 0 0 * * H(0-7)/7",
+        "0 0 0 31 H/3 *"
       })
   void storesAnOrdinaryExpressionThatSpringReadsAlike(String cron) {
     for (CronSchedule schedule : ofManyJobs(cron).distinct().limit(30).toList()) {
@@ -79,6 +82,16 @@ class HashedFieldsTest {
         at = spring.next(at);
         assertThat(next).as(stored.expression()).contains(at.toInstant());
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0 0 31 H *", "0 0 30 H(1-3) *", "0 0 0 H(1-8) * MON#1"})
+  void rejectsForAllNamesWhatMatchesNoDateForSome(String cron) {
+    for (String name : List.of("a", "b", "c", "d")) {
+      assertThatThrownBy(() -> schedule(name, cron))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContainingAll("'" + cron + "' is not valid", "matches no date");
     }
   }
 
