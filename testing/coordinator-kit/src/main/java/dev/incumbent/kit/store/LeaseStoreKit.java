@@ -484,6 +484,30 @@ public abstract class LeaseStoreKit {
     }
   }
 
+  /** A client that campaigns again must not keep advertising a lock that it has lost (L-1). */
+  @Test
+  public final void reportsALockLostWhileIdleOnceItIsNeeded() throws Exception {
+    StoreUnderTest underTest = store();
+    try (TcpProxy proxy = underTest.newProxy();
+        StoreClient standby = underTest.open();
+        StoreClient leader = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
+      leader.store().livenessLocks().ifPresent(it -> it.setIdle(true));
+      OwnLockRecorder lock = OwnLockRecorder.request(leader.store());
+      leader.until("the lock is acquired", () -> lock.held().isPresent());
+      long key = lock.held().orElseThrow();
+      proxy.cut();
+      standby.until("the lock is free", () -> standby.probe(Set.of(key)).isEmpty());
+
+      leader.store().livenessLocks().orElseThrow().setIdle(false);
+
+      assertThat(new Patience(Duration.ofSeconds(3)).sees(() -> lock.held().isEmpty()))
+          .as("the loss is reported within 3 s")
+          .isTrue();
+      proxy.mend();
+      leader.until("the lock is regained", () -> lock.held().isPresent());
+    }
+  }
+
   @Test
   public final void readsARotatedSecretFile() throws Exception {
     StoreUnderTest underTest = store();

@@ -64,6 +64,7 @@ final class RecordClient implements LeaseStore, LivenessLocks {
   private final CompletableFuture<Void> lockRequest = new CompletableFuture<>();
   private volatile long newest;
   private volatile boolean stuck;
+  private volatile boolean staysIdle;
   private volatile boolean closed;
 
   RecordClient(int port, Duration callTimeout, StoreDefect defect) {
@@ -302,7 +303,12 @@ final class RecordClient implements LeaseStore, LivenessLocks {
 
   @Override
   public void onOwnLock(Owner owner) {
-    Runnable lost = defect == StoreDefect.IGNORES_A_LOST_LOCK ? () -> {} : owner::lost;
+    Runnable lost =
+        () -> {
+          if (defect != StoreDefect.IGNORES_A_LOST_LOCK && !staysIdle) {
+            owner.lost();
+          }
+        };
     long key = ThreadLocalRandom.current().nextLong();
     var unused = lockRequest.thenRun(() -> connections.hold(key, () -> owner.acquired(key), lost));
   }
@@ -310,6 +316,11 @@ final class RecordClient implements LeaseStore, LivenessLocks {
   @Override
   public void requestOwnLock() {
     lockRequest.complete(null);
+  }
+
+  @Override
+  public void setIdle(boolean isIdle) {
+    staysIdle |= isIdle && defect == StoreDefect.STAYS_IDLE;
   }
 
   @Override

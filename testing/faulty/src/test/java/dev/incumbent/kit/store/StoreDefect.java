@@ -51,6 +51,7 @@ enum StoreDefect implements Defect {
       Kit.STORE, "leavesNoConnectionOpen", "holdsItsLivenessLockAsLongAsItsConnection"),
   IGNORES_A_LOST_LOCK(Kit.STORE, "holdsItsLivenessLockAsLongAsItsConnection"),
   REPORTS_EVERY_LOCK_AS_FREE(Kit.STORE, "holdsItsLivenessLockAsLongAsItsConnection"),
+  STAYS_IDLE(Kit.STORE, "reportsALockLostWhileIdleOnceItIsNeeded"),
   CLOSES_ONCE(Kit.STORE, "closesTwice"),
 
   NEEDS_FAST_ANSWERS(Kit.FAULTS, "electsWhileEveryCallIsSlow"),
