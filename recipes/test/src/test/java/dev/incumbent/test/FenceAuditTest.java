@@ -3,6 +3,7 @@ package dev.incumbent.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
@@ -29,6 +30,7 @@ import org.hibernate.cfg.Configuration;
 import org.hibernate.cfg.JdbcSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -80,6 +82,17 @@ class FenceAuditTest {
     reply.complete(null);
 
     audit.awaitWrites(1, Duration.ofMinutes(1)).assertAllWritesFenced();
+  }
+
+  @Test
+  @Tag("client")
+  void ignoresACoordinatorThatWasGivenTheFencedDataSource() {
+    try (Incumbent incumbent = Incumbent.connect(database)) {
+      incumbent.lead("mail", LeadOptions.defaults().fencedBy(database.fence()), it -> run(INSERT));
+      audit.awaitWrites(1, Duration.ofMinutes(1));
+    }
+
+    audit.assertAllWritesFenced();
   }
 
   @Test

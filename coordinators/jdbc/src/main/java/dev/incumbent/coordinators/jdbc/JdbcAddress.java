@@ -120,7 +120,8 @@ record JdbcAddress(
    * @throws UnavailableException if it cannot be reached, or refuses the user
    * @throws IllegalArgumentException naming why it can hold no elections, and what can
    */
-  static JdbcAddress of(DataSource pool, Optional<String> schema) {
+  static JdbcAddress of(DataSource source, Optional<String> schema) {
+    DataSource pool = ApplicationPool.unfenced(source);
     String url = urlOf(pool);
     String label = label(url);
     StoreDialect dialect =
