@@ -86,6 +86,19 @@
 
   <build>
     <plugins>
+      <!-- These examples have builds of their own, outside the reactor. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes combine.children="append">
+              <include>micronaut/src/**/*.java</include>
+              <include>quarkus/src/**/*.java</include>
+            </includes>
+          </java>
+        </configuration>
+      </plugin>
       <!-- The class path of the examples: java -cp 'examples/target/lib/*' FILE.java -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -1,0 +1,18 @@
+package dev.incumbent.examples.micronaut;
+
+import io.micronaut.core.annotation.Nullable;
+import io.micronaut.data.annotation.GeneratedValue;
+import io.micronaut.data.annotation.Id;
+import io.micronaut.data.annotation.MappedEntity;
+import io.micronaut.data.jdbc.annotation.JdbcRepository;
+import io.micronaut.data.model.query.builder.sql.Dialect;
+import io.micronaut.data.repository.CrudRepository;
+
+/** The payment of an order. */
+@MappedEntity
+public record Payment(@Id @GeneratedValue @Nullable Long id, long orderId) {
+  @JdbcRepository(dialect = Dialect.POSTGRES)
+  interface Repository extends CrudRepository<Payment, Long> {
+    boolean existsByOrderId(long orderId);
+  }
+}
