@@ -74,6 +74,7 @@
     <module>lab/app</module>
     <module>testing/breaks</module>
     <module>testing/coordinators</module>
+    <module>testing/frameworks</module>
     <module>lab/database</module>
     <module>lab/peers</module>
     <module>examples</module>

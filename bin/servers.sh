@@ -82,6 +82,7 @@ need_servers() {
         need_postgres
         from_debian pgbouncer pgbouncer
         ;;
+      frameworks) has_program initdb || from_debian '/usr/lib/postgresql/*/bin/initdb' postgresql ;;
       mariadb)
         from_debian mariadbd mariadb-server-core
         from_debian mariadb mariadb-client-core

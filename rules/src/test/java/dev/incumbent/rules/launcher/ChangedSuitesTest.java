@@ -40,6 +40,13 @@ class ChangedSuitesTest {
   }
 
   @Test
+  void aFrameworksExampleAndItsLibrariesAffectItsSuite() throws Exception {
+    assertThat(suites("examples/micronaut/pom.xml", "examples/quarkus/src/main/java/A.java"))
+        .containsExactly("frameworks");
+    assertThat(suites("recipes/locks/src/main/java/A.java")).contains("frameworks");
+  }
+
+  @Test
   void aPageAffectsNoSuiteAndTheBuildAffectsAll() throws Exception {
     assertThat(suites("docs/spec.md", "README.md")).isEmpty();
     assertThat(suites("pom.xml")).contains("kafka", "kits", "packages", "browser");

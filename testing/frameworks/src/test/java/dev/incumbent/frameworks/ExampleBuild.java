@@ -1,0 +1,105 @@
+package dev.incumbent.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Builds and tests a copy of an example below {@code target}, against this build's artifacts.
+ *
+ * <p>{@code -Dframeworks.repository=DIRECTORY} takes the artifacts from that local Maven repository
+ * instead. {@code -Dframeworks.built=true} builds nothing, and uses the example's own {@code
+ * target}.
+ */
+final class ExampleBuild {
+  static final Path TARGET = Path.of("target").toAbsolutePath();
+  private static final Path ROOT = TARGET.resolve("../../..").normalize();
+  private static final Path REPOSITORY = TARGET.resolve("repository");
+  private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
+  private static final String LINK_REPOSITORY =
+      "root=$PWD program=frameworks failed=2; . bin/setup.sh; need_build_tools; link_repository \"$1\"";
+
+  private ExampleBuild() {}
+
+  /** Returns the build's output directory. One at a time, because they share Maven's downloads. */
+  static synchronized Path build(String example) throws Exception {
+    Path sources = ROOT.resolve("examples").resolve(example);
+    if (Boolean.getBoolean("frameworks.built")) {
+      return sources.resolve("target");
+    }
+    Path copy = TARGET.resolve(example);
+    Path log = TARGET.resolve(example + "-build.log");
+    run(log, "rm", "-rf", copy, REPOSITORY);
+    Files.createDirectories(copy);
+    run(log, "cp", "-R", sources.resolve("pom.xml"), sources.resolve("src"), copy);
+    try {
+      String given = System.getProperty("frameworks.repository");
+      Object repository = given == null ? install(log) : given;
+      Path maven = Path.of(System.getProperty("maven.home"), "bin", "mvn");
+      run(log, maven, "-B", "-f", copy, "-Dmaven.repo.local=" + repository, "package");
+    } finally {
+      run(TARGET.resolve("cleanup.log"), "rm", "-rf", REPOSITORY);
+    }
+    assertThat(Files.readString(log))
+        .as("the example's own tests")
+        .containsPattern("(?m)Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0$");
+    return copy.resolve("target");
+  }
+
+  /**
+   * Copies the POMs and jars as {@code mvn install} does. Only the jars on the class path are
+   * copied, because the others may be left from an earlier build.
+   */
+  private static Path install(Path log) throws Exception {
+    run(log, "sh", "-c", LINK_REPOSITORY, "sh", REPOSITORY);
+    String parent = Files.readString(ROOT.resolve("pom.xml"));
+    String version = first("version", parent);
+    List<Path> classPath =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .map(Path::of)
+            .toList();
+    Stream<String> modules = MODULE.matcher(parent).results().map(it -> it.group(1));
+    for (String module : Stream.concat(Stream.of(""), modules).toList()) {
+      Path pom = ROOT.resolve(module).resolve("pom.xml");
+      String artifact = first("artifactId", Files.readString(pom));
+      String name = artifact + "-" + version;
+      Path installed = REPOSITORY.resolve(Path.of("dev", "incumbent", artifact, version));
+      Files.copy(pom, Files.createDirectories(installed).resolve(name + ".pom"));
+      Path jar = pom.resolveSibling("target").resolve(name + ".jar");
+      if (classPath.contains(jar)) {
+        Files.copy(jar, installed.resolve(name + ".jar"));
+      }
+    }
+    assertThat(REPOSITORY.resolve("dev/incumbent/incumbent/" + version))
+        .as("The libraries are not packaged. Run ./verify frameworks")
+        .isDirectoryContaining("glob:**.jar");
+    return REPOSITORY;
+  }
+
+  private static String first(String element, String pom) {
+    return pom.replaceFirst("(?s)<parent>.*?</parent>", "").split("</?" + element + ">", 3)[1];
+  }
+
+  private static void run(Path log, Object... command) throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder(Stream.of(command).map(Object::toString).toList())
+            .directory(ROOT.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile());
+    // Arguments for this build, such as -Dtest, are not meant for the example's.
+    builder.environment().remove("MAVEN_ARGS");
+    Process process = builder.start();
+    try {
+      assertThat(process.waitFor()).as("the exit code of %s; see %s", command[0], log).isZero();
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+}
