@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
@@ -37,6 +38,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -328,6 +330,39 @@ class ClusterLockTest {
       } finally {
         TransactionSynchronizationManager.unbindResource(factory);
       }
+    }
+  }
+
+  @Test
+  void anOpenViewKeepsNoConnectionWhileItWaitsUnlessAResultIsOpen() throws Exception {
+    try (Replica a = start(List.of(PostgresTest.Jpa.class), "wait=0s")) {
+      EntityManagerFactory factory = a.bean(EntityManagerFactory.class);
+      Orders orders = a.bean(Orders.class);
+      outside.update("INSERT INTO entry VALUES ('one'), ('two')");
+      Callable<Object> request =
+          () -> {
+            try (EntityManager view = factory.createEntityManager()) {
+              TransactionSynchronizationManager.bindResource(
+                  factory, new EntityManagerHolder(view));
+              var connection =
+                  view.unwrap(SessionImplementor.class).getJdbcCoordinator().getLogicalConnection();
+              view.find(PostgresTest.Line.class, "one");
+              assertThat(connection.isPhysicallyConnected()).isTrue();
+              assertThatThrownBy(() -> orders.charge(7, () -> 0))
+                  .isInstanceOf(LockTimeoutException.class);
+              assertThat(connection.isPhysicallyConnected()).isFalse();
+
+              try (Stream<?> rows = view.createNativeQuery("TABLE entry").getResultStream()) {
+                return assertThat(
+                        rows.map(row -> catchThrowable(() -> orders.charge(7, () -> 0))).toList())
+                    .hasSize(2)
+                    .hasOnlyElementsOfType(LockTimeoutException.class);
+              }
+            } finally {
+              TransactionSynchronizationManager.unbindResource(factory);
+            }
+          };
+      locks(a).call(7, PATIENCE, lock -> threads.submit(request).get());
     }
   }
 

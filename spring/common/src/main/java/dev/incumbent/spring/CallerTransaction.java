@@ -9,7 +9,6 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -20,9 +19,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * has no leadership any more. So one is run before the method.
  */
 final class CallerTransaction {
-  /** Of the holders of EntityManagers and Sessions, whose library may be absent. */
-  private static final String ORM = "org.springframework.orm.";
-
   private static final String ANY_STATEMENT = "SELECT 1";
 
   private final Map<Object, Object> resources;
@@ -41,27 +37,6 @@ final class CallerTransaction {
   }
 
   /**
-   * Unbinds the EntityManager that Spring Boot opens for each web request. Changes to its entities
-   * would be written by a later transaction of the request, outside the leadership or lock.
-   *
-   * @return binds it again
-   */
-  static Runnable suspendView() {
-    Map<Object, Object> views = new HashMap<>();
-    TransactionSynchronizationManager.getResourceMap()
-        .forEach(
-            (factory, holder) -> {
-              if (holder instanceof ResourceHolderSupport view
-                  && isOrm(view)
-                  && !view.isSynchronizedWithTransaction()) {
-                views.put(factory, view);
-              }
-            });
-    views.keySet().forEach(TransactionSynchronizationManager::unbindResource);
-    return () -> views.forEach(TransactionSynchronizationManager::bindResource);
-  }
-
-  /**
    * Fences this transaction until its commit, unless the transaction advice has suspended it.
    *
    * @throws IllegalStateException if it is an ORM transaction that does not expose its connection
@@ -77,7 +52,7 @@ final class CallerTransaction {
         fence(source, holder);
       }
     }
-    if (!hasConnection && joined.values().stream().anyMatch(CallerTransaction::isOrm)) {
+    if (!hasConnection && joined.values().stream().anyMatch(OpenView::isOrm)) {
       throw new IllegalStateException(
           method.name()
               + " cannot be fenced, because it joins its caller's transaction, whose manager does"
@@ -96,9 +71,5 @@ final class CallerTransaction {
     } catch (SQLException e) {
       throw new UncategorizedSQLException("Fencing the caller's transaction", ANY_STATEMENT, e);
     }
-  }
-
-  private static boolean isOrm(Object holder) {
-    return holder.getClass().getName().startsWith(ORM);
   }
 }

@@ -52,7 +52,7 @@ public final class ClusterLocks {
 
   /**
    * Returns a builder with the fences of {@link LeaderOnly} methods and all {@link LockListener}
-   * beans. Its locks detect Spring's transactions, and detach the entities of an open view.
+   * beans. Its locks detect Spring's transactions, and suspend an open view.
    *
    * @param moreFences as in {@link ClusterLock#fences}. The builder's {@code fencedBy} would
    *     replace the data source's fence
@@ -66,15 +66,16 @@ public final class ClusterLocks {
       builder.listener(new ViewSuspension());
       // A @Transactional test has one transaction around all calls.
       if (!properties.isUnfencedTest()) {
-        builder.transactionCheck(() -> rejectTransaction(name));
+        builder.transactionCheck(() -> prepareToWait(name));
       }
     }
     return builder;
   }
 
-  /** Throws instead of returning true, to give the remedy in Spring's terms. */
-  private static boolean rejectTransaction(String lock) {
+  /** Throws in a transaction instead of returning true, to give the remedy in Spring's terms. */
+  private static boolean prepareToWait(String lock) {
     if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+      OpenView.releaseConnection();
       return false;
     }
     String owner = TransactionSynchronizationManager.getCurrentTransactionName();
@@ -94,7 +95,7 @@ public final class ClusterLocks {
 
     @Override
     public void acquired(String name, Duration waited) {
-      RESTORE.get().push(CallerTransaction.suspendView());
+      RESTORE.get().push(OpenView.suspend());
     }
 
     @Override

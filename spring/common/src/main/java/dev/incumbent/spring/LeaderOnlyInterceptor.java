@@ -179,7 +179,7 @@ final class LeaderOnlyInterceptor {
     if (!HAS_SPRING_JDBC) {
       return leadership.call(call);
     }
-    Runnable restoreView = CallerTransaction.suspendView();
+    Runnable restoreView = OpenView.suspend();
     try {
       if (call.invocation instanceof ProxyMethodInvocation invocation) {
         CallerTransaction.find()
