@@ -22,10 +22,13 @@ import javax.tools.ToolProvider;
 /**
  * Compiles the {@code java} blocks of pages against the project's classes.
  *
- * <p>A block is a whole file, or holds members or statements after optional imports. Those are
- * placed in the template {@code manual/snippet.txt}, which has the usual imports and variables. A
- * page declares further members in comments of the form {@code <!-- given: MEMBERS -->}; each
- * applies to the blocks below it.
+ * <p>A block is a whole file, or holds members or statements after optional imports. Those inherit
+ * from the template {@code manual/snippet.txt}, which has the usual variables. A page declares
+ * further members in comments of the form {@code <!-- given: MEMBERS -->}; each applies to the
+ * blocks below it.
+ *
+ * <p>Blocks also get the template's imports, except the first block of a guide, which readers copy
+ * into an empty file.
  */
 final class JavaSnippets {
   private static final String TEMPLATE =
@@ -33,6 +36,13 @@ final class JavaSnippets {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```java\n(.*?)^ *```$");
   private static final Pattern GIVEN = Pattern.compile("(?s)<!-- given:(.*?)-->");
   private static final Pattern IMPORT = Pattern.compile("(?m)^import .*;$");
+  private static final Pattern GUIDE =
+      Pattern.compile("README\\.md|docs/(guides|getting-started)/.*");
+
+  /** These frameworks are not on the class path, so their pages declare stand-ins for the types. */
+  private static final Pattern FRAMEWORK_IMPORT =
+      Pattern.compile("(?m)^import (io\\.quarkus|io\\.micronaut|jakarta)\\..*\\.(\\w+);$");
+
   private static final Pattern MEMBER =
       Pattern.compile("(?m)^(@|/\\*\\*|(public|private|static|class|record|interface|void) )");
 
@@ -46,7 +56,7 @@ final class JavaSnippets {
             BLOCK
                 .matcher(text)
                 .results()
-                .forEach(block -> sources.add(source(page, text, block, sources.size()))));
+                .forEach(block -> sources.addAll(sources(page, text, block, sources.size()))));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
     List<String> options = List.of("-proc:none", "-d", classes.toString());
@@ -60,23 +70,43 @@ final class JavaSnippets {
         .toList();
   }
 
-  private static Source source(String page, String text, MatchResult block, int number) {
+  private static List<Source> sources(String page, String text, MatchResult block, int number) {
     String before = text.substring(0, block.start());
     String origin = page + ":" + (before.lines().count() + 1);
     String code = block.group(1);
     if (code.startsWith("package ")) {
-      return new Source(origin, number, code);
+      return List.of(new Source(origin, number, code));
     }
+    String given = joined(GIVEN, before, 1);
+    String imports = withoutStandIns(joined(IMPORT, code, 0), given);
+    String context =
+        TEMPLATE
+            .replace("$PACKAGE", "snippet" + number)
+            .replace("$IMPORTS", imports)
+            .replace("$GIVEN", given);
+    boolean showsItsImports = GUIDE.matcher(page).matches() && !BLOCK.matcher(before).find();
+    String hidden = showsItsImports ? "" : joined(IMPORT, TEMPLATE, 0);
     String body = IMPORT.matcher(code).replaceAll("").stripIndent();
     String members =
         MEMBER.matcher(body).find() ? body : "void run() throws Exception {" + body + "}";
-    String filled =
-        TEMPLATE
-            .replace("$PACKAGE", "snippet" + number)
-            .replace("$IMPORTS", joined(IMPORT, code, 0))
-            .replace("$GIVEN", joined(GIVEN, before, 1))
-            .replace("$CODE", members);
-    return new Source(origin, number, filled);
+    String snippet =
+        "package snippet%d; %s %s class Snippet extends Given { %s }"
+            .formatted(number, hidden, imports, members);
+    return List.of(new Source(origin, number, context), new Source(origin, number + 1, snippet));
+  }
+
+  /** Drops the import of a stand-in if an example, which has the real framework, has it too. */
+  private static String withoutStandIns(String imports, String given) {
+    return FRAMEWORK_IMPORT
+        .matcher(imports)
+        .replaceAll(
+            line -> given.contains(" " + line.group(2)) && isInAnExample(line.group()) ? "" : "$0");
+  }
+
+  private static boolean isInAnExample(String line) {
+    return ProjectFiles.list().stream()
+        .filter(file -> file.startsWith("examples/") && file.endsWith(".java"))
+        .anyMatch(file -> ProjectFiles.read(file).contains(line));
   }
 
   private static String joined(Pattern pattern, String text, int group) {

@@ -43,6 +43,24 @@ final class ManualTest {
   }
 
   @Test
+  void onlyTheFirstSnippetOfAGuideMustShowItsImports() throws IOException {
+    String block = "```java\nLeadOptions options = null;\n```\n";
+    assertThat(JavaSnippets.faults(Map.of("docs/guides/a.md", block + block), classes))
+        .singleElement()
+        .asString()
+        .startsWith("docs/guides/a.md:1: ")
+        .contains("LeadOptions");
+  }
+
+  @Test
+  void detectsAWrongImportOfAStandIn() throws IOException {
+    String page = "<!-- given: class Observes {} -->\n```java\nimport jakarta.cdi.Observes;\n```\n";
+    assertThat(JavaSnippets.faults(Map.of("a.md", page), classes))
+        .isNotEmpty()
+        .allMatch(fault -> fault.contains("jakarta.cdi"));
+  }
+
+  @Test
   void everyLinkResolves() {
     assertThat(PAGES.keySet()).flatMap(new PageLinks(FILES, PAGES)::brokenLinks).isEmpty();
   }
