@@ -39,21 +39,43 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionTransaction {
   private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
 
+  /** The transaction's state with respect to the fence. */
+  private enum State {
+    /** No transaction is open, or it has not locked the fence rows yet. */
+    UNLOCKED,
+    /** The transaction holds the lock. */
+    LOCKED,
+    /** A savepoint older than the lock may have ended, so the fence must be checked again. */
+    MUST_RECHECK,
+    /** The transaction was rolled back, and the caller has not rolled back yet. */
+    REFUSED,
+    /** Like {@link #REFUSED}, but successful statements were undone and no commit has said so. */
+    REFUSED_WITH_LOST_WORK
+  }
+
+  /** What starts and ends the transaction. */
+  private enum Demarcation {
+    /** Calls of the JDBC API. */
+    JDBC,
+    /** A {@code BEGIN} statement in autocommit mode, which the driver does not know about. */
+    BEGIN_COMMAND,
+    /** This class, around a single data statement in autocommit mode. */
+    ONE_STATEMENT
+  }
+
   private final WatchedConnection watched;
   private final Connection target;
   private final ElectionRows rows;
   private final AuditedStatements audit;
 
-  private boolean mayBeReadOnly;
+  private State state = State.UNLOCKED;
+  private Demarcation demarcation = Demarcation.JDBC;
 
-  /** The open transaction is one data statement of autocommit mode. */
-  private boolean isOneStatement;
+  /** Stays set for the life of the connection. */
+  private boolean mayBeReadOnly;
 
   /** The open transaction has run statements without the fence. */
   private boolean hasUnfencedWork;
-
-  /** A {@code BEGIN} that the driver does not know of has opened a transaction. */
-  private boolean begunByCommand;
 
   /** The leadership that the open transaction belongs to; kept while there is a refusal. */
   private @Nullable NestedWriters writer;
@@ -61,19 +83,13 @@ final class ConnectionTransaction {
   /** The rows that the open transaction has locked or is trying to lock, outermost first. */
   private final List<ElectionRow> taken = new ArrayList<>();
 
-  /** Present once the open transaction has locked the rows. */
+  /** Present in the states {@code LOCKED} and {@code MUST_RECHECK}. */
   private @Nullable LockedFence held;
 
   /** The savepoints that are newer than the lock: JDBC's objects, and the names of those in SQL. */
   private final Set<Object> newerSavepoints = new HashSet<>();
 
-  /** A savepoint that is older than the lock has ended. */
-  private boolean mustCheckAgain;
-
-  /** The refusal has undone statements that had succeeded, and no commit has reported it. */
-  private boolean hasLostWork;
-
-  /** Why the open transaction was rolled back without the caller's asking. */
+  /** Why the transaction was rolled back; present in the two {@code REFUSED} states. */
   private @Nullable Exception refusal;
 
   /** The session has ended, and the connection was closed. */
@@ -108,7 +124,7 @@ final class ConnectionTransaction {
     } else if (!target.getAutoCommit()) {
       hasUnfencedWork = true;
     } else if (SqlCommands.onlyBeginsTransaction(sql)) {
-      begunByCommand = true;
+      demarcation = Demarcation.BEGIN_COMMAND;
     }
   }
 
@@ -120,7 +136,7 @@ final class ConnectionTransaction {
     commands.forEach(audit::add);
     try {
       if (writer == null
-          && ((target.getAutoCommit() && !begunByCommand)
+          && ((target.getAutoCommit() && !isBegunByCommand())
               || commands.stream().anyMatch(rows.dialect(target)::commitsImplicitly))) {
         audit.committed(false);
       }
@@ -147,7 +163,7 @@ final class ConnectionTransaction {
   }
 
   private LockedFence lock(NestedWriters worker) throws Exception {
-    if (held != null && !mustCheckAgain) {
+    if (held != null && state == State.LOCKED) {
       return held;
     }
     writer = worker;
@@ -165,7 +181,7 @@ final class ConnectionTransaction {
         throw innermost().endedEarly();
       }
       held = lock;
-      mustCheckAgain = false;
+      state = State.LOCKED;
       newerSavepoints.clear();
       return lock;
     } catch (SQLException | IncumbentException e) {
@@ -179,7 +195,7 @@ final class ConnectionTransaction {
   }
 
   private LockedFence hold(FencedTransaction fence, boolean adopts) throws SQLException {
-    LockedFence lock = fence.hold(watched, mayBeReadOnly, isOneStatement);
+    LockedFence lock = fence.hold(watched, mayBeReadOnly, demarcation == Demarcation.ONE_STATEMENT);
     if (adopts) {
       fence.requireClaimVisible(target);
     }
@@ -214,7 +230,7 @@ final class ConnectionTransaction {
     // An unknown object shows that the transaction was opened past this proxy.
     if (held != null && !isNewer && (hasUnfencedWork || savepoint instanceof Savepoint)) {
       hasUnfencedWork = true;
-      mustCheckAgain = true;
+      state = State.MUST_RECHECK;
     }
   }
 
@@ -288,7 +304,7 @@ final class ConnectionTransaction {
       @Nullable Object @Nullable [] args,
       boolean isDataStatement)
       throws Throwable {
-    if (begunByCommand) {
+    if (isBegunByCommand()) {
       throw FenceRefusals.begunByCommand(writer.innermost()).toException();
     }
     int fetchSize = statement.getFetchSize();
@@ -297,7 +313,7 @@ final class ConnectionTransaction {
     }
     target.setAutoCommit(false);
     try {
-      isOneStatement = isDataStatement;
+      demarcation = isDataStatement ? Demarcation.ONE_STATEMENT : Demarcation.JDBC;
       enter(writer);
       Object result = DriverProxy.pass(statement, method, args);
       commands.forEach(audit::add);
@@ -353,19 +369,21 @@ final class ConnectionTransaction {
         commitFenced(worker);
       }
     } finally {
-      hasLostWork = false;
+      if (state == State.REFUSED_WITH_LOST_WORK) {
+        state = State.REFUSED;
+      }
     }
   }
 
   private void commitFenced(NestedWriters worker) throws Exception {
-    if (hasUnfencedWork && held != null && !mustCheckAgain) {
+    if (hasUnfencedWork && held != null && state == State.LOCKED) {
       try {
         innermost().requireStillHeld(target, held);
       } catch (SQLException | IncumbentException e) {
         throw failed(e);
       }
       // A script can have ended an older savepoint, which no transaction id reveals.
-      mustCheckAgain = true;
+      state = State.MUST_RECHECK;
     }
     LockedFence lock = lock(worker);
     try {
@@ -402,7 +420,7 @@ final class ConnectionTransaction {
 
   /** In JDBC, a change to autocommit mode commits. */
   void setAutoCommit(boolean wanted, @Nullable NestedWriters committer) throws Exception {
-    if (wanted && hasLostWork) {
+    if (wanted && state == State.REFUSED_WITH_LOST_WORK) {
       commit(committer);
     }
     if (gone || wanted == target.getAutoCommit()) {
@@ -411,7 +429,7 @@ final class ConnectionTransaction {
     if (wanted && refusal == null && committer != null && (!taken.isEmpty() || hasUnfencedWork)) {
       commit(committer);
     }
-    boolean staysOpen = begunByCommand;
+    boolean staysOpen = isBegunByCommand();
     forget();
     hasUnfencedWork = staysOpen;
     target.setAutoCommit(wanted);
@@ -436,7 +454,7 @@ final class ConnectionTransaction {
   /** Outside autocommit mode it is open before its first statement, as for a framework. */
   boolean isOpen() {
     try {
-      return !closed && (begunByCommand || !target.getAutoCommit());
+      return !closed && (isBegunByCommand() || !target.getAutoCommit());
     } catch (SQLException e) {
       // The connection is lost, and so is its transaction.
       return false;
@@ -456,12 +474,18 @@ final class ConnectionTransaction {
     }
   }
 
+  private boolean isBegunByCommand() {
+    return demarcation == Demarcation.BEGIN_COMMAND;
+  }
+
   private void release() {
     taken.forEach(rows::giveBack);
     taken.clear();
     watched.endTransaction();
-    held = null;
-    mustCheckAgain = false;
+    if (held != null) {
+      held = null;
+      state = State.UNLOCKED;
+    }
     newerSavepoints.clear();
   }
 
@@ -474,18 +498,18 @@ final class ConnectionTransaction {
     release();
     writer = null;
     refusal = null;
-    hasLostWork = false;
+    state = State.UNLOCKED;
+    demarcation = Demarcation.JDBC;
     hasUnfencedWork = false;
-    begunByCommand = false;
-    isOneStatement = false;
   }
 
   /** Rolls back, and returns what to throw. */
   private Exception failed(Exception reason) {
     List<ElectionRow> checked = List.copyOf(taken);
     audit.rolledBack();
-    hasLostWork = held != null || hasUnfencedWork;
+    boolean losesWork = held != null || hasUnfencedWork;
     release();
+    state = losesWork ? State.REFUSED_WITH_LOST_WORK : State.REFUSED;
     if (reason instanceof SQLException e && SqlStates.isConnectionLost(e)) {
       closeTarget();
     } else {
