@@ -1,0 +1,7 @@
+package dev.incumbent.frameworks;
+
+final class QuarkusTest extends FrameworkContract {
+  QuarkusTest() {
+    super("quarkus", "quarkus-app/quarkus-run.jar");
+  }
+}
