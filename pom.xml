@@ -60,7 +60,7 @@
     <module>spring/starter</module>
     <module>recipes/bom</module>
     <module>testing/faulty</module>
-    <module>testing/history</module>
+    <module>lab/history</module>
     <module>testing/model</module>
     <module>lab/simulation</module>
     <module>apps/hosts</module>

@@ -47,7 +47,7 @@ final class Checkout {
           "fences/s3",
           "fences/kafka",
           "apps/certs",
-          "testing/history",
+          "lab/history",
           "lab/simulation",
           "apps/hosts",
           "apps/gameday",
