@@ -50,10 +50,10 @@ final class AdvisoryLocks extends SessionLocks {
   }
 
   /**
-   * Tries to take this client's lock. A probe has it for a moment, and so has an earlier connection
-   * until the server notices that it is gone.
+   * Tries to take this client's lock. A probe holds it briefly, and an earlier connection holds it
+   * until the server notices the disconnect.
    *
-   * @return false if it is to be tried again
+   * @return false if the caller should retry
    */
   boolean acquire(Connection connection) throws SQLException {
     if (unavailable) {

@@ -22,7 +22,7 @@ interface BatchStatements {
    */
   record RowWrite(ElectionName election, long ifVersion, StoredRecord next, String server)
       implements CallQueue.Request {
-    /** Covers the numbers, the holder, the SQL, and the name as often as any statement has it. */
+    /** Allows for the numbers, the holder, the SQL text, and every occurrence of the name. */
     static final int OVERHEAD_BYTES = 2_048;
 
     @Override
@@ -50,7 +50,7 @@ interface BatchStatements {
    * What the statements of one batch share.
    *
    * @param cluster the id that the tables must have
-   * @param requireCluster takes the id that a statement found, and throws if it is another
+   * @param requireCluster receives the id that a statement found, and throws if it differs
    */
   record BatchContext(
       Connection connection,
@@ -77,6 +77,6 @@ interface BatchStatements {
    */
   List<RowOutcome> update(BatchContext context, List<RowWrite> writes) throws SQLException;
 
-  /** The same for new rows. They are inserted in the given order. */
+  /** Like {@link #update}, but inserts new rows, in the given order. */
   List<RowOutcome> insert(BatchContext context, List<RowWrite> writes) throws SQLException;
 }

@@ -35,7 +35,7 @@ final class CallQueue<Q extends CallQueue.Request, A> {
   /** A larger request is sent alone. */
   static final int MAX_BATCH_BYTES = 1 << 20;
 
-  /** What the queue must know of a request. */
+  /** The properties of a request that batching depends on. */
   interface Request {
     /** Requests with equal keys never share a batch. */
     Object key();
@@ -72,7 +72,7 @@ final class CallQueue<Q extends CallQueue.Request, A> {
   /**
    * Creates an empty queue.
    *
-   * @param send completes or passes on each call of a batch; what it throws fails the others
+   * @param send completes or forwards each call of a batch; if it throws, the remaining calls fail
    */
   CallQueue(Limits limits, Executor threads, LongSupplier nanos, Consumer<List<Call<Q, A>>> send) {
     this.limits = limits;

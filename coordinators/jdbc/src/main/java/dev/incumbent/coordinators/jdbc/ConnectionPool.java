@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
  * <p>Connections from the application's pool are kept as well, so a renewal waits for that pool
  * only if all of them were lost. For the same reason, a connection is reused after a rejected
  * statement, and one that arrives too late for its caller serves the next. They are borrowed on a
- * separate thread, because an exhausted pool can block for long, and the caller takes whichever
- * connection is available first.
+ * separate thread, because an exhausted pool can block for a long time, and the caller takes
+ * whichever connection is available first.
  *
  * <p>A busy server opens connections slowly, and a full one not at all. So other callers leave the
  * last idle connection to renewals, and if the server is full, they all share what the pool has.
@@ -32,14 +32,14 @@ import java.util.function.LongSupplier;
  * <p>Threads: thread-safe.
  */
 final class ConnectionPool {
-  /** As many as a client has threads for calls: a burst of calls must not open new ones. */
+  /** Equals a client's number of call threads, so that a burst of calls opens no connection. */
   private static final int MAX_IDLE = 8;
 
   private static final long SPARE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private record Idle(PooledConnection session, long sinceNanos) {}
 
-  /** Makes a connection that may be used. */
+  /** Opens a connection that is ready for use. */
   interface Opening {
     PooledConnection open() throws SQLException;
   }
@@ -73,7 +73,7 @@ final class ConnectionPool {
     this.timeouts = timeouts;
   }
 
-  /** An idle or new one, which the caller gives back or discards. A renewal goes first. */
+  /** Returns a connection, which the caller must give back or discard. Renewals have priority. */
   PooledConnection take(boolean renews) throws SQLException {
     if (!awaitFree()) {
       throw exhausted();
@@ -209,7 +209,7 @@ final class ConnectionPool {
     return made;
   }
 
-  /** Waits for a connection that is in use, if there is one. */
+  /** Waits for a connection to be returned, if any is in use. */
   private synchronized Optional<PooledConnection> awaitReturn(boolean renews, long waitNanos) {
     long endNanos = System.nanoTime() + waitNanos;
     if (renews) {
@@ -259,7 +259,7 @@ final class ConnectionPool {
     return !closed && taken.add(made);
   }
 
-  /** It works, and has no transaction. */
+  /** Returns a healthy connection that has no open transaction. */
   void giveBack(PooledConnection session) {
     if (!makeIdle(session)) {
       retire(session);
@@ -268,7 +268,7 @@ final class ConnectionPool {
     takeSpare().ifPresent(this::retire);
   }
 
-  /** Those of the application's pool are kept: it may have none when the next is needed. */
+  /** Borrowed connections are never spare: the application's pool may be exhausted later. */
   private synchronized Optional<PooledConnection> takeSpare() {
     boolean spare =
         !borrowed
@@ -277,7 +277,7 @@ final class ConnectionPool {
     return spare ? Optional.of(idle.removeFirst().session()) : Optional.empty();
   }
 
-  /** Closes a healthy one in good order, so that the server logs no aborted connection. */
+  /** Closes a healthy connection cleanly, so that the server logs no aborted connection. */
   private void retire(PooledConnection session) {
     try {
       if (borrowed) {
@@ -300,7 +300,7 @@ final class ConnectionPool {
     return true;
   }
 
-  /** It failed; what waits is as old as it, and goes too. */
+  /** Discards a failed connection, and the idle ones, which are probably broken too. */
   void discard(PooledConnection session) {
     List<PooledConnection> old = new ArrayList<>();
     synchronized (this) {
@@ -314,7 +314,7 @@ final class ConnectionPool {
     free.release();
   }
 
-  /** Ends them all, those in use too. Idempotent. */
+  /** Closes all connections, including those in use. Idempotent. */
   void close() {
     List<PooledConnection> unused = new ArrayList<>();
     List<PooledConnection> used = new ArrayList<>();
@@ -349,9 +349,9 @@ final class ConnectionPool {
   }
 
   /**
-   * A connection of the store's own.
+   * One of the store's connections.
    *
-   * @param place what the URL led to when it was made
+   * @param place the database that the URL resolved to when the connection was opened
    */
   record PooledConnection(Connection connection, DatabasePlace place) {}
 }

@@ -10,7 +10,7 @@ package dev.incumbent.coordinators.jdbc;
 record DatabasePlace(String server, String log) {
   static final DatabasePlace UNKNOWN = new DatabasePlace("", "");
 
-  /** What {@link #server} is where there should be a file, and is none. */
+  /** The value of {@link #server} if the database file does not exist. */
   static final String NOTHING = "nothing";
 
   boolean isVacant() {

@@ -67,17 +67,17 @@ final class DedicatedConnection {
     }
   }
 
-  /** Records that the connection does its job, so that its loss is logged and repaired quickly. */
+  /** Records that the connection is working, so that its loss is logged and repaired quickly. */
   void markEstablished() {
     established = true;
   }
 
-  /** Returns whether it is still open after that time. */
+  /** Waits for the given time, and returns false as soon as {@link #stop} is called. */
   boolean staysOpenFor(long millis) throws InterruptedException {
     return !closed.await(millis, TimeUnit.MILLISECONDS);
   }
 
-  /** Opens no further connection. */
+  /** Stops reconnecting. */
   void stop() {
     closed.countDown();
   }
@@ -120,7 +120,7 @@ final class DedicatedConnection {
     }
   }
 
-  /** Once per connection, because the store's other calls report an outage. */
+  /** Logs at INFO once per connection, because the store's other calls report an outage. */
   private void log(SQLException e) {
     if (closed.getCount() > 0) {
       LOG.log(

@@ -236,7 +236,7 @@ final class GroupCommit {
     }
   }
 
-  /** Either updates or inserts, on their way to the database. */
+  /** A batch of either updates or inserts. */
   private final class WriteBatch {
     final boolean isNew;
     List<Call<RowWrite, Boolean>> calls;

@@ -80,7 +80,7 @@ final class H2StoreDialect implements StoreDialect {
     return remote && !said ? given + ";NETWORK_TIMEOUT=" + timeouts.networkMillis() : given;
   }
 
-  /** The driver tries for two seconds, and does not say so. */
+  /** The driver would silently retry a refused connection for two seconds. */
   @Override
   public void reach(String url, StoreTimeouts timeouts) throws SQLException {
     H2Url.reach(url, timeouts.networkMillis());
@@ -94,7 +94,7 @@ final class H2StoreDialect implements StoreDialect {
     }
   }
 
-  /** Locks are waited for as the application has it: H2's connections cannot be aborted. */
+  /** Keeps the application's lock timeout: an H2 connection cannot be aborted, so it is reused. */
   @Override
   public void prepareBorrowed(Connection connection, StoreTimeouts timeouts) throws SQLException {
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
@@ -146,7 +146,7 @@ final class H2StoreDialect implements StoreDialect {
     }
   }
 
-  /** H2 writes a commit to disk up to {@code WRITE_DELAY}, half a second, after it answered. */
+  /** H2 writes a commit to disk up to {@code WRITE_DELAY} (500 ms) after acknowledging it. */
   private void makeDurable(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("CHECKPOINT SYNC");

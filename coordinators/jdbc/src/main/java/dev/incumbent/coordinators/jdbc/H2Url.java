@@ -14,11 +14,11 @@ final class H2Url {
       Pattern.compile(
           "jdbc:h2:((tcp|ssl)://[^/]+/.+|mem:.*|(file:)?(/|~/|\\./|[A-Za-z]:[/\\\\]).+)");
 
-  /** One server, by name or address; the driver knows other forms, and is asked itself then. */
+  /** A single server, by name or address. Other forms of the URL are left to the driver. */
   private static final Pattern SERVER =
       Pattern.compile("jdbc:h2:(?:tcp|ssl)://([^/:,\\[\\]]+)(?::([0-9]{1,5}))?/");
 
-  /** H2's cluster mode: a copy of the database in each. */
+  /** H2's cluster mode, in which each server has a copy of the database. */
   private static final Pattern SERVERS = Pattern.compile("jdbc:h2:(tcp|ssl)://[^/]*,.*");
 
   private static final String DEFAULT_PORT = "9092";
@@ -26,7 +26,7 @@ final class H2Url {
   private H2Url() {}
 
   /**
-   * @throws IllegalArgumentException if it is of a mode that cannot hold elections
+   * @throws IllegalArgumentException if the URL selects a mode that cannot hold elections
    */
   static void require(String url, String label) {
     if (!PLACE.matcher(label).matches()) {
@@ -54,7 +54,7 @@ final class H2Url {
         : url;
   }
 
-  /** Connects to the server, if it is one, and hangs up. */
+  /** If the URL names a server, opens and closes a socket to check that it is listening. */
   static void reach(String url, int timeoutMillis) throws SQLException {
     Matcher server = SERVER.matcher(url);
     if (!server.lookingAt()) {

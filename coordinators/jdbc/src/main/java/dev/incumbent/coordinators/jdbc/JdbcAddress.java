@@ -62,9 +62,9 @@ record JdbcAddress(
   private static final int MAX_CAUSES = 20;
 
   /**
-   * Looks at it; contacts no server.
+   * Parses and validates a URI without contacting a server.
    *
-   * @throws IllegalArgumentException naming what is wrong, and what is allowed
+   * @throws IllegalArgumentException with the problem and the allowed forms
    */
   static JdbcAddress of(URI uri, Map<String, String> environment) {
     StoreDialect dialect = dialectOf(uri);
@@ -115,10 +115,10 @@ record JdbcAddress(
   }
 
   /**
-   * Asks the application's database where it is, on a connection of its own.
+   * Reads the URL from a connection of the application's data source.
    *
-   * @throws UnavailableException if it cannot be reached, or refuses the user
-   * @throws IllegalArgumentException naming why it can hold no elections, and what can
+   * @throws UnavailableException if the database is unreachable or rejects the user
+   * @throws IllegalArgumentException if the database cannot hold elections; the message says why
    */
   static JdbcAddress of(DataSource source, Optional<String> schema) {
     DataSource pool = ApplicationPool.unfenced(source);
@@ -150,8 +150,8 @@ record JdbcAddress(
   }
 
   /**
-   * The pool only tells where the file is. Its connections stay with the one that they have opened,
-   * though that was deleted or replaced since, and no connection tells which one it has.
+   * Uses the pool only to locate the file. Its connections keep the file that they opened even
+   * after it is deleted or replaced, and do not report which one that is.
    */
   private static JdbcAddress ofFile(String url, String label, DataSource pool) {
     StoreDialect dialect = SqliteStoreDialect.INSTANCE;
@@ -195,7 +195,7 @@ record JdbcAddress(
   }
 
   /**
-   * With several, a driver repeats a write by itself, and takes its own first try for another's.
+   * With several servers, a driver resends a write, which then conflicts with its first attempt.
    */
   private static void requireOneServer(String url, String label) {
     MysqlUrl.require(url, label);
@@ -208,7 +208,7 @@ record JdbcAddress(
     }
   }
 
-  /** The database of which a URI speaks, whether or not it says where that is. */
+  /** The dialect for a URI, which need not include a host or a file. */
   static StoreDialect dialectOf(URI uri) {
     return KNOWN.stream()
         .filter(it -> uri.toString().startsWith("jdbc:" + it.name() + ":"))
@@ -242,7 +242,7 @@ record JdbcAddress(
   }
 
   /**
-   * The driver's own data source writes the default into its URL: of one server it says nothing.
+   * Removes the default that the driver's data source adds to its URL; harmless with one server.
    */
   private static String withoutDefault(String url) {
     boolean isOneServer = !url.split("\\?", 2)[0].contains(",");
@@ -264,7 +264,7 @@ record JdbcAddress(
         "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
   }
 
-  /** The driver that takes the URL. */
+  /** The driver that accepts the URL. */
   Driver driver() {
     return drivers(url)
         .findFirst()
@@ -288,7 +288,7 @@ record JdbcAddress(
     }
   }
 
-  /** Whose class loader has the driver. */
+  /** A class of the driver in use, which identifies the driver's class loader. */
   Class<?> driverClass() throws SQLException {
     if (pool.isEmpty()) {
       return driver().getClass();
@@ -298,7 +298,7 @@ record JdbcAddress(
     }
   }
 
-  /** A new connection, ready for use, to the first server that has one. */
+  /** Opens and prepares a connection to the first usable server. */
   Connection connect(StoreTimeouts timeouts) throws SQLException {
     if (pool.isPresent()) {
       return borrow(pool.get(), timeouts);
@@ -318,7 +318,7 @@ record JdbcAddress(
       throw refusals.get(0);
     }
     String all = refusals.stream().map(this::firstLine).collect(Collectors.joining("; "));
-    // A server that is up and denies the user is the cause, not one that is down.
+    // Report a running server's rejection of the user rather than an unreachable server.
     Optional<SQLException> denial = refusals.stream().filter(dialect::isDenied).findFirst();
     throw new SQLException(
         "none of its servers can be used: " + all,
@@ -327,7 +327,7 @@ record JdbcAddress(
         denial.orElse(refusals.get(0)));
   }
 
-  /** Whatever the application's defaults are, a statement here is a transaction of its own. */
+  /** Borrows a connection and enables autocommit, whatever the application's defaults are. */
   private Connection borrow(DataSource from, StoreTimeouts timeouts) throws SQLException {
     Connection connection = from.getConnection();
     try {
@@ -362,7 +362,7 @@ record JdbcAddress(
     }
   }
 
-  /** What people may read of an error of the driver's. */
+  /** Describes a driver error for users, with secrets redacted. */
   String explain(SQLException failure) {
     String hint = dialect.hint(failure);
     return label + ": " + firstLine(failure) + (hint.isEmpty() ? "" : ": " + hint);
@@ -377,7 +377,7 @@ record JdbcAddress(
     return message.lines().findFirst().orElse("");
   }
 
-  /** The label only: the rest may be secret. */
+  /** Returns only the label, because the other components may contain secrets. */
   @Override
   public String toString() {
     return label;

@@ -63,13 +63,13 @@ import java.util.function.Supplier;
  * <p>Threads: thread-safe. A call blocks for at most its {@link StoreTimeouts}.
  */
 final class JdbcLeaseStore implements LeaseStore {
-  /** One that hangs must not keep the next renewal waiting. */
+  /** Two, so that a connection that hangs does not delay the next renewal. */
   private static final int MOST_OF_POOL = 2;
 
   /** The most connections that a store with batches opens itself. */
   private static final int MAX_OWN = 8;
 
-  /** How long one that refused a statement may take to show that it works. */
+  /** The timeout for validating a connection after it rejected a statement. */
   private static final int PROOF_SECONDS = 1;
 
   private final JdbcAddress address;
@@ -195,7 +195,7 @@ final class JdbcLeaseStore implements LeaseStore {
   /**
    * Moves to a read's first row, checks its server and cluster id, and returns the server.
    *
-   * @param file what the system tells of the database, if that is anything
+   * @param file the identity of the database file; empty for a server
    */
   Optional<String> firstRow(ResultSet rows, String file) throws SQLException {
     if (!rows.next()) {
@@ -419,9 +419,8 @@ final class JdbcLeaseStore implements LeaseStore {
   }
 
   /**
-   * Keeps a connection that merely refused a statement: replacing it costs the server, and may take
-   * long in the application's pool. One that would keep failing, on a standby for example, is
-   * dropped.
+   * Keeps a connection that only rejected a statement: replacing it loads the server, and can be
+   * slow in the application's pool. Discards one that would keep failing, such as a standby's.
    */
   private void failed(PooledConnection session, SQLException failure) {
     oldSnapshot.failed(failure);
@@ -487,7 +486,7 @@ final class JdbcLeaseStore implements LeaseStore {
         Failure.of(FailureCode.UNAVAILABLE, "cannot reach " + what + ": " + address.explain(e)), e);
   }
 
-  /** Its records are those that this store began with, or it is not used. */
+  /** Opens a connection, and rejects it unless it has the cluster id that this store first saw. */
   private PooledConnection open() throws SQLException {
     DatabasePlace before = dialect.place(address.url());
     if (cluster.isPresent() && before.isVacant()) {
@@ -528,7 +527,7 @@ final class JdbcLeaseStore implements LeaseStore {
     return first;
   }
 
-  /** A table that is missing may have taken the cluster id with it. A new connection decides. */
+  /** A missing table may mean that the cluster id is gone too, so a new connection checks. */
   private void requireTables(SQLException failure) {
     if (!dialect.isNoTable(failure)) {
       return;

@@ -53,7 +53,7 @@ final class LibraryFolder {
             + "=DIRECTORY in JAVA_TOOL_OPTIONS");
   }
 
-  /** On a file system that is mounted noexec no file counts as executable, whatever its mode. */
+  /** On a {@code noexec} file system, no file is executable, whatever its mode. */
   private static boolean canExecuteIn(Path directory) {
     try {
       Files.createDirectories(directory);

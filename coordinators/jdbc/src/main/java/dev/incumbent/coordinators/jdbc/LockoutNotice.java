@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * <p>Threads: thread-safe.
  */
 final class LockoutNotice {
-  /** Longer than any commit takes on a disk that works. */
+  /** Longer than any commit takes on a healthy disk. */
   static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private static final Logger LOG = System.getLogger(LockoutNotice.class.getName());
@@ -24,15 +24,15 @@ final class LockoutNotice {
   private boolean said;
 
   /**
-   * @param place the database, for people
-   * @param cause a sentence about who holds the lock now
+   * @param place the database's label for the log
+   * @param cause supplies a sentence that names the lock's current holder
    */
   LockoutNotice(String place, Supplier<String> cause) {
     this.place = place;
     this.cause = cause;
   }
 
-  /** A write was refused because another process holds the lock; it was begun at that time. */
+  /** Records that a write that started at {@code begunNanos} failed on another process's lock. */
   synchronized void refused(long begunNanos, long nowNanos) {
     long since = sinceNanos.orElse(begunNanos);
     sinceNanos = Optional.of(since);
@@ -48,7 +48,7 @@ final class LockoutNotice {
         cause.get());
   }
 
-  /** A write was answered. */
+  /** Records that a write has completed. */
   synchronized void over() {
     if (said) {
       LOG.log(Level.INFO, "{0}: writes are no longer blocked", place);

@@ -14,8 +14,8 @@ import java.util.function.Function;
 /**
  * The batches of MySQL and MariaDB. Their updates can neither skip locked rows nor name the rows
  * that they changed, so a locking read first screens out those that are locked or have another
- * version. It is a transaction of its own, and the write repeats every condition. Only if the write
- * then changes some of its rows and not all, a second read finds out which.
+ * version. The read is a separate transaction, so the write repeats every condition. If the write
+ * changes only some of its rows, a second read finds out which.
  *
  * <p>Source: MySQL's "Locking Reads" and "Locks Set by Different SQL Statements in InnoDB";
  * MariaDB's "Comment Syntax".
@@ -46,7 +46,7 @@ final class MysqlBatches implements BatchStatements {
     return StoreStatements.readAll(MysqlStoreDialect.SERVER, elections, maxBodyBytes);
   }
 
-  /** A row that the read does not return is locked or missing; a single write tells which. */
+  /** A row that the read omits is locked or missing; a single write then finds out which. */
   @Override
   public List<RowOutcome> screen(BatchContext context, List<RowWrite> writes) throws SQLException {
     List<Optional<Long>> versions = versions(context, writes, SKIPPING);
@@ -134,14 +134,14 @@ final class MysqlBatches implements BatchStatements {
       changed = statement.executeUpdate();
     }
     if (changed == 0 || changed == writes.size()) {
-      // A single write tells a conflict from another cluster id.
+      // A single write then distinguishes a conflict from a different cluster id.
       RowOutcome outcome = changed == 0 ? RowOutcome.SKIPPED : RowOutcome.CHANGED;
       return Collections.nCopies(writes.size(), outcome);
     }
     try {
       return attribute(writes, changed, versions(context, writes, ""));
     } catch (SQLException e) {
-      // However this read failed, the write has committed.
+      // The write has committed, whatever this read's error says.
       throw new SQLException("cannot read which rows were changed: " + e.getMessage(), "40003", e);
     }
   }

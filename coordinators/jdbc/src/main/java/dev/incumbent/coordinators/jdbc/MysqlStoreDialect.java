@@ -53,22 +53,22 @@ final class MysqlStoreDialect implements StoreDialect {
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(false, Duration.ofMillis(100), Duration.ofSeconds(1));
 
-  /** A body of the largest size, each byte of it escaped, and the rest of the statement. */
+  /** Fits the largest body with every byte escaped, and the rest of the statement. */
   private static final long LEAST_PACKET_BYTES = 3 << 20;
 
-  /** Which server this is, and since when it runs: a later start may lack what was answered. */
+  /** Identifies the server and its start time, because a restart can lose acknowledged writes. */
   private static final String REMEMBER_SERVER =
       "SET @incumbent_server = CONCAT_WS(' ', @@hostname, @@port, @@server_id,"
           + " CAST(UNIX_TIMESTAMP() - (SELECT VARIABLE_VALUE FROM %s.global_status WHERE"
           + " VARIABLE_NAME = 'UPTIME') AS SIGNED))";
 
-  /** NULL if the server has become read-only, or is not the one that the session began on. */
+  /** NULL if the server has become read-only, or is not the one on which the session started. */
   static final String SERVER =
       "IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), @incumbent_server, NULL)";
 
   private static final String READ = StoreStatements.read(SERVER);
 
-  /** Takes the server that must answer, or empty for any. */
+  /** The parameter is the required server, or empty for any. */
   static final String THERE = "? IN ('', @incumbent_server)";
 
   private static final String INSERT =
@@ -90,19 +90,19 @@ final class MysqlStoreDialect implements StoreDialect {
   private static final int NO_TABLE = 1146;
   private static final int UNKNOWN_DATABASE = 1049;
 
-  /** An option or a transaction that forbids writes: {@code --read-only} and its like. */
+  /** Errors for a read-only server or transaction, as with {@code --read-only}. */
   private static final Set<Integer> READ_ONLY = Set.of(1036, 1290, 1792, 1836, 1874);
 
   /**
-   * Refusals and rollbacks to which both give the state of no class, or a lost connection's:
-   * changed meanwhile, disk or table full, lock not had in time, packet too large, interrupted (a
-   * statement is not interrupted any more once it commits), wrong binary log format, out of time, a
-   * violated check constraint.
+   * Errors that had no effect, although their SQL state is generic or that of a lost connection:
+   * record changed, disk or table full, packet too large, lock wait timeout, interrupted
+   * (impossible once committing), wrong binary log format, statement timeout, and check constraint
+   * violated.
    */
   private static final Set<Integer> NOT_DONE =
       Set.of(1020, 1021, 1114, 1153, 1205, 1317, 1665, 1969, 3819);
 
-  /** How long after its lock timeout the server's answer is still awaited. */
+  /** How long to wait for the server's response after its lock timeout has expired. */
   private static final int ANSWER_MILLIS = 150;
 
   private final String name;
@@ -127,7 +127,7 @@ final class MysqlStoreDialect implements StoreDialect {
     return CAPABILITIES;
   }
 
-  /** Both drivers take these names. */
+  /** Both drivers accept these property names. */
   @Override
   public Properties properties(StoreTimeouts timeouts, int servers) {
     Properties properties = new Properties();
@@ -173,7 +173,7 @@ final class MysqlStoreDialect implements StoreDialect {
     }
   }
 
-  /** Why a server with these settings can hold no elections; empty if it can. */
+  /** Why a server with these settings cannot hold elections; empty if it can. */
   static Optional<String> whyUnfit(MysqlSettings settings) {
     if (settings.isOn("read_only") || settings.isOn("innodb_read_only")) {
       return Optional.of("the server is read-only, and elections need the primary");
@@ -223,13 +223,13 @@ final class MysqlStoreDialect implements StoreDialect {
     }
   }
 
-  /** Those with which a commit is answered before it is on disk; empty if there are none. */
+  /** The setting that acknowledges commits before they are on disk; empty if there is none. */
   static String lossySettings(MysqlSettings settings) {
     String flush = settings.values().getOrDefault("innodb_flush_log_at_trx_commit", "1");
     if (flush.equals("0") || flush.equals("2")) {
       return "innodb_flush_log_at_trx_commit = " + flush;
     }
-    // After a crash the binary log says which of the last transactions are kept.
+    // After a crash, the binary log decides which of the last transactions are kept.
     String sync = settings.values().getOrDefault("sync_binlog", "1");
     return settings.isOn("log_bin") && !sync.equals("1") ? "sync_binlog = " + sync : "";
   }
@@ -265,8 +265,8 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   /**
-   * A row that matches is one that changes, since each write has another version: so it counts,
-   * whatever {@code useAffectedRows} says.
+   * Every write sets a new version, so a matched row is always a changed row, and the count does
+   * not depend on {@code useAffectedRows}.
    */
   @Override
   public boolean change(PreparedStatement statement) throws SQLException {

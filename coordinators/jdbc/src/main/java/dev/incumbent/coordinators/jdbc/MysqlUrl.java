@@ -30,7 +30,7 @@ final class MysqlUrl {
   private static final Pattern REPEATING =
       Pattern.compile("autoreconnect.*|transactionreplay.*|pool|.*interceptors");
 
-  /** Settings by which a server may ask for files and objects of this process. */
+  /** Settings that let a server read this process's files or make it deserialize objects. */
   private static final Pattern OPENING = Pattern.compile("allow.*infile.*|autodeserialize");
 
   private static final Pattern CHARACTERS =
@@ -41,7 +41,7 @@ final class MysqlUrl {
   private MysqlUrl() {}
 
   /**
-   * @throws IllegalArgumentException if it is of a form that cannot hold elections
+   * @throws IllegalArgumentException if the URL's form or settings are unsafe for elections
    */
   static void require(String url, String label) {
     Matcher place = PLACE.matcher(url);
@@ -85,7 +85,7 @@ final class MysqlUrl {
     }
   }
 
-  /** MariaDB's driver speaks to MySQL, too: it is taken where MySQL's own is not there. */
+  /** Falls back to MariaDB's driver, which also supports MySQL, if MySQL's own is missing. */
   static String forDriver(String url, Predicate<String> isTaken) {
     String other = url.replaceFirst("^jdbc:mysql:", "jdbc:mariadb:");
     return isTaken.test(url) || !isTaken.test(other) ? url : other;

@@ -67,7 +67,7 @@ final class OldSnapshot {
     }
   }
 
-  /** A timeout closes its connection, so the next new one looks, at most once a minute. */
+  /** A timeout closes its connection, so the next new one runs the query, at most once a minute. */
   void opened(Connection connection) {
     Optional<String> found =
         takeTurn() ? address.dialect().findOldSnapshot(connection) : Optional.empty();

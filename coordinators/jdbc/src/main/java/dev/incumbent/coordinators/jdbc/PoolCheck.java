@@ -23,7 +23,7 @@ final class PoolCheck {
   private static final Logger LOG = System.getLogger(PoolCheck.class.getName());
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A login cannot be aborted. */
+  /** Limits the pending logins, which cannot be aborted. */
   private static final int MAX_LOGINS = 4;
 
   private static final Map<DataSource, PoolCheck> CHECKS =

@@ -21,7 +21,7 @@ import org.postgresql.PGNotification;
 final class PostgresListener {
   private static final Logger LOG = System.getLogger(PostgresListener.class.getName());
 
-  /** After so long a silence the server is asked whether it is still there. */
+  /** After this long without a notification, a query checks that the server is still alive. */
   private static final int SILENCE_MILLIS = 5_000;
 
   private final JdbcAddress address;
@@ -85,7 +85,7 @@ final class PostgresListener {
     }
   }
 
-  /** Returns whether there was anything to tell. */
+  /** Delivers the notifications, and returns whether there were any. */
   private boolean tell(PGNotification @Nullable [] notifications) {
     if (notifications == null || notifications.length == 0) {
       return false;

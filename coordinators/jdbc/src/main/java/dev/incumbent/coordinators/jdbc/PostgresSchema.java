@@ -27,7 +27,7 @@ record PostgresSchema(Optional<String> name, boolean explicit) {
   private static final Logger LOG = System.getLogger(PostgresSchema.class.getName());
   private static final Pattern NAME = Pattern.compile("[\\w$-]{1,63}");
 
-  /** Not within quotes: the notification channel has the name of a table. */
+  /** Skips quoted names, because the notification channel has the same name as a table. */
   private static final Pattern TABLE = Pattern.compile("(?<!')incumbent_(election|coordinator)\\b");
 
   private static final String WITH_TABLES =
@@ -84,7 +84,7 @@ record PostgresSchema(Optional<String> name, boolean explicit) {
     return '"' + name + '"';
   }
 
-  /** Only warns: separate applications do share a database. */
+  /** Only warns, because separate applications can legitimately share a database. */
   void warnOfOtherTables(Connection connection, String label) throws SQLException {
     if (explicit) {
       return;

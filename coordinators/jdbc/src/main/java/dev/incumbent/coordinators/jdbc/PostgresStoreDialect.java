@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class PostgresStoreDialect implements StoreDialect {
   static final PostgresStoreDialect INSTANCE = new PostgresStoreDialect(PostgresSchema.SEARCH_PATH);
 
-  /** Where changes are told, with the election's name. */
+  /** The notification channel for changes. The payload is the election's name. */
   static final String CHANNEL = "incumbent_election";
 
   private static final Logger LOG = System.getLogger(PostgresStoreDialect.class.getName());
@@ -52,8 +52,8 @@ final class PostgresStoreDialect implements StoreDialect {
       ) WITH (fillfactor = 50)""";
 
   /**
-   * A commit is on disk, and on the synchronous standby where there is one, before it is answered,
-   * whatever the role's default. The setting ends with the statement's transaction.
+   * Whatever the role's default, a commit is acknowledged only once it is on disk, and on the
+   * synchronous standby if there is one. The setting is local to the statement's transaction.
    */
   private static final String DURABLY =
       " RETURNING set_config('synchronous_commit', CASE"
@@ -63,8 +63,8 @@ final class PostgresStoreDialect implements StoreDialect {
   static final String DURABLY_AND_TOLD = DURABLY + ", pg_notify('" + CHANNEL + "', election)";
 
   /**
-   * Which server answers: one that was started later, or promoted, may lack what another had
-   * answered. A pooler can change it from one statement to the next. NULL on a standby.
+   * Identifies the server, because a restarted or promoted one may lack acknowledged writes. A
+   * pooler can switch servers between statements. NULL on a standby.
    */
   static final String SERVER =
       "CASE WHEN NOT pg_is_in_recovery() THEN"
@@ -76,7 +76,7 @@ final class PostgresStoreDialect implements StoreDialect {
           + " AND EXISTS (SELECT FROM pg_stat_replication),"
           + " (extract(epoch FROM clock_timestamp()) * 1000)::bigint";
 
-  /** Takes the server that must answer, or empty for any. */
+  /** The parameter is the required server, or empty for any. */
   private static final String THERE = " AND CAST(? AS text) IN ('', " + SERVER + ")";
 
   private static final StoreCapabilities CAPABILITIES =
@@ -89,7 +89,7 @@ final class PostgresStoreDialect implements StoreDialect {
   private static final String CHANGED_MEANWHILE = "40001";
   private static final String READ_ONLY = "25006";
 
-  /** Not the server's own setting, which a switchover or a full disk turns on for a while. */
+  /** Ignores the server-wide setting, which a switchover or a full disk enables temporarily. */
   private static final String READ_ONLY_LOGIN =
       "SELECT source FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'"
           + " AND source IN ('user', 'database user', 'client') AND NOT pg_is_in_recovery()";
@@ -139,7 +139,7 @@ final class PostgresStoreDialect implements StoreDialect {
     properties.setProperty("socketTimeout", seconds);
     properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("ApplicationName", "incumbent");
-    // So the name is told with the connection's start, and not by a SET that a pooler passes on.
+    // Sends the application name at startup, rather than in a SET that would persist on a pooler.
     properties.setProperty("assumeMinServerVersion", "9.0");
     properties.setProperty("targetServerType", "primary");
     return properties;
@@ -150,7 +150,7 @@ final class PostgresStoreDialect implements StoreDialect {
     return given;
   }
 
-  /** The driver takes a primary for a standby if the user's transactions are read-only. */
+  /** The driver mistakes a primary for a standby if the user's transactions are read-only. */
   @Override
   public @Nullable Connection connect(Driver driver, String url, Properties properties)
       throws SQLException {
@@ -181,7 +181,7 @@ final class PostgresStoreDialect implements StoreDialect {
     }
   }
 
-  /** The driver has no code of its own for this; the setting's name is in every translation. */
+  /** The driver has no error code for this, but every translation contains the setting's name. */
   private static boolean isNoPrimary(SQLException failure) {
     return String.valueOf(failure.getMessage()).contains("targetServerType");
   }
@@ -283,7 +283,7 @@ final class PostgresStoreDialect implements StoreDialect {
         + DURABLY_AND_TOLD;
   }
 
-  /** True; from then on, and up to its end, the statement waits no longer for another's row. */
+  /** An always-true condition that sets the lock timeout for the rest of the statement. */
   private static String waitingForLocks(StoreTimeouts timeouts) {
     return "set_config('lock_timeout', '" + timeouts.lockMillis() + "', true) <> ''";
   }
@@ -305,8 +305,8 @@ final class PostgresStoreDialect implements StoreDialect {
   }
 
   /**
-   * Who is cancelled while it waits for the standby is told by a warning that it has committed here
-   * only.
+   * If the wait for the synchronous standby is cancelled, the commit succeeds with a warning that
+   * it is only local.
    */
   static void requireReplicated(@Nullable SQLWarning first) throws SQLException {
     for (SQLWarning one = first; one != null; one = one.getNextWarning()) {
@@ -316,7 +316,7 @@ final class PostgresStoreDialect implements StoreDialect {
     }
   }
 
-  /** A statement is not cancelled any more once it has begun to commit. */
+  /** A statement cannot be cancelled once it has started to commit. */
   @Override
   public boolean isSurelyNotDone(SQLException failure) {
     return SqlCodes.isRefused(failure)

@@ -8,11 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Liveness locks that belong to a database session: this client's key, and what its owner was last
- * told. A subclass has the SQL.
+ * Liveness locks that belong to a database session. This class keeps the client's key and the state
+ * last reported to its owner; subclasses provide the SQL.
  *
- * <p>Threads: {@link #probe} by any; the owner's side by the thread of the {@link
- * DedicatedConnection}.
+ * <p>Threads: any thread may probe. Only the {@link DedicatedConnection}'s thread holds the lock.
  */
 abstract class SessionLocks implements LivenessLocks {
   final long key = new SecureRandom().nextLong();
@@ -38,7 +37,7 @@ abstract class SessionLocks implements LivenessLocks {
     owner = Optional.of(receiver);
   }
 
-  /** Notifies the owner if that is a change. */
+  /** Notifies the owner if the state has changed. */
   final void setHeld(boolean isHeld) {
     if (isHeld != held) {
       held = isHeld;

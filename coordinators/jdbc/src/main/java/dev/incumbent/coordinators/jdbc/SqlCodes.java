@@ -10,7 +10,7 @@ import java.util.Set;
  * <p>Source: PostgreSQL's appendix "Error Codes"; H2's {@code ErrorCode}.
  */
 final class SqlCodes {
-  /** The server's answer that the statement was refused or rolled back. */
+  /** The SQL state classes that mean that the server rejected or rolled back the statement. */
   private static final Set<String> REFUSED_CLASSES =
       Set.of("0A", "22", "23", "25", "28", "3D", "3F", "40", "42", "53", "54", "55", "HY");
 
@@ -23,8 +23,8 @@ final class SqlCodes {
   }
 
   /**
-   * Whether a statement in autocommit mode that failed so surely changed nothing. A lost connection
-   * (08), a server that shuts down (57) and whatever is unknown here may come after the commit.
+   * Whether an autocommit statement that failed with this error definitely changed nothing. A lost
+   * connection (08), a shutdown (57) or an unlisted error can occur after the commit.
    */
   static boolean isRefused(SQLException failure) {
     String state = state(failure);
@@ -33,7 +33,7 @@ final class SqlCodes {
         && !state.equals(COMPLETION_UNKNOWN);
   }
 
-  /** Whether PostgreSQL or MySQL has no connection left, in all or for this user. */
+  /** Whether PostgreSQL or MySQL has reached its connection limit, overall or for this user. */
   static boolean isServerFull(SQLException e) {
     return "53300".equals(e.getSQLState()) || Set.of(1040, 1203, 1226).contains(e.getErrorCode());
   }

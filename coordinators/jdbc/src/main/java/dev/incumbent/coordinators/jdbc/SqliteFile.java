@@ -16,15 +16,15 @@ final class SqliteFile {
 
   private SqliteFile() {}
 
-  /** The driver's URL for it; {@code %20} and the like are decoded. */
+  /** Returns the JDBC URL, with percent escapes such as {@code %20} decoded. */
   static String url(URI uri) {
     return require("jdbc:" + uri.getSchemeSpecificPart());
   }
 
   /**
-   * The same URL.
+   * Validates a URL and returns it.
    *
-   * @throws IllegalArgumentException if it is that of no file that processes can share
+   * @throws IllegalArgumentException unless it names a file that processes can share
    */
   static String require(String place) {
     String file = place.substring(PREFIX.length());
@@ -66,12 +66,12 @@ final class SqliteFile {
     }
   }
 
-  /** The driver's URL in a form for which it does not make, and delete, the file itself first. */
+  /** Returns a {@code file:} URL; with a plain path the driver creates and deletes the file. */
   static String driverUrl(String url) {
     return PREFIX + path(url).toUri();
   }
 
-  /** The file as the system knows it, whichever way leads there. */
+  /** The file's real path, with symbolic links resolved. */
   static Path path(String url) {
     Path path = Path.of(of(url)).toAbsolutePath();
     try {
@@ -84,7 +84,7 @@ final class SqliteFile {
     }
   }
 
-  /** Which file is there now, and which log beside it. */
+  /** The current identities of the database file and its {@code -shm} file. */
   static DatabasePlace place(String url) {
     String file = path(url).toString();
     return new DatabasePlace(key(Path.of(file)), key(Path.of(file + "-shm")));

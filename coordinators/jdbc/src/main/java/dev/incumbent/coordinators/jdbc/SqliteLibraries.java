@@ -22,11 +22,11 @@ final class SqliteLibraries {
   private SqliteLibraries() {}
 
   /**
-   * Enters that file's users.
+   * Registers a user of the file.
    *
-   * @param driver whose class loader has the library
-   * @return leaves them again, once all connections are closed
-   * @throws IllegalArgumentException if another library has it open
+   * @param driver a class whose loader has loaded the library
+   * @return the action that unregisters the user, once all its connections are closed
+   * @throws IllegalArgumentException if another copy of the library has the file open
    */
   static Runnable enter(Path file, Class<?> driver, String label) {
     String key = PREFIX + file;
@@ -50,7 +50,7 @@ final class SqliteLibraries {
     };
   }
 
-  /** The library and how many use it; null if none does any more. Another's stays as it is. */
+  /** Adjusts the library's user count; null at zero. Another library's entry stays unchanged. */
   private static @Nullable Object add(Object held, String library, int more) {
     String text = held.toString();
     if (!text.startsWith(library)) {

@@ -55,7 +55,7 @@ final class SqliteStoreDialect implements StoreDialect {
   private static final int CONSTRAINT = 19;
   private static final int NOT_A_DATABASE = 26;
 
-  /** Found before anything was written: error, rights, busy, read-only, no file, not a database. */
+  /** Errors that precede any write. Code 3 is a missing permission, and 8 a read-only file. */
   private static final Set<Integer> NOT_DONE =
       Set.of(ERROR, 3, BUSY, LOCKED, 8, CANNOT_OPEN, CONSTRAINT, NOT_A_DATABASE);
 
@@ -104,10 +104,9 @@ final class SqliteStoreDialect implements StoreDialect {
   }
 
   /**
-   * Looks whether the driver works here, and whether the file is a database: SQLite does that
-   * itself.
+   * Checks that the driver works on this system, and has SQLite check that the file is a database.
    *
-   * @throws IllegalArgumentException if not
+   * @throws IllegalArgumentException if either check fails
    */
   void require(JdbcAddress address) {
     Path file = SqliteFile.path(address.url());
@@ -144,7 +143,7 @@ final class SqliteStoreDialect implements StoreDialect {
     }
   }
 
-  /** {@link #prepare} has set it. */
+  /** Always durable, because {@link #prepare} has applied these settings. */
   @Override
   public BackendReport inspect(Connection connection) {
     return BackendReport.durable("write-ahead log with synchronous = EXTRA");
@@ -153,7 +152,7 @@ final class SqliteStoreDialect implements StoreDialect {
   @Override
   public void prepare(Connection connection, StoreTimeouts timeouts) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      // EXTRA: the switch to the log's mode is itself a commit that deletes a journal.
+      // EXTRA, because the switch to WAL mode is itself a commit that deletes a journal.
       statement.execute("PRAGMA synchronous = EXTRA");
       writeAhead(statement, System.nanoTime() + timeouts.lockMillis() * 1_000_000L);
     }
@@ -210,7 +209,7 @@ final class SqliteStoreDialect implements StoreDialect {
 
   @Override
   public boolean isNoTable(SQLException failure) {
-    // The second is given if another connection makes a table while this one looks for its own.
+    // SCHEMA_CHANGED occurs if another connection creates a table during this one's lookup.
     return (failure.getErrorCode() == ERROR || failure.getErrorCode() == SCHEMA_CHANGED)
         && String.valueOf(failure.getMessage()).contains("no such table");
   }

@@ -24,13 +24,13 @@ final class SqliteWriteLock {
   private final Path proc;
 
   /**
-   * @param proc where the system tells of itself: {@code /proc}
+   * @param proc the mount point of the proc file system
    */
   SqliteWriteLock(Path proc) {
     this.proc = proc;
   }
 
-  /** The other process that holds it now, and in what state, if that is known. */
+  /** Describes the other process that holds the lock, and its state, if they are known. */
   Optional<String> holder(String file) {
     try {
       Path shared = Path.of(file + "-shm");
@@ -45,12 +45,12 @@ final class SqliteWriteLock {
             .map(pid -> "process " + pid + state(pid));
       }
     } catch (IOException | RuntimeException e) {
-      // Not Linux, or not to be read here.
+      // Not Linux, or /proc is not readable.
       return Optional.empty();
     }
   }
 
-  /** As the locks name a file: device and inode. */
+  /** The file's device and inode, in the format of {@code /proc/locks}. */
   private static String place(Path file) throws IOException {
     long device = ((Number) Files.getAttribute(file, "unix:dev")).longValue();
     long inode = ((Number) Files.getAttribute(file, "unix:ino")).longValue();
@@ -59,7 +59,7 @@ final class SqliteWriteLock {
     return "%02x:%02x:%d".formatted(major, minor, inode);
   }
 
-  /** A line: {@code 1: POSIX ADVISORY WRITE 4711 fe:00:2156777 120 120}. */
+  /** Parses a line such as {@code 1: POSIX ADVISORY WRITE 4711 fe:00:2156777 120 120}. */
   private static OptionalLong holder(String[] fields, String place) {
     boolean granted =
         fields.length == FIELDS
@@ -76,7 +76,7 @@ final class SqliteWriteLock {
       boolean stopped = lines.anyMatch(line -> line.matches("State:\\s+[Tt] .*"));
       return stopped ? ", which is stopped" : "";
     } catch (IOException | RuntimeException e) {
-      // It may be another user's, or have ended.
+      // The process may belong to another user, or may have exited.
       return "";
     }
   }

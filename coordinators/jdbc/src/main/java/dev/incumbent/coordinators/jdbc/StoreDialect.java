@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * statement, so the process cannot pause between taking the lock and committing.
  */
 interface StoreDialect {
-  /** As in its URL: {@code postgresql}. */
+  /** The name in the JDBC URL, such as {@code postgresql}. */
   String name();
 
-  /** The statements that make the tables, in order; each may be run again. */
+  /** The idempotent statements that create the tables, in order. */
   List<String> schema();
 
   /** The statement that creates the schema of the tables, if the user named one. */
@@ -39,13 +39,13 @@ interface StoreDialect {
     return Optional.empty();
   }
 
-  /** How it is told of changes, or polled. */
+  /** Whether the database pushes changes, and how often it is polled. */
   StoreCapabilities capabilities();
 
-  /** What the driver is told besides the URL, for one of so many servers that are tried in turn. */
+  /** The connection properties for one of {@code servers} servers that are tried in turn. */
   Properties properties(StoreTimeouts timeouts, int servers);
 
-  /** The URL that the driver is given. */
+  /** The URL to pass to the driver. */
   String url(String given, StoreTimeouts timeouts);
 
   /** Fails fast if no server is listening, where the driver would keep retrying. */
@@ -61,27 +61,27 @@ interface StoreDialect {
     return () -> {};
   }
 
-  /** What the URL leads to now. */
+  /** The identity of the database that the URL currently resolves to. */
   default DatabasePlace place(String url) {
     return DatabasePlace.UNKNOWN;
   }
 
-  /** Makes a new connection ready: durability, how long it waits for locks. */
+  /** Configures a new connection's durability and lock timeout. */
   void prepare(Connection connection, StoreTimeouts timeouts) throws SQLException;
 
   /**
-   * The same for one of the application's pool. By default it is aborted before it goes back, as
-   * most drivers can; the others change nothing in it that the pool does not put right.
+   * Like {@link #prepare}, for a connection of the application's pool, which is aborted before it
+   * is returned. If the driver cannot abort, override this to change only what the pool resets.
    */
   default void prepareBorrowed(Connection connection, StoreTimeouts timeouts) throws SQLException {
     prepare(connection, timeouts);
   }
 
   /**
-   * Takes the election; tells the server that answers, as {@link Sighting} has it, then version,
-   * token, holder, body and cluster id. Without a version the election has no record; without a row
-   * there is no cluster id. A server that is NULL is not the one that the connection was made with,
-   * or may not be written any more.
+   * The query for one election, which is its parameter. The columns are the server (as in {@link
+   * Sighting}), version, token, holder, body and cluster id. A NULL version means no record, and no
+   * row means no cluster id. A NULL server means that the connection has moved to another server,
+   * or that the server has become read-only.
    */
   default String read() {
     return StoreStatements.READ;
@@ -92,43 +92,43 @@ interface StoreDialect {
     return Optional.empty();
   }
 
-  /** Takes after, prefix, prefix, prefix and limit; tells the names of a page, in order. */
+  /** The query for a sorted page of names. Parameters: after, prefix (three times) and limit. */
   default String list() {
     return StoreStatements.LIST;
   }
 
   /**
-   * Whether {@link #insert} and {@link #update} take one more value: the server that must answer,
-   * or empty for any.
+   * Whether {@link #insert} and {@link #update} have one more parameter: the required server, or
+   * empty for any.
    */
   default boolean namesServer() {
     return false;
   }
 
-  /** Returns the cluster id, or no row. */
+  /** The query for the cluster id; it returns no row if there is none. */
   default String findCluster() {
     return StoreStatements.FIND_CLUSTER;
   }
 
-  /** Takes the cluster's id; is refused as a duplicate if there is one. For {@link #change}. */
+  /** The insert of the cluster id, for {@link #change}. Fails as a duplicate if one exists. */
   default String nameCluster() {
     return StoreStatements.NAME_CLUSTER;
   }
 
-  /** Takes election, version, token, holder, body; changes nothing if the election has a row. */
+  /** Parameters: election, version, token, holder and body. Leaves an existing row unchanged. */
   String insert(StoreTimeouts timeouts);
 
-  /** Takes version, token, holder, body, election, the version it must have, and the cluster id. */
+  /** Parameters: version, token, holder, body, election, expected version and cluster id. */
   String update(StoreTimeouts timeouts);
 
   /**
-   * Runs an insert or update; returns once what it did is on disk.
+   * Runs an insert or update; returns once its change is on disk.
    *
    * @return whether it changed a row
    */
   boolean change(PreparedStatement statement) throws SQLException;
 
-  /** Whether a change that failed with this error surely took no effect. */
+  /** Whether a change that failed with this error definitely had no effect. */
   boolean isSurelyNotDone(SQLException failure);
 
   /** Whether the login or a privilege was refused: nothing was done, and a retry will not help. */
@@ -140,7 +140,7 @@ interface StoreDialect {
     return driver.connect(url, properties);
   }
 
-  /** Whether the error shows that the connection leads to a server that takes no writes. */
+  /** Whether the error shows that the connection's server is read-only. */
   default boolean isReadOnly(SQLException failure) {
     return false;
   }
@@ -155,7 +155,7 @@ interface StoreDialect {
 
   boolean isNoTable(SQLException failure);
 
-  /** A row, or a table, is there already. */
+  /** Whether the error means that a row or a table already exists. */
   boolean isDuplicate(SQLException failure);
 
   /** Whether a change failed because another process or session kept a lock. */
@@ -163,11 +163,11 @@ interface StoreDialect {
     return false;
   }
 
-  /** A sentence about who holds that lock now. */
+  /** A sentence that names the lock's current holder. */
   default String explainLockout(String url) {
     return "";
   }
 
-  /** What people should know of this error besides its message; empty if nothing. */
+  /** Advice to append to this error's message; empty if there is none. */
   String hint(SQLException failure);
 }

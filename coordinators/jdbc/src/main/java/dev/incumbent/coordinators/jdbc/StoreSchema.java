@@ -16,7 +16,7 @@ final class StoreSchema {
 
   private StoreSchema() {}
 
-  /** The id of the cluster whose records these are; drawn when there is none yet. */
+  /** Returns the cluster id, and first creates the tables and a random id if they are missing. */
   static String clusterOf(Connection connection, StoreDialect dialect) throws SQLException {
     for (int i = 0; i < ATTEMPTS; i++) {
       try {
@@ -69,7 +69,7 @@ final class StoreSchema {
     }
   }
 
-  /** The id's table is made last: who finds it finds the other, too. */
+  /** Creates the cluster id's table last, so that its existence implies the other table's. */
   private static void make(Connection connection, StoreDialect dialect) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String one : dialect.schema()) {
@@ -106,7 +106,7 @@ final class StoreSchema {
     }
   }
 
-  /** The id must survive a crash: a process that has read one refuses every other. */
+  /** Stores a new cluster id durably, because a process that has read one rejects any other. */
   private static void name(Connection connection, StoreDialect dialect) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(dialect.nameCluster())) {
       statement.setString(1, UUID.randomUUID().toString());

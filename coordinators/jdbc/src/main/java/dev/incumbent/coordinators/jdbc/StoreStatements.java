@@ -28,9 +28,7 @@ final class StoreStatements {
           + FIND_CLUSTER
           + ")";
 
-  /**
-   * Takes after, prefix, prefix, prefix and limit. The bound on the left lets an index serve it.
-   */
+  /** Parameters: after, prefix (three times) and limit. The lower bound allows an index scan. */
   static final String LIST =
       "SELECT election FROM incumbent_election WHERE election > ? AND election >= ?"
           + " AND SUBSTR(election, 1, LENGTH(CAST(? AS VARCHAR))) = ? ORDER BY election LIMIT ?";

@@ -7,17 +7,17 @@ import java.time.Duration;
  * so that the call's thread is free again by then.
  */
 record StoreTimeouts(Duration call) {
-  /** Silence of the network. What was sent then may have been done. */
+  /** The network timeout. A statement that exceeds it may have taken effect. */
   int networkMillis() {
     return Math.toIntExact(call.toMillis() * 3 / 4);
   }
 
-  /** For another's lock. What was asked for then was surely not done. */
+  /** The lock timeout. A statement that exceeds it definitely had no effect. */
   int lockMillis() {
     return Math.toIntExact(call.toMillis() / 2);
   }
 
-  /** For a connection, in whole seconds, as drivers have it. */
+  /** The connect timeout, rounded up to the whole seconds that drivers accept. */
   int connectSeconds() {
     return Math.toIntExact(Math.max(1, (call.toMillis() + 999) / 1_000));
   }

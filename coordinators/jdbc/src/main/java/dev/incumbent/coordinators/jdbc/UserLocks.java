@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>Source: MySQL's "Locking Functions"; MariaDB's "GET_LOCK" and "IS_USED_LOCK".
  */
 final class UserLocks extends SessionLocks {
-  /** Leaves the application four, besides two for elections, two for claims and this one. */
+  /** Two connections for elections, two for claims, one for this lock, four for the application. */
   static final int MIN_POOL_SIZE = 9;
 
   private static final Logger LOG = System.getLogger(UserLocks.class.getName());
@@ -33,10 +33,10 @@ final class UserLocks extends SessionLocks {
   /** A third of the standbys' grace period, which leaves time to withdraw or regain the lock. */
   private static final int CHECK_MILLIS = 40;
 
-  /** While no record advertises the lock, its loss harms nothing. */
+  /** The interval while no record advertises the lock, when its loss is harmless. */
   private static final int IDLE_CHECK_MILLIS = 10_000;
 
-  /** Giving up releases the lock, so a stall that a lease survives must not time out. */
+  /** A timeout releases the lock, so it must be longer than any stall that a lease survives. */
   private static final int NETWORK_MILLIS = 60_000;
 
   /** After this time, the server ends a half-open session, which would keep the lock for hours. */
@@ -111,7 +111,7 @@ final class UserLocks extends SessionLocks {
     }
   }
 
-  /** Also leaves a demoted primary, where the lock would stay held and no standby would see it. */
+  /** Also disconnects from a demoted primary, where no standby would see that the lock is held. */
   private void hold(Connection connection) throws SQLException, InterruptedException {
     String check =
         "SELECT IS_USED_LOCK(%s) = CONNECTION_ID() AND %s IS NOT NULL"
@@ -119,7 +119,7 @@ final class UserLocks extends SessionLocks {
     String take =
         "SELECT GET_LOCK(%s, 1) OR %s IS NULL".formatted(name(key), MysqlStoreDialect.SERVER);
     try (Statement statement = connection.createStatement()) {
-      // Without the addition, ProxySQL answers by itself, with the id of its greeting.
+      // Without "+ 0", ProxySQL answers the query itself, with the id from its handshake.
       if (!isDirect(connection, query(statement, "SELECT CONNECTION_ID() + 0"))) {
         reportUnavailable("the connection goes through a proxy, or uses an unknown driver");
         dedicated.stop();
@@ -154,8 +154,8 @@ final class UserLocks extends SessionLocks {
   }
 
   /**
-   * A proxy that speaks the protocol greets with an id of its own. It can keep a dead client's
-   * session, or replace a live one's.
+   * A protocol-aware proxy sends its own connection id in the handshake. It can keep a dead
+   * client's session, or replace a live one's.
    */
   private static boolean isDirect(Connection connection, long sessionId) {
     return DriverConnections.findSessionId(connection)
@@ -163,7 +163,7 @@ final class UserLocks extends SessionLocks {
         .isPresent();
   }
 
-  /** 0 if it is unknown: the connection for the lock could then be the application's last. */
+  /** The pool's size; 0 if unknown, since the lock could take the application's last connection. */
   private static int size(Wrapper pool) {
     return findNumber(pool, "com.zaxxer.hikari.HikariDataSource", "getMaximumPoolSize")
         .map(Number::intValue)

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The statements of one connection's open transaction whose commit an audit waits for.
+ * The statements of a connection's open transaction, until their commit is reported to audits.
  *
- * <p>Threads: for one at a time.
+ * <p>Threads: not thread-safe.
  */
 final class AuditedStatements {
   private final StatementObservers observers;

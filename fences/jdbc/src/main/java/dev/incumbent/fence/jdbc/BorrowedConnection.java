@@ -35,7 +35,7 @@ final class BorrowedConnection implements AutoCloseable {
   }
 
   /**
-   * Takes a connection.
+   * Borrows a connection.
    *
    * @throws dev.incumbent.error.RejectedException if it is in a transaction that has written
    */
@@ -44,7 +44,7 @@ final class BorrowedConnection implements AutoCloseable {
     return of(dataSource.getConnection(), dialects, autocommit);
   }
 
-  /** The same for a connection that was just taken; closes it if this fails. */
+  /** Wraps a connection that was just borrowed, and closes it if that fails. */
   static BorrowedConnection of(Connection connection, DialectSource dialects, boolean autocommit)
       throws SQLException {
     BorrowedConnection borrowed;
@@ -66,7 +66,7 @@ final class BorrowedConnection implements AutoCloseable {
     }
   }
 
-  /** The same for a connection that is watched until it is closed. */
+  /** Wraps a connection, and watches it for a failover until it is closed. */
   static BorrowedConnection of(
       WatchedConnection watched, DialectSource dialects, boolean autocommit) throws SQLException {
     Runnable release = watched::exit;
@@ -88,7 +88,7 @@ final class BorrowedConnection implements AutoCloseable {
     return connection;
   }
 
-  /** The primary that the connection has named; empty if there is none. */
+  /** The identity of the primary that the connection leads to; empty if unknown. */
   String server() {
     return watched == null ? "" : watched.server();
   }
@@ -100,17 +100,17 @@ final class BorrowedConnection implements AutoCloseable {
     }
   }
 
-  /** Keeps the connection from its next user, whom a late cancellation could hit. */
+  /** Discards the connection on close, so that a late cancellation cannot hit its next user. */
   void discardAtClose() {
     isTainted = true;
   }
 
-  /** Spares {@link #close} a rollback: the transaction was committed, and no other begun. */
+  /** Records a commit, so that {@link #close} skips the rollback. No transaction may follow. */
   void hasCommitted() {
     ended = true;
   }
 
-  /** Has these statements run before the connection goes back. */
+  /** Sets the statements to run before the connection is returned to the pool. */
   void undoWith(List<String> statements) {
     undo = statements;
   }

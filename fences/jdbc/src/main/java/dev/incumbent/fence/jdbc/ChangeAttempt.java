@@ -48,9 +48,9 @@ final class ChangeAttempt implements Callable<RowDecision> {
   }
 
   /**
-   * Returns what was to be done to the row; now it is as the change wants it, and durably so.
+   * Returns the decision for the row, once the row durably reflects the change.
    *
-   * @throws CancellationException if it was told to stop
+   * @throws CancellationException if the attempt was cancelled
    */
   @Override
   public RowDecision call() throws SQLException, InterruptedException {
@@ -95,7 +95,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
     inUse = borrowed;
   }
 
-  /** The connection in use, for another thread. One to a server is then not used again. */
+  /** Returns the connection for use by another thread. A network connection is not reused. */
   private synchronized Optional<Connection> seize() {
     if (inUse != null
         && database.dialects().known().filter(FenceDialect::canFailOver).isPresent()) {
@@ -109,17 +109,17 @@ final class ChangeAttempt implements Callable<RowDecision> {
     return server;
   }
 
-  /** The database session that is raising the row, or waiting for its lock, if one is. */
+  /** The database session that is updating the row or waiting for its lock, if any. */
   OptionalInt raisingSession() {
     return raisingSession;
   }
 
-  /** Whether a statement that raises the row was sent that has not been answered. */
+  /** Whether an update of the row was sent that may have taken effect. */
   boolean mayHaveRaised() {
     return mayHaveRaised;
   }
 
-  /** Asks the database to give the statement up, and tries nothing again. Blocks on it. */
+  /** Cancels the running statement and stops retrying. Blocks on the database. */
   void cancel() {
     cancelled.countDown();
     Statement statement = underWay;
@@ -128,13 +128,13 @@ final class ChangeAttempt implements Callable<RowDecision> {
     }
   }
 
-  /** Gives the connection up without waiting for the database. */
+  /** Aborts the connection without waiting for the database. */
   void abort() {
     cancelled.countDown();
     seize().ifPresent(DriverConnections::abort);
   }
 
-  /** The claim that follows makes the row as durable as itself. */
+  /** Creates the row if allowed. The commit of the claim that follows makes it durable. */
   private boolean makeRow(Connection connection, FenceTable table) throws SQLException {
     if (!change.makesRow() || !table.insertIfAllowed(connection, config.scope(), change.space())) {
       return false;
@@ -175,7 +175,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
     }
   }
 
-  /** Not after a lost reply: only a read can tell what became of that statement. */
+  /** Skipped after a lost reply, because only a read can show the outcome of that update. */
   private boolean raiseIfFree(Connection connection, FenceDialect dialect) throws SQLException {
     Optional<String> update = dialect.raiseIfFree().filter(it -> change instanceof ClaimChange);
     return update.isPresent()
@@ -184,7 +184,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
         && raise(connection, dialect, update.get(), OptionalInt.empty());
   }
 
-  /** Returns false if no row was raised, and it is worth reading the row again to learn why. */
+  /** Returns false if no row was updated; the caller then reads the row to find out why. */
   private boolean raise(
       Connection connection, FenceDialect dialect, String template, OptionalInt session)
       throws SQLException {

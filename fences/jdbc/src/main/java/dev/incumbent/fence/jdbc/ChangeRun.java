@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
 final class ChangeRun {
   private static final Logger LOG = System.getLogger(ChangeRun.class.getName());
 
-  /** How long a transaction that holds the row may take to end by itself. */
+  /** How long a transaction that holds the row gets to finish before it is terminated. */
   private static final long PATIENCE_MILLIS = 20;
 
   private static final long CANCEL_MILLIS = 1_000;
@@ -88,14 +88,14 @@ final class ChangeRun {
     return giveUpNanos - System.nanoTime() > 0 && change.remaining().toMillis() >= 1;
   }
 
-  /** Returns only if it succeeded in the last moment. */
+  /** Cancels the change, and throws unless it succeeded at the last moment. */
   private void giveUp(Future<RowDecision> changing)
       throws InterruptedException, ExecutionException {
     inBackground(() -> abandon(changing));
     try {
       changing.get(CANCEL_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      // Some drivers wait for the blocked thread.
+      // In some drivers, an abort waits for the blocked thread.
       inBackground(attempt::abort);
       throw outOfTime("no response");
     }
@@ -107,7 +107,7 @@ final class ChangeRun {
     }
   }
 
-  /** On a thread of its own, because even asking the database to cancel can block. */
+  /** Runs on a separate thread, because even a cancellation can block. */
   private void abandon(Future<RowDecision> changing) {
     attempt.cancel();
     try {

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A claim's change: the row is raised to the claim's token and grant.
+ * The change that a claim makes: it sets the row to the claim's token and grant.
  *
- * @param makesRow whether an election's first claim makes its row
+ * @param makesRow whether an election's first claim creates its row
  */
 record ClaimChange(Claim claim, boolean makesRow) implements FenceChange {
   @Override

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a fence learns about the connections of its claims: which sessions they can end, and which
- * schema's table they use.
+ * Inspects the connections that claims use: which sessions they can terminate, and which schema's
+ * fence table they see.
  *
  * <p>Threads: thread-safe.
  */
@@ -38,7 +38,7 @@ final class ClaimSurvey {
 
   private volatile long nextRefreshNanos = System.nanoTime();
 
-  /** Empty if it is unknown or was named explicitly. */
+  /** The schema of the table that claims use; empty if unknown or configured explicitly. */
   private volatile String claimedSchema = "";
 
   ClaimSurvey(JdbcFenceConfig config, DialectSource dialects, Executor threads) {
@@ -48,9 +48,9 @@ final class ClaimSurvey {
   }
 
   /**
-   * Never fails a claim: after an error, the next claim tries again.
+   * Inspects the connection. An error does not fail the claim, and the next claim tries again.
    *
-   * @param claims in autocommit mode
+   * @param claims a connection in autocommit mode
    */
   void runOnce(Connection claims) {
     if (done) {
@@ -70,7 +70,7 @@ final class ClaimSurvey {
         hasSnapshotIsolation = !UnnamedStatements.column(claims, variable).isEmpty();
       }
       done = true;
-      // Last, and not repeated after an error: access to the list of sessions may be revoked.
+      // Runs last and is not retried, because the user may not be allowed to list sessions.
       if (mayDropIdleLimit()) {
         warnOfPeers(dialect.blockedPeers(claims));
       }
@@ -86,9 +86,7 @@ final class ClaimSurvey {
         && !known.condition().equals(EvictionReach.NO_SESSION);
   }
 
-  /**
-   * Only a warning: the idle timeout would end healthy jobs because some other program connects.
-   */
+  /** Only warns: enabling the idle timeout for any program that connects would end healthy jobs. */
   private void warnOfPeers(List<String> roles) {
     if (!roles.isEmpty() && warnedOfPeers.compareAndSet(false, true)) {
       String message =
@@ -122,7 +120,7 @@ final class ClaimSurvey {
       return EvictionReach.NO_SESSION;
     }
     if (reach == null && config.claims() == config.writes()) {
-      // Another instance has claimed, and this connection is as good as one of a claim.
+      // Another instance made the claim. Claims use this data source, so inspect this connection.
       var unused = learnReach(writes);
     }
     if (mayDropIdleLimit()
@@ -135,7 +133,7 @@ final class ClaimSurvey {
     return evictableCondition();
   }
 
-  /** The SQL condition under which claims are known to be able to end the session that tests it. */
+  /** An SQL condition that is true in the sessions that claims are known to be able to end. */
   String evictableCondition() {
     EvictionReach known = reach;
     return known == null || config.keepIdleTimeout() ? EvictionReach.NO_SESSION : known.condition();
@@ -146,7 +144,7 @@ final class ClaimSurvey {
     return hasSnapshotIsolation;
   }
 
-  /** The writers are in other processes, so it judges each ordinary role that may use the fence. */
+  /** The writers are other processes, so this checks each ordinary role that may use the fence. */
   Optional<String> findIdleLimitCause() {
     if (!(dialects.known().orElse(null) instanceof PostgresFenceDialect dialect)) {
       return Optional.empty();
@@ -183,7 +181,7 @@ final class ClaimSurvey {
     return found;
   }
 
-  /** The user may have been rotated. The former one's reach would time out healthy writers. */
+  /** After a credential rotation, the old user's result would time out healthy writers. */
   private void refreshReach() {
     try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
       var unused = learnReach(claims.connection());
@@ -195,7 +193,7 @@ final class ClaimSurvey {
     }
   }
 
-  /** Returns unless the connection finds the table in another schema than claims do. */
+  /** Throws if the connection resolves the fence table to another schema than claims do. */
   void requireClaimedTable(Connection writes) throws SQLException {
     String claimed = claimedSchema;
     if (!claimed.isEmpty()) {

@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
  * statement that belongs to a leadership, and again at the commit (S-3). A transaction that was
  * already open at that statement is <em>adopted</em>: it is fenced from there to its end.
  *
- * <p>A transaction locks once, and is dead if it ends behind the caller's back, as in a deadlock.
- * An adopted one can have savepoints that are older than its lock. The end of one of those can
- * remove the lock or its marker, so the transaction then checks again.
+ * <p>A transaction takes the lock once, and fails if it ends without the caller's knowledge, as in
+ * a deadlock. An adopted one can have savepoints that are older than its lock. Releasing or rolling
+ * back to one of those can remove the lock or its marker, so the fence is then checked again.
  *
- * <p>A transaction that is dead or that the fence refuses is rolled back immediately. Until the
+ * <p>A transaction that fails or that the fence refuses is rolled back immediately. Until the
  * caller has rolled back too, every use repeats the refusal, so that a commit after an ignored
  * refusal cannot look like a success. That rollback always succeeds, because frameworks would
- * otherwise hide the refusal behind its error. A JTA transaction forbids a rollback through its
- * connection and commits past this class, so its session is ended instead.
+ * otherwise hide the refusal behind its error. JTA forbids a rollback through the connection and
+ * bypasses this class when it commits, so a JTA transaction's session is ended instead.
  *
- * <p>Threads: for one at a time.
+ * <p>Threads: not thread-safe.
  */
 final class ConnectionTransaction {
   private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
@@ -49,7 +49,7 @@ final class ConnectionTransaction {
     MUST_RECHECK,
     /** The transaction was rolled back, and the caller has not rolled back yet. */
     REFUSED,
-    /** Like {@link #REFUSED}, but successful statements were undone and no commit has said so. */
+    /** Like {@link #REFUSED}, but work was undone, and no failed commit has reported that yet. */
     REFUSED_WITH_LOST_WORK
   }
 
@@ -86,7 +86,7 @@ final class ConnectionTransaction {
   /** Present in the states {@code LOCKED} and {@code MUST_RECHECK}. */
   private @Nullable LockedFence held;
 
-  /** The savepoints that are newer than the lock: JDBC's objects, and the names of those in SQL. */
+  /** The savepoints set after the lock: {@link Savepoint} objects, and names from SQL text. */
   private final Set<Object> newerSavepoints = new HashSet<>();
 
   /** Why the transaction was rolled back; present in the two {@code REFUSED} states. */
@@ -128,7 +128,7 @@ final class ConnectionTransaction {
     }
   }
 
-  /** Reports statements that have been sent to any open audit. */
+  /** Reports executed statements to the open audits, if there are any. */
   void audit(List<String> commands) {
     if (!audit.isOn()) {
       return;
@@ -207,8 +207,8 @@ final class ConnectionTransaction {
   }
 
   /**
-   * A read-only transaction reads the row from its snapshot. If that is older than the claim, the
-   * fence seems to have gone back, but a fresh read finds no fault.
+   * A read-only transaction reads the row from its snapshot. If that predates the claim, the row's
+   * token appears too low, although a fresh read shows that it is correct.
    */
   private static boolean isRowBehindOnlyInSnapshot(
       Exception found, Exception explained, FencedWriter writer) {
@@ -223,11 +223,11 @@ final class ConnectionTransaction {
     }
   }
 
-  /** Records a release of the savepoint, or a rollback to it, that has succeeded. */
+  /** Records a successful release of the savepoint, or a successful rollback to it. */
   void noteSavepointEnd(Object savepoint, boolean isReleased) {
     boolean isNewer =
         isReleased ? newerSavepoints.remove(savepoint) : newerSavepoints.contains(savepoint);
-    // An unknown object shows that the transaction was opened past this proxy.
+    // An unknown Savepoint shows that the transaction was started without this proxy.
     if (held != null && !isNewer && (hasUnfencedWork || savepoint instanceof Savepoint)) {
       hasUnfencedWork = true;
       state = State.MUST_RECHECK;
@@ -244,7 +244,7 @@ final class ConnectionTransaction {
     }
   }
 
-  /** Where that change commits, it must not release a lock or bypass the check. */
+  /** On some databases this change commits, which must not release the lock or skip the check. */
   void beforeIsolationChange(@Nullable NestedWriters worker) throws Exception {
     boolean isOpen = refusal == null && (held != null || hasUnfencedWork);
     if (worker == null || !isOpen || !rows.dialect(target).commitsAtIsolationChange()) {
@@ -257,9 +257,9 @@ final class ConnectionTransaction {
   }
 
   /**
-   * Returns what to throw for an error of the driver.
+   * Returns the exception to throw for a driver error.
    *
-   * @param ranSql whether the call can have reached the database
+   * @param ranSql whether the call may have reached the database
    */
   Exception afterError(SQLException error, boolean ranSql) {
     if (taken.isEmpty()) {
@@ -282,7 +282,7 @@ final class ConnectionTransaction {
     return error;
   }
 
-  /** If the database does not answer, the marker decides at the commit. */
+  /** Whether the transaction is still open. If that is unknown, the commit checks the marker. */
   private boolean survives(SQLException error) {
     try {
       return held == null || rows.dialect(target).survives(target, held, error);
@@ -293,8 +293,8 @@ final class ConnectionTransaction {
   }
 
   /**
-   * Runs a statement of autocommit mode in a transaction of its own. Its results are read in full
-   * before the commit, which would close a cursor.
+   * Runs a statement in autocommit mode as a separate fenced transaction. Its results are fetched
+   * in full before the commit, which would close a cursor.
    */
   @Nullable Object executeAlone(
       NestedWriters writer,
@@ -323,7 +323,7 @@ final class ConnectionTransaction {
       if (refusal != null) {
         throw e;
       }
-      // On SQLite, asking is what makes the rollback possible.
+      // On SQLite, survives() also repairs the driver's state, so that the rollback works.
       boolean unused = SqlStates.isConnectionLost(e) || survives(e);
       throw failed(e);
     } finally {
@@ -382,7 +382,7 @@ final class ConnectionTransaction {
       } catch (SQLException | IncumbentException e) {
         throw failed(e);
       }
-      // A script can have ended an older savepoint, which no transaction id reveals.
+      // A script may have ended an older savepoint, which the transaction id does not reveal.
       state = State.MUST_RECHECK;
     }
     LockedFence lock = lock(worker);
@@ -418,7 +418,7 @@ final class ConnectionTransaction {
     }
   }
 
-  /** In JDBC, a change to autocommit mode commits. */
+  /** As JDBC specifies, enabling autocommit commits the open transaction. */
   void setAutoCommit(boolean wanted, @Nullable NestedWriters committer) throws Exception {
     if (wanted && state == State.REFUSED_WITH_LOST_WORK) {
       commit(committer);
@@ -451,7 +451,7 @@ final class ConnectionTransaction {
     return closed;
   }
 
-  /** Outside autocommit mode it is open before its first statement, as for a framework. */
+  /** With autocommit off, it counts as open before its first statement, as frameworks see it. */
   boolean isOpen() {
     try {
       return !closed && (isBegunByCommand() || !target.getAutoCommit());
@@ -503,7 +503,7 @@ final class ConnectionTransaction {
     hasUnfencedWork = false;
   }
 
-  /** Rolls back, and returns what to throw. */
+  /** Rolls back, records the refusal, and returns the exception to throw. */
   private Exception failed(Exception reason) {
     List<ElectionRow> checked = List.copyOf(taken);
     audit.rolledBack();
@@ -523,7 +523,7 @@ final class ConnectionTransaction {
     return told;
   }
 
-  /** The failure, unless the fence tells more: a lease that ran out may have a successor. */
+  /** Returns the failure, or a more specific one from the fence row, such as a stale token. */
   private Exception explained(FencedTransaction fence, Exception reason) {
     boolean tellsEnough =
         reason instanceof IncumbentException e
@@ -548,7 +548,7 @@ final class ConnectionTransaction {
     return askedAnew(fence, reason);
   }
 
-  /** The connection is back in its pool by now: looking at the fence takes another one. */
+  /** Reads the fence row on another connection, because this one has been discarded. */
   private static Exception askedAnew(FencedTransaction fence, Exception reason) {
     try {
       if (reason instanceof SQLException e) {
@@ -570,7 +570,7 @@ final class ConnectionTransaction {
     }
   }
 
-  /** A pool's wrapper may ignore an abort, and leave its transaction for JTA to commit. */
+  /** An abort is not enough: a pool's wrapper may ignore it, and JTA would then commit. */
   private void closeTarget() {
     gone = true;
     DriverConnections.discard(target);

@@ -88,7 +88,7 @@ public final class DatabaseSessions implements FencingAction {
     }
   }
 
-  /** Tells those that are there to end; how many there were. */
+  /** Asks the server to terminate the predecessor's sessions, and returns how many it found. */
   private static int end(Connection connection, FencingTarget target) throws SQLException {
     try (PreparedStatement statement = UnnamedStatements.prepare(connection, END)) {
       statement.setQueryTimeout((int) Math.max(1, target.remaining().get().toSeconds()));

@@ -18,7 +18,7 @@ final class DialectSource {
     this.schema = schema;
   }
 
-  /** Empty while the database was never asked. */
+  /** The cached dialect; empty until the product has been detected. */
   Optional<FenceDialect> known() {
     return Optional.ofNullable(known.get());
   }

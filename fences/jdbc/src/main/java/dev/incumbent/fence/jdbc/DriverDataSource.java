@@ -32,7 +32,7 @@ public class DriverDataSource implements DataSource {
   /** The environment variable with the password. With {@code _FILE}, it names a file. */
   public static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
 
-  /** For each of several hosts: a short attempt, then a longer one if none was usable. */
+  /** The connect timeouts for several hosts: a short round, then a longer one if that fails. */
   private static final List<Integer> CONNECT_SECONDS = List.of(1, 5);
 
   private static final String READ_ONLY_SETTINGS =
@@ -54,7 +54,7 @@ public class DriverDataSource implements DataSource {
   }
 
   private DriverDataSource(String url, String user, Supplier<Optional<String>> password) {
-    // As for a coordinator, MariaDB's driver serves MySQL unless MySQL's own is there.
+    // As in the coordinator, MariaDB's driver is used for MySQL if MySQL's own is missing.
     this.url = hasDriver(url) ? url : url.replaceFirst("^jdbc:mysql:", "jdbc:mariadb:");
     if (!hasDriver(this.url)) {
       throw new IllegalArgumentException(
@@ -115,7 +115,7 @@ public class DriverDataSource implements DataSource {
       // The driver would wait without limit for a host that vanishes during the login.
       properties.setProperty("loginTimeout", "30");
     }
-    // With a single host, a mere preference would accept a standby.
+    // Each host is tried separately, and preferPrimary would then accept a standby.
     List<String> hosts =
         JdbcHosts.split(url.replace("targetServerType=preferPrimary", "targetServerType=primary"));
     return hosts.size() > 1
@@ -142,7 +142,7 @@ public class DriverDataSource implements DataSource {
           }
           connection.close();
         } catch (SQLException e) {
-          // A server that is up and denies the user is the cause, not one that is down.
+          // Report a running server's rejection of the user rather than an unreachable server.
           none = SqlStates.isConnectionLost(none) ? e : none;
         }
         if (!JdbcHosts.failed(host, begunNanos)) {

@@ -19,7 +19,7 @@ final class DriverProxy {
   private static final List<Class<?>> KINDS =
       List.of(Connection.class, Statement.class, ResultSet.class, DatabaseMetaData.class);
 
-  /** The public interfaces of a driver's class, JDBC's first: those win where a method repeats. */
+  /** A driver class's public interfaces. JDBC's come first, so they win for duplicate methods. */
   private static final ClassValue<Class<?>[]> INTERFACES =
       new ClassValue<>() {
         @Override

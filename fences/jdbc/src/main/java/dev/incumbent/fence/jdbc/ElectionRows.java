@@ -30,8 +30,8 @@ final class ElectionRows {
   private final ThreadTransactions transactions = new ThreadTransactions();
 
   /**
-   * The largest token that claimed here, at most one entry for each row of the table. It outlasts
-   * its leadership, whose thread may still be running.
+   * The highest token claimed through this object, with at most one entry per fence row. An entry
+   * outlives its leadership, whose thread may still be running.
    */
   private final Map<TokenSpace, Long> claimed = new ConcurrentHashMap<>();
 
@@ -43,7 +43,7 @@ final class ElectionRows {
     return transactions;
   }
 
-  /** Claims the first row first: who else claims meets this one there. */
+  /** Claims the election's rows in a fixed order, so that rival claims conflict on the first. */
   void claim(Claim claim) throws InterruptedException {
     String election = claim.space().election().value();
     table.claimScope(election, claim);
@@ -61,8 +61,8 @@ final class ElectionRows {
   }
 
   /**
-   * A row for a transaction to lock. If none is free it is the first, and the transaction waits for
-   * the one that has it.
+   * Returns a row for a transaction to lock. If none is free, returns the first row, and the
+   * transaction waits for its lock.
    */
   ElectionRow take(Connection connection, FencedWriter writer) throws SQLException {
     String election = writer.space().election().value();
@@ -82,12 +82,12 @@ final class ElectionRows {
     return table.dialect(connection);
   }
 
-  /** To be called when the transaction has ended. */
+  /** Frees the row once its transaction has ended. */
   void giveBack(ElectionRow row) {
     locked.remove(row.scope());
   }
 
-  /** A name that is too long for a suffix has one row. */
+  /** The election's additional scopes; none if its name is too long for a suffix. */
   private static Stream<String> further(String election) {
     return IntStream.rangeClosed(2, ROWS_OF_EXCLUSIVE_LOCKS)
         .mapToObj(i -> election + " (transaction " + i + ")")

@@ -23,8 +23,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees work from a primary that has vanished or was demoted (L-7). While a call is overdue, or
- * after a read-only error, it probes for the current primary. See {@code
+ * Aborts calls that wait for a primary that has vanished or was demoted (L-7). While a call is
+ * overdue, or after a read-only error, it probes for the current primary. See {@code
  * docs/internals/jdbc-fence.md}.
  *
  * <p>Threads: thread-safe. Its loop runs only while there is something to watch, and never calls a
@@ -35,17 +35,17 @@ final class FailoverWatch {
 
   private static final long REPORT_SECONDS = 30;
 
-  /** For how long after a read-only error the watch looks for a writable server. */
+  /** How long after a read-only error the watch keeps looking for a writable server. */
   private static final long SEARCH_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** A login cannot be aborted, so probes can pile up. Each delays the next by another second. */
   private static final int MAX_PROBES = 32;
 
-  /** Something that waits for the database. As it is, a caller that waits for a connection. */
+  /** A call that waits for the database. The base class represents a wait for a connection. */
   static class Waiter {
     volatile long sinceNanos = System.nanoTime();
 
-    /** When a probe last found no reason to doubt its server. */
+    /** When a probe last found no sign that this call's server has been replaced. */
     volatile long verifiedNanos = sinceNanos;
 
     volatile @Nullable GrantId grant = CurrentLeadership.find().map(Leadership::grant).orElse(null);
@@ -60,7 +60,7 @@ final class FailoverWatch {
 
     void abortIfAbandoned() {}
 
-    /** A probe that started at the given time has found the latest primary. */
+    /** Called when a probe that started at the given time has found the latest primary. */
     void judge(long askedNanos) {}
 
     String describeDoubt() {
@@ -94,7 +94,7 @@ final class FailoverWatch {
     return new WatchedConnection(connection, this, servers);
   }
 
-  /** Takes a connection. A pool that is full of dead ones makes this call overdue too. */
+  /** Borrows a connection. The wait is watched too, because the pool may be full of dead ones. */
   Connection connect(DataSource source) throws SQLException {
     Waiter waiter = new Waiter();
     add(waiter);
@@ -116,7 +116,7 @@ final class FailoverWatch {
     waiters.remove(waiter);
   }
 
-  /** Returns true if the pool has just been renewed, and this connection was left over. */
+  /** Returns true if the pool was just renewed, and this connection is to an earlier server. */
   boolean noteReadOnlyError(String server, long takenNanos) {
     if (primary.hasJustRenewed() && !servers.isLatest(server)) {
       return true;
@@ -131,7 +131,7 @@ final class FailoverWatch {
     primary.cancel(connection, source, statements);
   }
 
-  /** Describes a waiting call of the leadership that can be neither verified nor freed. */
+  /** Describes a waiting call of the leadership that can be neither verified nor aborted. */
   Optional<String> findProblem(GrantId grant) {
     long limitNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(REPORT_SECONDS);
     return waiters.stream()
@@ -150,7 +150,7 @@ final class FailoverWatch {
 
   private void start() {
     if (!running.get()) {
-      // Without a client to repeat a failed start, the next call does.
+      // If the thread cannot start and there is no client to retry, the next call retries.
       boolean unused = ThreadStarts.tries(() -> ThreadStarts.soon(loopStart));
     }
   }
@@ -166,7 +166,7 @@ final class FailoverWatch {
     }
   }
 
-  /** Whatever gets no thread is tried again in the next round. */
+  /** A task for which no thread can be started is retried in the next round. */
   private void loop() {
     try {
       do {

@@ -15,23 +15,23 @@ import java.util.Optional;
  * terminates blocking sessions.
  */
 interface FenceChange {
-  /** What happens to the row, for messages: {@code claimed}. */
+  /** The past participle for messages, such as {@code claimed}. */
   String verb();
 
-  /** The space of the tokens that the row will take. */
+  /** The token space that the row will accept. */
   TokenSpace space();
 
-  /** The token that the row will have, as far as is known. */
+  /** The token that the row will have, as far as it is known yet. */
   long token();
 
-  /** The time left for it; zero when nothing may be changed any more. */
+  /** The time until the deadline; zero once the row must no longer be changed. */
   Duration remaining();
 
-  /** What is known when no time is left, and surely nothing was changed. */
+  /** The failure code for a deadline that passes when the row is definitely unchanged. */
   FailureCode outOfTime();
 
   /**
-   * Returns if that is enough time to begin. Less than a millisecond counts as none.
+   * Checks that at least a millisecond is left.
    *
    * @throws dev.incumbent.error.IncumbentException with {@link #outOfTime} if not
    */
@@ -42,33 +42,33 @@ interface FenceChange {
     }
   }
 
-  /** Whether it makes a row that is missing, where the table has {@link FenceTable#ANY_SCOPE}. */
+  /** Whether it creates a missing row, provided that the table has {@link FenceTable#ANY_SCOPE}. */
   default boolean makesRow() {
     return false;
   }
 
-  /** Whether it is worth ending the database session that holds the row. */
+  /** Whether it terminates a database session that holds the row. */
   default boolean endsHolders() {
     return true;
   }
 
   /**
-   * What may be done to the committed row.
+   * Decides what to do with the committed row.
    *
-   * @throws dev.incumbent.error.IncumbentException if nothing may
+   * @throws dev.incumbent.error.IncumbentException if the change is not allowed
    */
   RowDecision decide(String scope, Optional<FenceRecord> row);
 
-  /** The statement that changes the row that was decided on last, if it still is as it was. */
+  /** The conditional update that applies the most recent decision. */
   String statement();
 
   void bind(PreparedStatement statement, String scope) throws SQLException;
 
   /** What a change may do to the committed fence row that it has read. */
   enum RowDecision {
-    /** The row's token is smaller: change it. */
+    /** The row's token is lower, so the row must be updated. */
     CHANGE,
-    /** The row is as the change would make it already: nothing to do. */
+    /** The row already reflects the change. */
     DONE
   }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
 final class FenceCheckUp implements FenceChange {
   private static final Duration BOUND = Duration.ofSeconds(10);
 
-  /** No scope has that name. MySQL would wait for the lock of a row that is there, and hold it. */
+  /** Matches no row. MySQL would wait for the lock of an existing row, and then hold it. */
   private static final String NO_SCOPE = "";
 
   private final TokenSpace space;

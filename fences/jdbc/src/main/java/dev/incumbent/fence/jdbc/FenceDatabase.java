@@ -30,7 +30,7 @@ final class FenceDatabase {
   private final FailoverWatch failover;
   private final ClaimSurvey survey;
 
-  /** Frequent claims reuse them. They end by themselves, because a fence is never closed. */
+  /** Reused by frequent claims. Idle threads exit, because a fence is never closed. */
   private final ExecutorService threads;
 
   private volatile @Nullable ClaimReservation reservation;
@@ -43,7 +43,7 @@ final class FenceDatabase {
     this.failover = new FailoverWatch(config, dialects, threads);
   }
 
-  /** Returns false if no thread could be started, which may be possible again soon. */
+  /** Returns false if no thread could be started; a later attempt may succeed. */
   static boolean tryExecute(Executor threads, Runnable task) {
     try {
       threads.execute(task);
@@ -92,7 +92,7 @@ final class FenceDatabase {
     return borrowed;
   }
 
-  /** Names what would keep work waiting for a vanished primary (L-7). */
+  /** Warns of driver and pool settings that keep work waiting for a vanished primary (L-7). */
   private void warnOfStack(Connection connection) {
     try {
       if (connection.getNetworkTimeout() > 0) {

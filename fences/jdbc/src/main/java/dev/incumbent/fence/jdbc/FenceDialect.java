@@ -20,13 +20,13 @@ sealed interface FenceDialect
   /** The table, in the schema that this instance was created for. */
   FenceTable table();
 
-  /** The statement that makes the table, if it is not there. */
+  /** The statement that creates the table if it does not exist. */
   String ddl();
 
   /** The server's own name and version. */
   String version(Connection connection) throws SQLException;
 
-  /** Whether that is the real product, and not one that speaks its protocol. */
+  /** Whether the version is the real product's, rather than a wire-compatible database's. */
   boolean isGenuine(String version);
 
   /**
@@ -39,10 +39,10 @@ sealed interface FenceDialect
       throws SQLException;
 
   /**
-   * As {@link #hold}; but in a transaction in which the database refuses every write the row is
-   * only read: there is nothing to fence, and some databases lock no row then.
+   * Like {@link #hold}, but a read-only transaction only reads the row: it has no writes to fence,
+   * and some databases do not let it lock a row.
    *
-   * @param mayBeReadOnly whether it may be one although the driver does not know of it
+   * @param mayBeReadOnly whether the transaction may be read-only without the driver's knowledge
    */
   default LockedFence holdOrRead(
       Connection connection, String scope, GrantId grant, IdleLimit idle, boolean mayBeReadOnly)
@@ -51,7 +51,7 @@ sealed interface FenceDialect
   }
 
   /**
-   * As {@link #holdOrRead}, for a transaction that consists of one {@linkplain
+   * Like {@link #holdOrRead}, for a transaction that consists of one {@linkplain
    * SqlCommands#isDataStatement data statement} and is rolled back if that fails. It cannot end
    * unnoticed, so it needs no marker for {@link #isStillHeld}.
    */
@@ -60,12 +60,12 @@ sealed interface FenceDialect
     return holdOrRead(connection, scope, grant, idle, false);
   }
 
-  /** Whether {@link #hold} can have the server end a transaction that stays idle. */
+  /** Whether {@link #hold} can set a timeout after which the server ends an idle transaction. */
   default boolean limitsIdling() {
     return false;
   }
 
-  /** Whether {@link #endHolders} can tell a holder of the row from any other writer. */
+  /** Whether {@link #endHolders} can distinguish the row's holders from other writers. */
   default boolean identifiesHolders() {
     return true;
   }
@@ -94,7 +94,7 @@ sealed interface FenceDialect
     return List.of();
   }
 
-  /** Whether two transactions cannot {@link #hold} one row at a time. */
+  /** Whether the lock of {@link #hold} is exclusive, so that transactions cannot share a row. */
   default boolean locksExclude() {
     return false;
   }
@@ -119,24 +119,23 @@ sealed interface FenceDialect
     return true;
   }
 
-  /** Whether the connection is in a transaction with changes that are not committed. */
+  /** Whether the connection is in a transaction with uncommitted changes. */
   boolean hasWritten(Connection connection) throws SQLException;
 
   /**
-   * Whether the transaction in which {@code held} was locked is still the current one: the work may
-   * have ended it, through the connection behind its statement or by a statement. Always true where
-   * {@link #commit} finds that out itself.
+   * Whether the transaction that locked {@code held} is still the current one. The work may have
+   * ended it with SQL text, or through a statement's underlying connection. Always true if {@link
+   * #commit} detects that itself.
    */
   default boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
     return true;
   }
 
   /**
-   * Commits, and returns true when the transaction surely took effect, as durably as the database
-   * was told to make it.
+   * Commits, and returns true once the commit is confirmed, with the configured durability.
    *
-   * @return false if it found another transaction than that of {@code held}, and did not commit
-   * @throws CommitInDoubt if {@link #wasRolledBack} can tell more
+   * @return false, without committing, if the current transaction is not that of {@code held}
+   * @throws CommitInDoubt if the outcome is unknown, but {@link #wasRolledBack} may resolve it
    */
   boolean commit(Connection connection, LockedFence held) throws SQLException;
 
@@ -150,12 +149,12 @@ sealed interface FenceDialect
     return false;
   }
 
-  /** Asks which server this is. The query waits for no lock. */
+  /** Queries the server's identity, without waiting for any lock. */
   default ServerIdentity identify(Connection connection) throws SQLException {
     return new ServerIdentity("", true, true);
   }
 
-  /** The number by which this database knows the connection's session. */
+  /** The database's id for the connection's session. */
   int sessionId(Connection connection) throws SQLException;
 
   /**
@@ -166,9 +165,9 @@ sealed interface FenceDialect
   ClaimStart startClaim(Connection connection, String scope) throws SQLException;
 
   /**
-   * The update of the fence row, durable when it has returned. Sent in autocommit mode it commits
-   * by itself: between the lock and the commit there is no moment at which this process could be
-   * paused. It answers with one row, or one row's count, if it changed that.
+   * Turns an update of the fence row into one that is durable when it returns. In autocommit mode
+   * it commits by itself, so this process cannot be paused between the lock and the commit. If it
+   * changed the row, it returns one row or an update count of 1.
    */
   String committing(String update);
 
@@ -185,43 +184,43 @@ sealed interface FenceDialect
     return Optional.empty();
   }
 
-  /** Fails if the database answered {@link #committing} without having made it durable. */
+  /** Throws if the response to {@link #committing} shows that the commit may not be durable. */
   void requireDurable(Statement committed) throws SQLException;
 
-  /** What a failure of {@link #committing} or {@link #requireDurable} leaves of the update. */
+  /** The update's outcome after {@link #committing} or {@link #requireDurable} has failed. */
   RaiseOutcome afterFailure(SQLException failure);
 
   /**
-   * Returns when what this statement's connection sees committed survives a crash of the database,
-   * and its failover to a synchronous standby. That it is seen proves neither.
+   * Waits until the commits that the connection can see would survive a database crash, or a
+   * failover to a synchronous standby. Being visible guarantees neither.
    *
-   * @param statement any, of a connection in autocommit mode; can be cancelled meanwhile
+   * @param statement any statement of a connection in autocommit mode; another thread may cancel it
    */
   void makeDurable(Statement statement) throws SQLException;
 
   /**
-   * Ends the sessions that hold the fence row for which {@code waiting} waits, if the committed
-   * token is smaller than {@code token}: the check and the ending are one statement, where the
-   * database has one for it.
+   * Terminates the sessions that hold the fence row for which session {@code waiting} waits, if the
+   * committed token is lower than {@code token}. Where the database allows it, one statement does
+   * both the check and the termination.
    *
-   * @return those found; empty if there is none, or the token is not smaller
-   * @throws SQLException also if it may not, as {@link #missingRight} tells
+   * @return the sessions found; empty if there are none, or the token is not lower
+   * @throws SQLException also for a missing privilege, which {@link #missingRight} names
    */
   Set<BlockingSession> endHolders(Connection connection, int waiting, String scope, long token)
       throws SQLException;
 
-  /** How long to wait before {@link #endHolders} can tell something new. */
+  /** How long to wait before {@link #endHolders} can return new information. */
   default long lookAgainMillis() {
     return 10;
   }
 
-  /** What to grant if this is the refusal of {@link #endHolders}; empty if it is not. */
+  /** The privilege to grant if this error of {@link #endHolders} is a denial; otherwise empty. */
   String missingRight(SQLException refusal);
 
   /**
    * How long a transaction that holds the row may stay idle.
    *
-   * @param unless an {@link EvictionReach#condition}: where it holds, there is no limit
+   * @param unless an {@link EvictionReach#condition}; there is no limit if it is true
    */
   record IdleLimit(long millis, String unless) {}
 
@@ -242,10 +241,10 @@ sealed interface FenceDialect
   }
 
   /**
-   * Who held the fence row while a claim waited for it.
+   * A session that held the fence row while a claim waited for it.
    *
-   * @param name as the database names it
-   * @param ended whether the database was told to end it, and said that it will
+   * @param name the database's name for it
+   * @param ended whether the database accepted the request to terminate it
    */
   record BlockingSession(String name, boolean ended) {}
 
@@ -263,9 +262,9 @@ sealed interface FenceDialect
     }
   }
 
-  /** Whether a statement that was to raise the fence row has. */
+  /** Whether an update of the fence row took effect. */
   enum RaiseOutcome {
-    /** Its answer, or the database's refusal, says no. */
+    /** It changed no row, or the database rejected it. */
     NO,
 
     /** It is committed. */
@@ -276,13 +275,12 @@ sealed interface FenceDialect
   }
 
   /**
-   * What a claim learns with its first look, which is one statement where the database allows it:
-   * each more is a round trip in the middle of a failover.
+   * The result of a claim's first read. That is one statement where the database allows it, because
+   * every further one adds a round trip to a failover.
    *
    * @param row the committed fence row, read without a lock
-   * @param session the number by which the database knows the connection's session; any if there is
-   *     no row
-   * @param undo the statements that undo what was set on the connection
+   * @param session the id of the connection's session; arbitrary if there is no row
+   * @param undo the statements that restore the connection's settings
    */
   record ClaimStart(Optional<FenceRecord> row, int session, List<String> undo) {}
 }

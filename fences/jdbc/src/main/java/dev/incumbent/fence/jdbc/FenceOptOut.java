@@ -49,8 +49,8 @@ record FenceOptOut(
   }
 
   /**
-   * Whether the calling thread's statements are exempt. A propagated task that began inside the
-   * opt-out is not, so that it is fenced also if its executor runs it on the calling thread.
+   * Whether the calling thread's statements are exempt. A propagated task that starts inside the
+   * opt-out is not, so that it is fenced even if its executor runs it on the calling thread.
    */
   @SuppressWarnings("ReferenceEquality") // Two tasks of one leadership have equal frames.
   static boolean coversThread() {

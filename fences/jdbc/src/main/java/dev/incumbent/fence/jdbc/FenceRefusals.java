@@ -33,7 +33,7 @@ final class FenceRefusals {
             + " Java, call create() (and createScope(…) for a JdbcFence)");
   }
 
-  /** What a leader meets that writes through a data source whose fence it did not claim. */
+  /** A leader writes through a data source whose fence it did not claim. */
   static Failure unclaimed(ElectionName election) {
     return new Failure(
         FailureCode.REJECTED,
@@ -65,7 +65,7 @@ final class FenceRefusals {
         FailureCode.REJECTED, message + ROUTING, FenceTable.NAME, "a table that exists");
   }
 
-  /** A write's connection finds another table than the one that was claimed. */
+  /** A write's connection resolves to a different table than the one that was claimed. */
   static Failure otherTable(String found, String claimed) {
     String message =
         "The connection uses the table incumbent_fence of schema '%s', but claims use that of"

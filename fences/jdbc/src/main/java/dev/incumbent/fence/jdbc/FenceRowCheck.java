@@ -10,7 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** The check itself: lock the row, then compare. */
+/** The fence check: locks the row, then compares it with the writer's token and grant. */
 final class FenceRowCheck {
   static final String REFUSED_WRITES = "writes.stale.refused";
 
@@ -28,7 +28,7 @@ final class FenceRowCheck {
   private final DialectSource dialects;
 
   /**
-   * @param missing the refusal where there is no row
+   * @param missing the failure to report if the row does not exist
    */
   FenceRowCheck(Failure missing, JdbcFenceConfig config, FenceDatabase database) {
     this.missing = missing;
@@ -38,7 +38,7 @@ final class FenceRowCheck {
   }
 
   /**
-   * Locks the fence row in the connection's transaction and returns if it is the writer's.
+   * Locks the fence row in the connection's transaction and throws unless it is the writer's.
    *
    * @param mayBeReadOnly whether a command may have made the transaction read-only
    * @throws SQLException if the row could not be locked or read: nothing is known about the writer
@@ -89,7 +89,7 @@ final class FenceRowCheck {
   }
 
   /**
-   * Returns if the row is the writer's.
+   * Throws unless the row has the writer's token and grant.
    *
    * @param cause the error that prompted the check
    */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class FenceStatements {
   /**
    * {@code pg_stat_statements} keeps an entry for each text of a {@code DO}, so its arguments are
-   * in a setting. They last until the transaction ends, so they are missing in autocommit mode.
+   * in a setting. The setting is local to the transaction, so it is missing in autocommit mode.
    * Unlike {@code SELECT}, an update of no rows has no result set.
    */
   private static final List<String> POSTGRES =
@@ -81,7 +81,7 @@ final class FenceStatements {
           END $incumbent$""");
 
   /**
-   * After a mere rollback, later writes could commit. In autocommit mode the release fails, so that
+   * A plain rollback would let later writes commit. In autocommit mode the release fails, so that
    * no transaction is left open.
    */
   private static final List<String> MYSQL_ABORT =

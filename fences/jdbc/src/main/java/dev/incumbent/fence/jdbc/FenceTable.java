@@ -74,7 +74,7 @@ final class FenceTable {
   private final Optional<String> quotedSchema;
   private final String qualifiedName;
 
-  /** Few and constant. Drivers look statements up by their text, whose hash is then cached. */
+  /** A small, fixed set. Reusing the strings caches the hash by which drivers look them up. */
   private final Map<String, String> statements = new ConcurrentHashMap<>();
 
   /**
@@ -86,7 +86,7 @@ final class FenceTable {
     this.qualifiedName = quotedSchema.map(name -> name + "." + NAME).orElse(NAME);
   }
 
-  /** The statement for this table. */
+  /** Fills this table's name into a template. */
   String sql(String template) {
     return statements.computeIfAbsent(template, text -> text.replace("{table}", qualifiedName));
   }
@@ -144,7 +144,7 @@ final class FenceTable {
         instant(row));
   }
 
-  /** SQLite has no type for it: there it is text. */
+  /** Reads {@code claimed_at}, which is text on SQLite, MySQL and MariaDB. */
   private static Optional<Instant> instant(ResultSet row) throws SQLException {
     Object at = row.getObject(6);
     if (at == null) {

@@ -33,7 +33,7 @@ final class FencedConnection {
   private final ConnectionTransaction transaction;
   private final Connection fenced;
 
-  /** The leadership under which the connection was taken. */
+  /** The leadership under which the connection was borrowed. */
   private final @Nullable NestedWriters owner;
 
   private FencedConnection(WatchedConnection watched, ElectionRows rows, AuditedStatements audit) {
@@ -59,7 +59,7 @@ final class FencedConnection {
     return new FencedConnection(target, rows, audit).fenced;
   }
 
-  /** Whether the calling thread is a leader's, or works without the fence on purpose. */
+  /** Whether the calling thread runs under a leadership, or has opted out of fencing. */
   static boolean isThreadWatched() {
     return LeadershipFrame.innermost() != null || FenceOptOut.coversThread();
   }
@@ -181,7 +181,7 @@ final class FencedConnection {
         Statement.class, statement, watching(new StatementCalls(statement, prepared, batch)));
   }
 
-  /** Every path from a driver's object back to its connection leads to the fenced one. */
+  /** Wraps a result, so that every path back to the connection leads to the fenced one. */
   private @Nullable Object fence(Method asked, @Nullable Object answer) {
     if (asked.getName().equals("unwrap")) {
       return answer;
@@ -205,9 +205,9 @@ final class FencedConnection {
   }
 
   /**
-   * An updatable result set writes by itself, even after its own transaction has ended.
+   * Wraps a result set. An updatable one can write even after its transaction has ended.
    *
-   * @param source its statement, if the caller has that
+   * @param source its statement, if the caller has one
    */
   private ResultSet fence(ResultSet rows, @Nullable Statement source) {
     return DriverProxy.before(
@@ -230,7 +230,7 @@ final class FencedConnection {
         });
   }
 
-  /** Any call can be the first to find that a claim has ended the session. */
+  /** Calls the driver. Any call can be the first to find that a claim has ended the session. */
   private @Nullable Object pass(Object driver, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
     try {
@@ -293,7 +293,7 @@ final class FencedConnection {
     }
   }
 
-  /** Its changes would be committed before they could be checked. */
+  /** The result set's changes would be committed before they could be checked. */
   private static RejectedException updatableInAutocommit() {
     return refused("result set in autocommit mode", "updatable", "a read-only result set");
   }
@@ -307,7 +307,7 @@ final class FencedConnection {
     /** The entries that have their own SQL text. */
     final List<String> commands = new ArrayList<>();
 
-    /** The leadership under which it was filled; it may be executed later. */
+    /** The leadership under which the batch was filled; it may be executed later. */
     @Nullable NestedWriters writer;
 
     void clear() {
@@ -316,7 +316,7 @@ final class FencedConnection {
     }
   }
 
-  /** The calls of one statement. */
+  /** Handles the calls to one statement. */
   private final class StatementCalls implements InvocationHandler {
     private final Statement statement;
 
@@ -376,7 +376,7 @@ final class FencedConnection {
       }
     }
 
-    /** Entries are checked again, because they can have been added outside the leadership. */
+    /** Checks the entries again, because they may have been added outside the leadership. */
     private @Nullable Object executeBatch(@Nullable NestedWriters writer, Method method)
         throws Throwable {
       List<String> commands = new ArrayList<>(batch.commands);
@@ -397,7 +397,7 @@ final class FencedConnection {
       }
     }
 
-    /** A proxy cannot stand in for a class, so only a transaction's lock can cover that. */
+    /** A proxy cannot extend a class, so only the transaction's lock can fence such a statement. */
     private Object unwrapStatement(Class<?> type) throws Exception {
       Object driver = statement.unwrap(type);
       NestedWriters writer = writer();

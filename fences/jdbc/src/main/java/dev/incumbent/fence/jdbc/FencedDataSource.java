@@ -240,7 +240,7 @@ public final class FencedDataSource implements DataSource {
     return "fenced " + application;
   }
 
-  /** What a new leader claims: the rows of its election. */
+  /** The fence that a new leader claims: the rows of its election. */
   private record ClaimedRows(String name, JdbcFence table, ElectionRows rows)
       implements Fence, SqlFence {
     @Override

@@ -37,7 +37,7 @@ final class FencedTransaction {
       FailoverWatch failover = database.failover();
       return run(failover.watch(failover.connect(config.writes())), work);
     } catch (SQLException e) {
-      // The connection is back in its pool by now: looking at the fence takes another one.
+      // The connection is back in its pool, so reading the fence row borrows another one.
       throw explained(e);
     }
   }
@@ -61,10 +61,10 @@ final class FencedTransaction {
   }
 
   /**
-   * Locks the row and compares, as the first statement of a transaction of the caller's. Where the
-   * database refuses every write of that transaction, the row is only read.
+   * Locks and checks the row as the first statement of the caller's transaction. A read-only
+   * transaction only reads the row.
    *
-   * @param mayBeReadOnly whether a command may have made it so, of which the driver does not know
+   * @param mayBeReadOnly whether SQL text may have made it read-only without the driver's knowledge
    * @param isOneStatement see {@link FenceDialect#holdForOneStatement}
    */
   LockedFence hold(WatchedConnection connection, boolean mayBeReadOnly, boolean isOneStatement)
@@ -80,8 +80,8 @@ final class FencedTransaction {
   }
 
   /**
-   * Returns if a plain read in this transaction sees the writer's claim (S-4). A locking read can
-   * see the newest row while other queries still use an older snapshot.
+   * Throws unless a plain read in this transaction sees the writer's claim (S-4). A locking read
+   * can see the newest row while other queries still use an older snapshot.
    */
   void requireClaimVisible(Connection connection) throws SQLException {
     if (read(connection)
@@ -95,7 +95,7 @@ final class FencedTransaction {
     return dialects.table(connection).read(connection, config.scope());
   }
 
-  /** Commits the transaction in which the row was locked, if it still is and there is time. */
+  /** Commits, if the transaction that locked the row is still open and the lease has time left. */
   void commit(WatchedConnection watched, LockedFence held) throws SQLException {
     Connection connection = watched.connection();
     requireTimeLeft("the transaction was rolled back");
@@ -122,7 +122,7 @@ final class FencedTransaction {
     try {
       return dialect.commit(watched.connection(), held);
     } catch (CommitInDoubt e) {
-      // A new primary cannot tell what the old one did.
+      // A new primary does not know the outcome of a commit on the old one.
       if (watched.wasAborted()) {
         throw unknown(e.loss());
       }
@@ -146,7 +146,7 @@ final class FencedTransaction {
         e);
   }
 
-  /** The error as it is, unless the fence tells more: then the refusal is thrown instead. */
+  /** Returns the error, or throws a more specific refusal if the fence row explains it. */
   SQLException explained(SQLException error) {
     SQLException e = error instanceof CommitInDoubt doubt ? requireRolledBack(doubt) : error;
     if (SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e)) {
@@ -163,7 +163,7 @@ final class FencedTransaction {
     return e;
   }
 
-  /** Returns the driver's error if the commit surely had no effect. */
+  /** Returns the driver's error if the commit definitely had no effect, and otherwise throws. */
   private SQLException requireRolledBack(CommitInDoubt doubt) {
     SqlWork<Optional<Boolean>> question =
         other -> Optional.of(dialects.of(other).wasRolledBack(other, doubt.transaction()));
@@ -173,17 +173,15 @@ final class FencedTransaction {
     return doubt.loss();
   }
 
-  /**
-   * Throws the refusal if another connection can be had, and reads a row that is not the writer's.
-   */
+  /** Reads the row on another connection, if possible, and throws unless it is the writer's. */
   void requireOwn(Exception cause) {
     ask(this::read, cause)
         .ifPresent(row -> check.requireOwn(Optional.of(row), writer, Optional.of(cause)));
   }
 
   /**
-   * Where sessions were ended, a pool may hand out another dead connection or two. And H2 locks its
-   * catalog for a while for who creates a table, also against who only connects.
+   * Retries, because a pool may hand out more dead connections after sessions were terminated. H2
+   * also locks its catalog briefly while a table is created, which blocks even new connections.
    */
   private <T> Optional<T> ask(SqlWork<Optional<T>> question, Exception reason) {
     for (int attempt = 1; ; attempt++) {

@@ -55,7 +55,7 @@ final class GuardedConnection {
     return method.getName().equals("unwrap") ? answer : guard(answer);
   }
 
-  /** Each way back from what the driver gives out to its connection leads to this one. */
+  /** Wraps a result, so that every path back to the connection leads to the guarded one. */
   private @Nullable Object guard(@Nullable Object answer) {
     if (answer instanceof Connection) {
       return guarded;

@@ -134,7 +134,7 @@ final class H2FenceDialect implements FenceDialect {
     return held.transaction().equals(transaction(connection));
   }
 
-  /** The current transaction's name; empty if there is none with a change or a lock. */
+  /** The current transaction's id; empty if it has neither changed nor locked anything. */
   private static String transaction(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery("SELECT TRANSACTION_ID()")) {
@@ -143,15 +143,15 @@ final class H2FenceDialect implements FenceDialect {
     }
   }
 
-  /** H2 names a transaction from its first change on. */
+  /** H2 assigns a transaction id at the first change. */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {
     return !transaction(connection).isEmpty();
   }
 
   /**
-   * A commit that finds its transaction rolled back by {@code ABORT_SESSION} succeeds in H2, so the
-   * session is asked once more.
+   * In H2, a commit succeeds even if {@code ABORT_SESSION} has just rolled the transaction back, so
+   * this checks afterwards that the session is still alive.
    */
   @Override
   public boolean commit(Connection connection, LockedFence held) throws SQLException {
@@ -193,8 +193,8 @@ final class H2FenceDialect implements FenceDialect {
   }
 
   /**
-   * H2 does not look at a cancellation while it waits for a row. A connection that was made with so
-   * short a wait spares each claim two statements.
+   * H2 ignores a cancellation while it waits for a row lock. If the connection's lock timeout is
+   * already this short, each claim saves two statements.
    */
   private static List<String> shortenLockWait(Connection connection, int beforeMillis)
       throws SQLException {
@@ -208,18 +208,16 @@ final class H2FenceDialect implements FenceDialect {
   }
 
   /**
-   * H2 writes a commit to disk up to {@code WRITE_DELAY}, half a second, after it answered: one
-   * message carries the update, its commit and the order to write it, because each more is a round
-   * trip in the middle of a failover.
+   * H2 writes a commit to disk up to {@code WRITE_DELAY} (half a second) after acknowledging it.
+   * The update, the commit and the sync are sent together, because every further message adds a
+   * round trip to a failover.
    */
   @Override
   public String committing(String update) {
     return update + "; COMMIT; " + SYNC;
   }
 
-  /**
-   * A refusal of the update itself comes before the commit; any other failure may come after it.
-   */
+  /** A rejection of the update precedes the commit; any other failure may come after it. */
   @Override
   public RaiseOutcome afterFailure(SQLException failure) {
     if (isRefusedSync(failure)) {

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** A setting without which HikariCP does not recover from a silent failover. */
+/** Sets the login timeout that HikariCP needs to recover from a silent failover. */
 final class HikariPools {
   /** A pool that fails fast must still be able to fill itself over a slow link. */
   private static final long MIN_LOGIN_SECONDS = 10;

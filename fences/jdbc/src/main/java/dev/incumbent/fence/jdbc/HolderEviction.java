@@ -40,7 +40,7 @@ final class HolderEviction implements Runnable {
     this.attempt = attempt;
   }
 
-  /** Looks until stopped, or until the database says that this user may not. */
+  /** Polls for holders until it is stopped, or the database denies this user the privilege. */
   @Override
   public void run() {
     try {

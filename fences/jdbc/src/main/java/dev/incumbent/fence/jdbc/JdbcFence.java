@@ -79,7 +79,7 @@ public final class JdbcFence implements Fence {
   static final String REFUSED_CLAIMS = "claims.stale.refused";
   static final String SESSIONS_ENDED = "claims.sessions.ended";
 
-  /** The first loads code and connects; after some more the JVM has compiled the most of it. */
+  /** The first run loads classes and connects; the others let the JIT compile most of the path. */
   private static final int REHEARSALS = 5;
 
   private final JdbcFenceConfig config;
@@ -246,7 +246,7 @@ public final class JdbcFence implements Fence {
     claim(config, new ClaimChange(claim, false));
   }
 
-  /** Claims another row of the same table, and makes it first if the table allows that. */
+  /** Claims another row of the same table, and creates it first if the table allows that. */
   void claimScope(String scope, Claim claim) throws InterruptedException {
     claim(config.withScope(scope), new ClaimChange(claim, true));
   }
@@ -342,7 +342,7 @@ public final class JdbcFence implements Fence {
     return new FencedTransaction(config, database, check, writer).run(work);
   }
 
-  /** Reports a call that may be waiting for a vanished primary, and cannot be freed (L-7). */
+  /** Reports a call that may be waiting for a vanished primary, and cannot be aborted (L-7). */
   @Override
   public Optional<String> findProblem(GrantId grant) {
     return failover().findProblem(grant);
@@ -356,7 +356,7 @@ public final class JdbcFence implements Fence {
     return dialects.of(connection);
   }
 
-  /** What a claim, or a connection, has found out; empty before. */
+  /** The dialect; empty until a claim or a connection has detected it. */
   Optional<FenceDialect> knownDialect() {
     return dialects.known();
   }

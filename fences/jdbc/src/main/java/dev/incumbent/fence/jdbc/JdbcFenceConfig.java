@@ -49,7 +49,7 @@ public record JdbcFenceConfig(
     }
   }
 
-  /** This fence checks by itself. */
+  /** Unwraps a {@link FencedDataSource}, because this fence does its own check. */
   static DataSource unfenced(DataSource dataSource) {
     return dataSource instanceof FencedDataSource fenced ? fenced.unfenced() : dataSource;
   }
@@ -59,7 +59,7 @@ public record JdbcFenceConfig(
     return new Builder(dataSource, scope, name);
   }
 
-  /** The same for another row of the table. */
+  /** Returns this configuration for another row of the table. */
   JdbcFenceConfig withScope(String other) {
     return new JdbcFenceConfig(other, name, writes, claims, counters, schema, keepIdleTimeout);
   }

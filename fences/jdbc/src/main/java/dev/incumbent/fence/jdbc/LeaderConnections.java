@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The open connections that a leader's worker threads have taken from any {@link FencedDataSource}.
- * A supervisor that gives up on a worker uses it to release the worker's locks and connections.
+ * A supervisor that abandons a worker uses it to release the worker's locks and connections.
  *
  * <p>Not guaranteed: anything about a connection that was taken without the {@link
  * CurrentLeadership}, or from {@link FencedDataSource#unfenced}.
@@ -137,7 +137,7 @@ public final class LeaderConnections {
     return thread;
   }
 
-  /** Returns whether the thread has ended. A worker that was given up is already interrupted. */
+  /** Returns whether the thread has ended. Waits despite an abandoned worker's interrupt flag. */
   private static boolean await(Thread thread, long millis) {
     boolean interrupted = Thread.interrupted();
     try {
@@ -201,7 +201,7 @@ public final class LeaderConnections {
       return isFirst;
     }
 
-    /** A cancellation that is still on its way must not hit the connection's next user. */
+    /** A cancellation that is still in flight must not hit the connection's next user. */
     private void close() throws SQLException {
       if (release()) {
         if (awaitCancellation() && !isAbandoned) {
@@ -227,7 +227,7 @@ public final class LeaderConnections {
       canceller.accept(List.of(statements.toArray(new Statement[0])));
     }
 
-    /** A server does not notice a closed socket while it runs a statement, so that ends first. */
+    /** Cancels first, because a server does not notice a closed socket during a statement. */
     void abort() {
       startCancellation();
       awaitCancellation();

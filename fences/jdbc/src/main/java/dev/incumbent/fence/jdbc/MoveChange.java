@@ -10,10 +10,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The change of a move: the row gets another token space, a higher floor, and no grant.
+ * The change that a move makes: the row gets another token space, a higher floor, and no grant.
  *
- * <p>Threads: as for {@link FenceChange}; only the deciding thread reads the row that it decided
- * on.
+ * <p>Threads: as for {@link FenceChange}; only the updating thread reads the row's old token space.
  */
 final class MoveChange implements FenceChange {
   private final TokenSpace to;
@@ -60,7 +59,7 @@ final class MoveChange implements FenceChange {
     return FailureCode.UNAVAILABLE;
   }
 
-  /** A row that is as an earlier attempt may have left it was moved by that. */
+  /** If the row already has the target space and floor, an earlier attempt has moved it. */
   @Override
   public RowDecision decide(String scope, Optional<FenceRecord> row) {
     FenceRecord fence = row.orElseThrow(() -> FenceRefusals.missing(scope).toException());

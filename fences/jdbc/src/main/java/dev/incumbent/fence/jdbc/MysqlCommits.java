@@ -47,7 +47,7 @@ final class MysqlCommits {
     }
   }
 
-  /** For any session, with the privileges that find the holders of a lock. */
+  /** Works for any session, given the privileges that are needed to find a lock's holders. */
   static boolean isCommitting(Connection connection, long session, boolean isMariadb)
       throws SQLException {
     return UnnamedStatements.isTrue(connection, (isMariadb ? PROCESS_LIST : THREADS) + session);

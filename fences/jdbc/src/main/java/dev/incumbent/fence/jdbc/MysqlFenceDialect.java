@@ -80,7 +80,7 @@ final class MysqlFenceDialect implements FenceDialect {
                  (SELECT requested_lock_id FROM information_schema.INNODB_LOCK_WAITS)
              AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
 
-  /** Fails without the privilege that {@link #MYSQL_HOLDERS} needs; false if that finds nothing. */
+  /** Fails without the privilege for {@link #MYSQL_HOLDERS}; false if performance_schema is off. */
   private static final String MYSQL_SEES_LOCKS =
       "SELECT @@GLOBAL.performance_schema, COUNT(*) FROM performance_schema.threads,"
           + " performance_schema.data_locks, performance_schema.data_lock_waits WHERE 1 = 0";
@@ -88,7 +88,7 @@ final class MysqlFenceDialect implements FenceDialect {
   private static final String MARIADB_SEES_LOCKS =
       "SELECT 1, COUNT(*) FROM information_schema.INNODB_TRX";
 
-  /** A user may end the sessions of its own name, from whichever host. */
+  /** A user may terminate the sessions with the same user name, from any host. */
   private static final String USER_NAME = "HEX(SUBSTRING_INDEX(USER(), '@', 1))";
 
   /** A row of {@code SHOW GRANTS} that allows ending the sessions of other users. */
@@ -111,7 +111,7 @@ final class MysqlFenceDialect implements FenceDialect {
       """
           .formatted(FencingToken.MAX_VALUE);
 
-  /** Their types for a time have no zone. */
+  /** The current time as text, because the timestamp types of both store no time zone. */
   private static final String NOW = "DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%H:%i:%s.%fZ')";
 
   /** Some managed replicas set only {@code innodb_read_only}. */
@@ -119,7 +119,7 @@ final class MysqlFenceDialect implements FenceDialect {
       "CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF')"
           + " AND CAST(@@GLOBAL.innodb_read_only AS CHAR) IN ('0', 'OFF')";
 
-  /** Both times are those of the statement's start, so their difference is constant. */
+  /** The time and the uptime are both as of the statement's start, so the difference is fixed. */
   private static final String IDENTITY =
       "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id,"
           + " CAST(UNIX_TIMESTAMP() - VARIABLE_VALUE AS SIGNED)), CONNECTION_ID()"
@@ -127,7 +127,7 @@ final class MysqlFenceDialect implements FenceDialect {
           + " WHERE VARIABLE_NAME = 'UPTIME' AND "
           + IS_WRITABLE;
 
-  /** In place of a savepoint's name, for a transaction that needs none. */
+  /** Replaces the savepoint's name for a transaction that needs no marker. */
   private static final String UNMARKED = "";
 
   private static final String START_CLAIM =
@@ -138,11 +138,11 @@ final class MysqlFenceDialect implements FenceDialect {
           + ", CONNECTION_ID(), @@GLOBAL.innodb_flush_log_at_trx_commit IN (1, 3)"
           + " AND (@@GLOBAL.log_bin = 0 OR @@GLOBAL.sync_binlog = 1) FROM {table} WHERE scope = ?";
 
-  /** They speak the protocol; their row locks are others. */
+  /** Wire-compatible databases whose row locks behave differently. */
   private static final List<String> OTHERS =
       List.of("TiDB", "OceanBase", "Vitess", "SingleStore", "MemSQL", "StarRocks", "Doris");
 
-  /** For so long MariaDB tells the same to everybody who asks for locks. */
+  /** How long MariaDB serves queries of its lock tables from a shared cache. */
   private static final long SAME_ANSWER_MILLIS = 110;
 
   /** A deadlock, and a write conflict under MariaDB's {@code innodb_snapshot_isolation}. */
@@ -154,7 +154,7 @@ final class MysqlFenceDialect implements FenceDialect {
   private static final int NO_SUCH_SESSION = 1094;
   private static final int READ_ONLY_TRANSACTION = 1792;
 
-  /** Of a command, a table, an administrator's command, another user's session. */
+  /** Access denied to a database, another user's session, a table, or an administrative command. */
   private static final Set<Integer> DENIED = Set.of(1044, 1095, 1142, 1227);
 
   private static final AtomicBoolean WARNED_OF_DURABILITY = new AtomicBoolean();
@@ -164,8 +164,8 @@ final class MysqlFenceDialect implements FenceDialect {
   private final MysqlRowLock lock;
 
   /**
-   * Takes the session that waits, the scope, and the token that must be larger than the committed
-   * one; returns the sessions that hold the row.
+   * The query for the sessions that hold the row. Its parameters are the waiting session, the
+   * scope, and a token that must be higher than the committed one.
    */
   private final String holders;
 
@@ -231,7 +231,7 @@ final class MysqlFenceDialect implements FenceDialect {
     return true;
   }
 
-  /** A proxy that rejects the query leaves the server unknown, and the transaction usable. */
+  /** If a proxy rejects the query, the server stays unknown and the transaction stays usable. */
   @Override
   public ServerIdentity identify(Connection connection) throws SQLException {
     String query = IDENTITY.formatted(isMariadb ? "information_schema" : "performance_schema");
@@ -240,7 +240,7 @@ final class MysqlFenceDialect implements FenceDialect {
       if (!row.next()) {
         return new ServerIdentity("", false, true);
       }
-      // A proxy that speaks the protocol greets with an id of its own.
+      // A protocol-aware proxy sends its own connection id in the handshake.
       int session = (int) row.getLong(2);
       boolean isDirect =
           DriverConnections.findSessionId(connection)
@@ -276,8 +276,8 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   /**
-   * In a read-only transaction MariaDB would lock the row, but number nothing, so that no claim
-   * could find the session.
+   * In a read-only transaction, MariaDB would lock the row without assigning a transaction id, so
+   * no claim could find the session.
    */
   @Override
   public LockedFence holdOrRead(
@@ -299,7 +299,7 @@ final class MysqlFenceDialect implements FenceDialect {
         throw e;
       }
     }
-    // MySQL's driver refuses by itself, and tells MariaDB nothing: a function could still write.
+    // MySQL's driver enforces read-only without telling MariaDB, so a function could still write.
     connection.setReadOnly(false);
     try {
       return hold(connection, scope, grant, idle);
@@ -315,7 +315,7 @@ final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
-  /** The next transaction's mode cannot be set inside one that has read or written a table. */
+  /** {@code SET TRANSACTION} fails inside a transaction that has read or written a table. */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {
     try {
@@ -402,7 +402,7 @@ final class MysqlFenceDialect implements FenceDialect {
     return true;
   }
 
-  /** The number has 32 bits and no sign. */
+  /** The id is an unsigned 32-bit number. */
   @Override
   public int sessionId(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
@@ -412,7 +412,7 @@ final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
-  /** A cancellation ends a wait immediately. */
+  /** Needs no short lock timeout, because a cancellation ends a lock wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
     if (canJoinCluster) {
@@ -445,8 +445,8 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   /**
-   * A statement is not interrupted any more once it commits. But MySQL's driver says, without a
-   * state, that a statement was cancelled also when it had just succeeded.
+   * A statement cannot be interrupted once it is committing. But MySQL's driver can report a
+   * cancellation, without an SQL state, for a statement that has just succeeded.
    */
   @Override
   public RaiseOutcome afterFailure(SQLException failure) {
@@ -466,8 +466,8 @@ final class MysqlFenceDialect implements FenceDialect {
   /**
    * {@inheritDoc}
    *
-   * <p>Here they are two: {@code KILL} takes no query. A session that lets the row go between them
-   * is ended, too.
+   * <p>Uses two statements, because {@code KILL} accepts no subquery. A session that releases the
+   * row between them is still terminated.
    */
   @Override
   public Set<BlockingSession> endHolders(
@@ -500,7 +500,7 @@ final class MysqlFenceDialect implements FenceDialect {
 
   private static boolean end(Connection connection, long session) throws SQLException {
     if (session == 0) {
-      // An XA transaction that was prepared, and whose session has gone.
+      // A prepared XA transaction whose session has ended.
       return false;
     }
     try {

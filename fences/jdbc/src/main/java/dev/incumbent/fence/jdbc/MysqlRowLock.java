@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * <p>Threads: thread-safe.
  */
 final class MysqlRowLock {
-  /** Ends with the transaction in which it was made, whatever ends that. */
+  /** Marks the locking transaction: the savepoint disappears however the transaction ends. */
   static final String SAVEPOINT = "incumbent_fence_held";
 
   private static final Logger LOG = System.getLogger(MysqlRowLock.class.getName());
@@ -31,8 +31,8 @@ final class MysqlRowLock {
           + " FROM {table} WHERE scope = ? LOCK IN SHARE MODE";
 
   /**
-   * Fails, since the row is there, and takes no further lock; but from then on MariaDB has a number
-   * for the transaction, by which a claim finds its session.
+   * Fails with a duplicate key and takes no further lock, but makes MariaDB assign the transaction
+   * an id, by which a claim finds its session.
    */
   private static final String GET_NUMBER =
       "INSERT INTO {table} SELECT * FROM {table} WHERE scope = ?";
@@ -42,7 +42,7 @@ final class MysqlRowLock {
   /** The insert's errors under {@code read_only} and {@code innodb_read_only}. */
   private static final Set<Integer> READ_ONLY_SERVER = Set.of(1036, 1290, 1836);
 
-  /** Takes the scope twice. */
+  /** Both parameters are the scope. */
   private static final String COMPOUND =
       "BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR %d BEGIN END; %s; %s; SAVEPOINT %s; END"
           .formatted(DUPLICATE_KEY, HOLD, GET_NUMBER, SAVEPOINT);
@@ -55,8 +55,8 @@ final class MysqlRowLock {
   private static final Set<Integer> NOT_PARSED = Set.of(1064, 1295);
 
   /**
-   * MariaDB's driver says in its URL all that it was told. When it loses one of several servers it
-   * runs the whole transaction again at the next, the check included, and looks at no answer.
+   * MariaDB's driver reports all its settings in its URL. With this one, it replays the whole
+   * transaction on the next server after a failover, and ignores the result of the replayed check.
    */
   private static final Pattern REPEATING =
       Pattern.compile("jdbc:mariadb:[\\w-]+:.*[?&]transactionReplay=true.*");
@@ -89,7 +89,7 @@ final class MysqlRowLock {
         hasUsedCompound = true;
         return row;
       } catch (SQLException e) {
-        // A filter refuses to prepare, without a state. Other errors can have ended the
+        // A filter rejects the prepare call without an SQL state. Other errors may have ended the
         // transaction, which locking again would hide.
         if ((isPrepared || e.getSQLState() != null) && !NOT_PARSED.contains(e.getErrorCode())) {
           throw READ_ONLY_SERVER.contains(e.getErrorCode()) ? readOnly() : e;
@@ -146,7 +146,7 @@ final class MysqlRowLock {
     }
   }
 
-  /** An administrator can also write to a replica, where claims do not arrive in time. */
+  /** Rejects a replica, which an administrator can write to but which receives claims late. */
   static FenceRecord record(ResultSet rows) throws SQLException {
     if (!rows.getBoolean(7)) {
       throw readOnly();

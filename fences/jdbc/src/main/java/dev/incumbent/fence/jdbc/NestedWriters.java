@@ -34,7 +34,7 @@ record NestedWriters(List<FencedWriter> all) {
     return all.get(all.size() - 1);
   }
 
-  /** The innermost, with the time that is left until the first of the leaderships ends. */
+  /** The innermost writer, with the shortest remaining time of all the leaderships. */
   FencedWriter combined() {
     FencedWriter own = innermost();
     return all.size() == 1
@@ -46,7 +46,7 @@ record NestedWriters(List<FencedWriter> all) {
     return all.stream().map(it -> it.remaining().get()).min(Duration::compareTo).orElseThrow();
   }
 
-  /** Returns if a transaction of these leaderships has checked all that {@code worker} needs. */
+  /** Throws unless these include all of {@code worker}'s leaderships, with the same innermost. */
   void requireCovers(NestedWriters worker) {
     if (!isSame(innermost(), worker.innermost())) {
       throw FenceRefusals.secondLeadership(innermost(), worker.innermost()).toException();

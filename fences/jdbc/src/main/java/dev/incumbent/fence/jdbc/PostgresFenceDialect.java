@@ -30,9 +30,9 @@ final class PostgresFenceDialect implements FenceDialect {
       "(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text";
 
   /**
-   * Takes the condition under which the transaction needs no idle timeout. The timeout is set by
-   * the statement that locks, so that no pause can come between the two. A smaller one that is
-   * already set stays; 0 means none. The last two settings are for {@link TableProtection}.
+   * The format argument is the condition under which no idle timeout is needed. The locking
+   * statement also sets the timeout, so that no pause can come between the two. An existing shorter
+   * timeout is kept; 0 means none. The last two settings are for {@link TableProtection}.
    */
   private static final String HOLD =
       "SELECT "
@@ -56,7 +56,7 @@ final class PostgresFenceDialect implements FenceDialect {
   /** Only a superuser has the privileges of the bootstrap superuser, whose id is always 10. */
   private static final String NO_SUPERUSER = "NOT pg_has_role(session_user, 10::oid, 'USAGE')";
 
-  /** The table's owner usually only migrates, unless this role has the owner's privileges too. */
+  /** Skips the table's owner, which usually only migrates, unless this role has its privileges. */
   private static final String BLOCKED_PEERS =
       """
       SELECT DISTINCT usename FROM pg_stat_activity, pg_class AS fence
@@ -75,7 +75,7 @@ final class PostgresFenceDialect implements FenceDialect {
       "SELECT relnamespace::regnamespace FROM pg_class WHERE relname = 'incumbent_fence'"
           + " AND relkind IN ('r', 'p') AND oid <> to_regclass('{table}') ORDER BY 1";
 
-  /** By the driver's {@code currentSchema}, or by the pool's {@code setSchema}. */
+  /** Whether the driver's {@code currentSchema} or the pool's {@code setSchema} set the path. */
   private static final String IS_SEARCH_PATH_EXPLICIT =
       "SELECT source IN ('client', 'session') FROM pg_settings WHERE name = 'search_path'";
 
@@ -92,7 +92,7 @@ final class PostgresFenceDialect implements FenceDialect {
   private static final String WAS_ROLLED_BACK =
       "SELECT pg_xact_status(CAST(? AS text)::xid8) = 'aborted' AND NOT pg_is_in_recovery()";
 
-  /** A warning that is not sent cannot be heeded: the role may have silenced them. */
+  /** Warnings report an unconfirmed commit, so this enables them even if the role does not. */
   private static final String HEAR_WARNINGS = "set_config('client_min_messages', 'warning', true)";
 
   /** The locks of {@link #HOLD}, inside another statement that is sent with its commit. */
@@ -101,9 +101,9 @@ final class PostgresFenceDialect implements FenceDialect {
           .formatted(FenceQueue.SHARED, HEAR_WARNINGS);
 
   /**
-   * Checks and commits in one round trip. No two transactions of a server have the same number. In
-   * another transaction the query fails, and then the server does not commit. Plain SQL cannot
-   * raise an error, so it asks for zero buckets: no commit is likely to fail with that state.
+   * Checks and commits in one round trip. Transaction ids are unique on a server. In any other
+   * transaction the query fails, and the server skips the commit. Plain SQL cannot raise an error,
+   * so the query asks for zero buckets: a commit is unlikely to fail with that SQL state.
    */
   private static final String COMMIT_IF_SAME =
       "SELECT /* fails if the fenced transaction has ended early */ width_bucket(0::float8, 0, 1,"
@@ -118,8 +118,8 @@ final class PostgresFenceDialect implements FenceDialect {
       "SELECT " + FenceTable.COLUMNS + ", pg_backend_pid() FROM {table} WHERE scope = ?";
 
   /**
-   * A commit must be on disk, and on the synchronous standby where there is one, before a claim is
-   * worth anything, whatever the role's default. The setting ends with the statement's transaction.
+   * Whatever the role's default, a claim counts only once its commit is on disk, and on the
+   * synchronous standby if there is one. The setting is local to the statement's transaction.
    */
   private static final String SYNCHRONOUS =
       "set_config('synchronous_commit', CASE current_setting('synchronous_commit')"
@@ -127,8 +127,8 @@ final class PostgresFenceDialect implements FenceDialect {
           + HEAR_WARNINGS;
 
   /**
-   * Something to commit that needs no table. Standbys confirm the log in its order, so that once
-   * they have this they have all that was committed before.
+   * A write that needs no table. Standbys confirm the WAL in order, so once they have confirmed
+   * this commit, they have all earlier ones.
    */
   private static final String COMMIT_ANEW =
       "SELECT pg_logical_emit_message(true, 'incumbent', ''), " + SYNCHRONOUS;
@@ -150,7 +150,8 @@ final class PostgresFenceDialect implements FenceDialect {
    * end. A prepared transaction has process id 0 and cannot be terminated. A session without a lock
    * on this table is never a holder, regardless of the ids, which a pooler could mix up.
    *
-   * <p>Each holder is checked again just before its turn: by then it may serve another scope.
+   * <p>Each holder is checked again just before it is terminated, in case it now serves another
+   * scope.
    *
    * <p>A holder that also queues has locked the row first, as 0.4 does. The row shows only one such
    * holder at a time, and they can reconnect faster, so all queued writers are ended with it.
@@ -190,7 +191,7 @@ final class PostgresFenceDialect implements FenceDialect {
       """
           .replace("{key}", FenceQueue.KEY);
 
-  /** They speak the protocol; their row locks are others. */
+  /** Wire-compatible databases whose row locks behave differently. */
   private static final List<String> OTHERS =
       List.of("CockroachDB", "-YB-", "Greenplum", "Redshift", "Materialize", "QuestDB", "CrateDB");
 
@@ -200,7 +201,7 @@ final class PostgresFenceDialect implements FenceDialect {
 
   private final FenceTable table;
 
-  /** {@link #HOLD} by its condition. */
+  /** The text of {@link #HOLD} for each condition. */
   private final Map<String, String> holds = new ConcurrentHashMap<>();
 
   /** Whether the most recent check ran without a pooler. */
@@ -271,7 +272,7 @@ final class PostgresFenceDialect implements FenceDialect {
     }
   }
 
-  /** After its first statement a read-only transaction stays one. */
+  /** A read-only transaction cannot become writable after its first statement. */
   @Override
   public LockedFence holdOrRead(
       Connection connection, String scope, GrantId grant, IdleLimit idle, boolean mayBeReadOnly)
@@ -343,15 +344,15 @@ final class PostgresFenceDialect implements FenceDialect {
         : others;
   }
 
-  /** A lock takes a transaction's number, too. */
+  /** Locking a row also assigns a transaction id, and so counts as a write. */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {
     return UnnamedStatements.isTrue(connection, HAS_NUMBER);
   }
 
   /**
-   * A commit whose wait for the synchronous standby was cancelled is answered like any other, with
-   * a warning. So is one whose triggers warn of something: another commit tells the two apart.
+   * If the wait for the synchronous standby is cancelled, the commit succeeds with a warning. So
+   * does a commit whose triggers raise a warning. A second commit distinguishes the two cases.
    */
   @Override
   public boolean commit(Connection connection, LockedFence held) throws SQLException {
@@ -374,7 +375,7 @@ final class PostgresFenceDialect implements FenceDialect {
     return true;
   }
 
-  /** A transaction without a number has written nothing. */
+  /** A transaction without an id has written nothing. */
   @Override
   public boolean wasRolledBack(Connection other, String transaction) throws SQLException {
     if (transaction.isEmpty()) {
@@ -393,7 +394,7 @@ final class PostgresFenceDialect implements FenceDialect {
     return isDirect ? connection.prepareStatement(sql) : UnnamedStatements.prepare(connection, sql);
   }
 
-  /** Whatever goes wrong here, the transaction before it is committed, at least on this server. */
+  /** Even if this fails, the preceding transaction is committed, at least on this server. */
   private void commitAnew(Connection connection) throws SQLException {
     try (Statement statement = UnnamedStatements.create(connection)) {
       statement.setQueryTimeout(CONFIRM_SECONDS);
@@ -414,7 +415,7 @@ final class PostgresFenceDialect implements FenceDialect {
     }
   }
 
-  /** A cancellation ends a wait immediately. */
+  /** Needs no short lock timeout, because a cancellation ends a lock wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
     try (PreparedStatement statement =
@@ -474,8 +475,8 @@ final class PostgresFenceDialect implements FenceDialect {
   }
 
   /**
-   * What is seen may wait for its standby no more: its wait was cancelled, or the server restarted
-   * within it.
+   * A visible commit may be missing on the standby, if its wait for the standby was cancelled or
+   * the server restarted during that wait.
    */
   @Override
   public void makeDurable(Statement statement) throws SQLException {

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
- * What {@link FailoverWatch} does on connections of its own: finding the primary, renewing pools,
- * and cancelling statements.
+ * The tasks that {@link FailoverWatch} runs on separate connections: finding the primary, renewing
+ * pools, and cancelling statements.
  *
  * <p>Threads: thread-safe. Its methods can block for as long as a login does.
  */
@@ -48,7 +48,7 @@ final class PrimaryProbe {
     }
     Optional<String> found = askOrDiscard(source, false);
     if (found.equals(NO_PRIMARY) && !pool.isKnown()) {
-      // The only way to get a new connection from such a pool.
+      // Draining is the only way to get a new connection from an unknown pool.
       boolean unused = pool.renew(System.nanoTime(), () -> drain(source));
     }
     return found.orElse("");
@@ -63,10 +63,10 @@ final class PrimaryProbe {
   }
 
   /**
-   * Asks one connection of a data source, and discards it if it fails.
+   * Queries the server of one connection of a data source, and discards the connection on failure.
    *
    * @param onlyLatest also discards it unless it leads to the latest primary
-   * @return the primary; {@link #NO_PRIMARY} if another connection may do better; else empty
+   * @return the primary; {@link #NO_PRIMARY} if another connection is worth trying; else empty
    */
   private Optional<String> askOrDiscard(DataSource source, boolean onlyLatest) {
     long startNanos = System.nanoTime();
@@ -92,7 +92,7 @@ final class PrimaryProbe {
     return NO_PRIMARY;
   }
 
-  /** Renews a pool that has no method for it. */
+  /** Renews a pool that has no API for that, by discarding its connections one at a time. */
   private void drain(DataSource source) {
     int discarded = 0;
     while (discarded < MAX_DISCARDS && askOrDiscard(source, true).equals(NO_PRIMARY)) {
@@ -118,8 +118,8 @@ final class PrimaryProbe {
   /**
    * Cancels the statements of a connection that another thread uses. MySQL's and MariaDB's drivers
    * would send {@code KILL} to whichever server has the address now. So this sends it on a
-   * connection that has just named the same server, and otherwise aborts the connection. A commit
-   * is left to finish.
+   * connection that is verified to reach the same server, and otherwise aborts the connection. A
+   * commit is left to finish.
    *
    * @param source the connection's data source, whose user may cancel its statements
    */
@@ -133,7 +133,7 @@ final class PrimaryProbe {
     }
   }
 
-  /** Does not ask whether it is closed: in some drivers that waits for its execution. */
+  /** Skips {@code isClosed}, which in some drivers blocks while the statement runs. */
   private static void cancel(Statement statement) {
     try {
       statement.cancel();

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param reachesFence false if every protected write fails, because the fence's table was dropped
  *     or moved, or the owner of the trigger's function has lost its privileges on that table
  * @param outdated whether the trigger's function is an earlier version's, with which a busy former
- *     leader can keep its successor's claim out. {@link TableProtection#sql} replaces it.
+ *     leader can block its successor's claim. {@link TableProtection#sql} replaces it.
  */
 public record ProtectedTable(
     String name,

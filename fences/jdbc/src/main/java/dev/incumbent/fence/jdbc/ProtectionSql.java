@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The SQL of protected tables. Each script is one statement, so it takes effect whole or not at
- * all. It resolves its names when it runs, so it can be generated without a connection.
+ * The SQL of protected tables. Each script is one statement, so it is atomic. It resolves its names
+ * when it runs, so it can be generated without a connection.
  *
  * <p>Source: PostgreSQL's "Overview of Trigger Behavior" and "Writing SECURITY DEFINER Functions
  * Safely".
@@ -80,7 +80,7 @@ final class ProtectionSql {
           .replace("right(permitted, 7) = '/shard/'", "permitted LIKE ANY ('{%/shard/,%/lock/}')")
           .replace("'/shard/$', '/shard/N'", "'(?<=/shard/|/lock/)$', 'N'");
 
-  /** Takes the table's name, further declarations and the statements. */
+  /** The format arguments are the table's name, further declarations, and the statements. */
   private static final String SCRIPT =
       """
       DO $incumbent$
@@ -119,9 +119,10 @@ final class ProtectionSql {
       """;
 
   /**
-   * A statement trigger fires only for the table that the statement names, so every member of the
-   * family has one. Row triggers cover writes through a parent, and partitions that are created
-   * later. A trigger that is already correct is left alone, because a change locks the table.
+   * A statement trigger fires only for the table that the statement names, so every partition and
+   * child table has one. Row triggers cover writes through a parent, and partitions that are
+   * created later. A trigger that is already correct is left alone, because a change locks the
+   * table.
    */
   private static final String PROTECT =
       """
@@ -187,7 +188,7 @@ final class ProtectionSql {
         END LOOP;
       """;
 
-  /** What could end a quote, or look like a comment or a placeholder to a migration tool. */
+  /** Characters that could end a quote, or be a comment or placeholder to a migration tool. */
   private static final Pattern SPECIAL = Pattern.compile("['\\\\$*;]|-(?=-)");
 
   private ProtectionSql() {}

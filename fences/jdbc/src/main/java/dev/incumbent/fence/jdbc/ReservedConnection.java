@@ -57,7 +57,7 @@ final class ReservedConnection {
     return reserved;
   }
 
-  /** A connection whose {@code close} returns it here. Waits no longer than the pool would. */
+  /** Lends a connection that {@code close} returns here. Waits no longer than the pool would. */
   Connection borrow() throws SQLException, InterruptedException {
     CompletableFuture<Connection> waiter = new CompletableFuture<>();
     while (true) {
@@ -106,7 +106,7 @@ final class ReservedConnection {
     }
   }
 
-  /** Asks the pool. The connection goes to the oldest waiter; a failure goes to this one. */
+  /** Borrows from the pool. The oldest waiter gets the connection; {@code waiter} gets an error. */
   private void fetch(@Nullable CompletableFuture<Connection> waiter) {
     try {
       offer(takeLive());
@@ -118,7 +118,7 @@ final class ReservedConnection {
     }
   }
 
-  /** A pool need not validate what it lends. */
+  /** Validates the connection, because not every pool does. */
   private Connection takeLive() throws SQLException {
     for (int attempt = 1; ; attempt++) {
       Connection connection = pool.getConnection();
@@ -180,7 +180,7 @@ final class ReservedConnection {
   private void renewUntilClosed(Duration renewal) {
     try {
       while (!closed.await(renewal.toNanos(), TimeUnit.NANOSECONDS)) {
-        // A dead connection must go back first: it occupies the place of its replacement.
+        // Discard a dead connection first: it occupies the pool slot that its replacement needs.
         Connection kept = takeIdleOrEnqueue(null);
         if (kept != null && isValid(kept)) {
           offer(kept);

@@ -13,24 +13,24 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which server each connection leads to, and which servers have been the fence's primary, in which
- * order. An old primary can stay writable, so only a new connection shows a return to it.
+ * Tracks the server of each connection, and the sequence of the fence's primaries. An old primary
+ * can stay writable, so only a new connection proves a failback to it.
  *
  * <p>Threads: thread-safe.
  */
 final class ServerIdentities {
   private static final int MAX_PRIMARIES = 16;
 
-  /** How long an answer is reused if a proxy or the driver can move the connection. */
+  /** How long an identity is cached if a proxy or the driver can move the connection. */
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** How long after a failover a pool may still hand out connections to the old primary. */
   private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /**
-   * @param primary differs between servers and between their starts; empty for a standby
-   * @param isFixed whether the connection can never lead to another server
-   * @param isDirect whether it cannot do so without an error, as it can behind a pooler
+   * @param primary unique to a server and its start time; empty for a standby
+   * @param isFixed whether the connection can never move to another server
+   * @param isDirect false if it can move without an error, as it can behind a pooler
    */
   record ServerIdentity(String primary, boolean isFixed, boolean isDirect, long nanos) {
     ServerIdentity(String primary, boolean isFixed, boolean isDirect) {
@@ -60,7 +60,7 @@ final class ServerIdentities {
     return dialects.known().filter(MysqlFenceDialect.class::isInstance).isPresent();
   }
 
-  /** The server of a pool's connection, which is remembered by the driver's connection. */
+  /** The server of a pooled connection, cached by the underlying driver connection. */
   ServerIdentity find(Connection connection, Connection physical) throws SQLException {
     ServerIdentity known = answers.get(physical);
     return known != null && (known.isFixed() || System.nanoTime() - known.nanos() < REUSE_NANOS)
@@ -74,17 +74,17 @@ final class ServerIdentities {
     return identity;
   }
 
-  /** After a lost connection, a driver may connect to another server by itself. */
+  /** Clears the cache entry: after a lost connection, a driver may reconnect to another server. */
   void forget(Connection physical) {
     answers.remove(physical);
   }
 
-  /** The last answer on a driver's connection, if that was a primary's. Does not block. */
+  /** The cached identity of a driver connection, if it is a primary's. Does not block. */
   Optional<ServerIdentity> findLast(Connection physical) {
     return Optional.ofNullable(answers.get(physical)).filter(it -> !it.primary().isEmpty());
   }
 
-  /** Asks within a time limit. Returns the empty text unless the server accepts writes. */
+  /** Queries the identity with a timeout. Returns an empty string unless the server is writable. */
   String probe(Connection connection) throws SQLException {
     int before = connection.getNetworkTimeout();
     connection.setNetworkTimeout(Runnable::run, PrimaryProbe.SECONDS * 1_000);
@@ -106,7 +106,7 @@ final class ServerIdentities {
     }
   }
 
-  /** Notes where a connection led that was opened after the given time. */
+  /** Records the primary of a connection that was opened after the given time. */
   synchronized void noteNewConnection(String primary, long openedNanos) {
     if (primaries.indexOf(primary) > 0 && openedNanos - changeNanos > 0) {
       makeLatest(primary);
@@ -126,7 +126,7 @@ final class ServerIdentities {
     return primaries.indexOf(primary) == 0;
   }
 
-  /** A routing data source also leads to servers that never had the fence. */
+  /** False for an unknown server: a routing data source also reaches servers without the fence. */
   synchronized boolean isReplaced(String server) {
     return primaries.indexOf(server) > 0;
   }
@@ -136,7 +136,7 @@ final class ServerIdentities {
     return primaries.size() > 1 && takenNanos - changeNanos < (isPooled ? RECENT_NANOS : 0);
   }
 
-  /** When the primary changed, if a pool may still have connections to the one before. */
+  /** When the primary changed, if a pool may still have connections to the previous one. */
   synchronized Optional<Long> findRecentChange() {
     return mayPredateChange(System.nanoTime(), true) ? Optional.of(changeNanos) : Optional.empty();
   }

@@ -25,7 +25,7 @@ public enum SqlDialect {
   /** MariaDB 10 and later with InnoDB tables, using either driver. Galera is not supported. */
   MARIADB("MariaDB", 10);
 
-  /** What MariaDB puts before its version for the sake of old clients. */
+  /** The prefix that MariaDB adds to its version for compatibility with old clients. */
   private static final String OLD_CLIENTS_PREFIX = "5.5.5-";
 
   private final String product;
@@ -45,7 +45,7 @@ public enum SqlDialect {
     DatabaseMetaData database = connection.getMetaData();
     String product = database.getDatabaseProductName();
     if (product.equals(MYSQL.product) && database.getDatabaseProductVersion().contains("MariaDB")) {
-      // MySQL's driver takes it for a MySQL 5.
+      // MySQL's driver reports MariaDB as MySQL 5.
       MARIADB.requireVersion(connection, majorOfMariadb(database.getDatabaseProductVersion()));
       return MARIADB;
     }

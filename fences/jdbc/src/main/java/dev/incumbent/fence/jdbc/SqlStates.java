@@ -15,7 +15,7 @@ import java.util.Set;
 final class SqlStates {
   static final String IDLE_IN_TRANSACTION = "25P03";
 
-  /** Conflicts of which nothing remains: the same statement may succeed if tried again. */
+  /** Conflicts that leave no effect, so the same statement may succeed if it is retried. */
   private static final Set<String> RETRYABLE = Set.of("40001", "40P01", "90131", "HYT00", "55P03");
 
   private static final Set<String> NO_SUCH_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
@@ -25,12 +25,12 @@ final class SqlStates {
   private static final Set<String> DUPLICATE = Set.of("23505", "42P06", "42P07");
 
   /**
-   * MariaDB's driver, told of several servers, has lost one and connected to another, be it in the
-   * middle of a commit. The state is that of a rollback, but the driver does not know of one.
+   * MariaDB's driver has failed over to another of its servers, possibly during a commit. The
+   * state's class suggests a rollback, but the driver does not know the outcome.
    */
   private static final String CONNECTED_ANEW = "25S03";
 
-  /** Ended by the server, or a connection that the driver has given up. */
+  /** The server has ended the session, or the driver has closed the connection. */
   private static final Set<String> LOST =
       Set.of(
           CONNECTED_ANEW,
@@ -45,8 +45,8 @@ final class SqlStates {
           "90121");
 
   /**
-   * An error of these classes at the commit is the server's answer that it rolled back. IN is the
-   * class of a protected table, which a deferred trigger can write.
+   * At a commit, an error of these classes means that the server rolled back. IN is the class of a
+   * protected table's errors, which can occur then if a deferred trigger writes to it.
    */
   private static final Set<String> ROLLED_BACK_CLASSES =
       Set.of("22", "23", "25", "27", "40", "44", "IN");
@@ -62,14 +62,14 @@ final class SqlStates {
   private static final int SQLITE_BUSY = 5;
   private static final int SQLITE_LOCKED = 6;
 
-  /** In place of an error, if another connection has just made or changed a table. */
+  /** Replaces the usual error code if another connection has just created or altered a table. */
   private static final int SQLITE_SCHEMA = 17;
 
   private static final int SQLITE_CONSTRAINT = 19;
 
   /**
-   * Error codes of MySQL and MariaDB, from 1000: record changed, unknown database, table exists,
-   * duplicate row, lock wait timeout, session killed.
+   * SQL states for MySQL and MariaDB codes, which start at 1000: record changed, unknown database,
+   * table exists, duplicate row, lock wait timeout, session killed.
    */
   private static final Map<Integer, String> STATES_OF_MYSQL =
       Map.of(
@@ -82,7 +82,7 @@ final class SqlStates {
     return state.startsWith(CONNECTION_EXCEPTION_CLASS) || LOST.contains(state);
   }
 
-  /** Something was done, and something about it was not as it should be. */
+  /** Whether the statement completed, but with a warning. */
   static boolean isWarning(SQLException e) {
     return state(e).startsWith(WARNING_CLASS);
   }
@@ -112,7 +112,7 @@ final class SqlStates {
     return IDLE_IN_TRANSACTION.equals(state(e));
   }
 
-  /** Whether a commit that failed with this error surely took no effect. */
+  /** Whether a commit that failed with this error definitely had no effect. */
   static boolean surelyRolledBack(SQLException commitFailure) {
     String state = state(commitFailure);
     return state.length() == 5
@@ -126,7 +126,7 @@ final class SqlStates {
     return STATES_OF_MYSQL.getOrDefault(e.getErrorCode(), state);
   }
 
-  /** SQLite's driver gives no states, only SQLite's own primary result codes. */
+  /** SQLite's driver reports no SQL states, only SQLite's primary result codes. */
   private static String stateOfSqlite(SQLException e) {
     String message = String.valueOf(e.getMessage());
     return switch (e.getErrorCode()) {

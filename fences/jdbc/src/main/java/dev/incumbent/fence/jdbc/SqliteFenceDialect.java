@@ -24,10 +24,10 @@ import java.util.Set;
  * "Response To Errors Within A Transaction".
  */
 final class SqliteFenceDialect implements FenceDialect {
-  /** Takes the write lock, whether there is a row or not. */
+  /** Takes the write lock, even if the row does not exist. */
   private static final String BECOME_WRITER = "UPDATE {table} SET token = token WHERE scope = ?";
 
-  /** Ends with the transaction in which it was made, whatever ends that. */
+  /** Marks the locking transaction: the savepoint disappears however the transaction ends. */
   private static final String SAVEPOINT = "incumbent_fence_held";
 
   private static final String NOW = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now')";
@@ -101,8 +101,8 @@ final class SqliteFenceDialect implements FenceDialect {
   }
 
   /**
-   * SQLite does not tell, but refuses a checkpoint within a transaction that has read or written;
-   * between transactions this one does nothing, or what SQLite does by itself now and then.
+   * SQLite has no query for this, but rejects a checkpoint in a transaction that has read or
+   * written. Otherwise this checkpoint does nothing, or only what SQLite does periodically anyway.
    */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {
@@ -118,7 +118,7 @@ final class SqliteFenceDialect implements FenceDialect {
   }
 
   /**
-   * A full disk, an I/O error or {@code ON CONFLICT ROLLBACK} ends it, and the work may continue.
+   * A full disk, an I/O error or {@code ON CONFLICT ROLLBACK} can end the transaction unnoticed.
    */
   @Override
   public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
@@ -185,7 +185,7 @@ final class SqliteFenceDialect implements FenceDialect {
     return update.replace("CURRENT_TIMESTAMP", NOW);
   }
 
-  /** What was synced before its lock was let go is on disk when others see it. */
+  /** SQLite syncs a commit before it releases the lock, so a visible commit is on disk. */
   @Override
   public RaiseOutcome afterFailure(SQLException failure) {
     return SqlStates.isConnectionLost(failure) ? RaiseOutcome.UNKNOWN : RaiseOutcome.NO;

@@ -124,7 +124,7 @@ public final class TableProtection {
     return new TableProtection(table, scopes, permitsLocks, chosen, schema);
   }
 
-  /** Names the schema of the fence's table. Default: the search path of whoever runs the SQL. */
+  /** Names the schema of the fence's table. Default: the search path when the SQL is run. */
   public TableProtection fenceSchema(String name) {
     JdbcFenceConfig.requireSchema(name);
     return new TableProtection(table, scopes, permitsLocks, operations, Optional.of(name));

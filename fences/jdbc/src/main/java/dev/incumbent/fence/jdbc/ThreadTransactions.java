@@ -11,10 +11,10 @@ import java.util.List;
  * <p>Threads: safe for use by any thread; each sees only its own.
  */
 final class ThreadTransactions {
-  /** Beyond this a thread is filling a pool for others, and the oldest is forgotten. */
+  /** A thread with more is probably filling a pool for others, so its oldest entry is dropped. */
   private static final int MAX_TRACKED = 64;
 
-  @SuppressWarnings("ThreadLocalUsage") // One for each data source, which lives long.
+  @SuppressWarnings("ThreadLocalUsage") // One per data source, which is long-lived.
   private final ThreadLocal<List<WeakReference<ConnectionTransaction>>> taken =
       ThreadLocal.withInitial(ArrayList::new);
 

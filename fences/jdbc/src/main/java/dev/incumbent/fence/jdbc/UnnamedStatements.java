@@ -55,10 +55,10 @@ final class UnnamedStatements {
   }
 
   /**
-   * Whether the connection is known to reach PostgreSQL without a pooler, which gives its clients
-   * process ids of its own.
+   * Whether the connection is known to reach PostgreSQL without a pooler, which reports its own
+   * process ids to clients.
    *
-   * @param process the id of the server's process, as the server reports it
+   * @param process the backend's process id, as the server reports it
    */
   static boolean isDirect(Connection connection, int process) throws SQLException {
     return IS_DRIVER_THERE
@@ -66,7 +66,7 @@ final class UnnamedStatements {
         && connection.unwrap(PGConnection.class).getBackendPID() == process;
   }
 
-  /** Rolls back; where the driver would name that too, the command goes as a statement. */
+  /** Rolls back. With PostgreSQL's driver it sends SQL text, which avoids a named statement. */
   static void rollback(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       if (isNamed(statement)) {
@@ -77,7 +77,7 @@ final class UnnamedStatements {
     connection.rollback();
   }
 
-  /** Has the driver name nothing more on this connection. */
+  /** Stops the driver from creating named statements on this connection. */
   static void nameNothing(Connection connection) throws SQLException {
     if (IS_DRIVER_THERE && connection.isWrapperFor(PGConnection.class)) {
       connection.unwrap(PGConnection.class).setPrepareThreshold(0);

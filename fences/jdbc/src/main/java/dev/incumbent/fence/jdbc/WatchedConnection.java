@@ -87,7 +87,7 @@ final class WatchedConnection extends FailoverWatch.Waiter {
     }
   }
 
-  /** Learns the server, before a statement on the fence's table. */
+  /** Identifies the server, before a statement on the fence table. */
   void identify() throws SQLException {
     servers.notePrimary(ask());
     // Until the fence's statement has returned, no work of the application can be lost.
@@ -95,10 +95,10 @@ final class WatchedConnection extends FailoverWatch.Waiter {
   }
 
   /**
-   * Learns the server to which the fence's statement has bound the transaction. Behind a pooler, it
-   * need not be the one that answered before.
+   * Identifies the server to which the fence's statement has bound the transaction. Behind a
+   * pooler, it can differ from the one identified before.
    *
-   * @param named by that statement; empty if it names none
+   * @param named the identity that the statement returned; empty if it returns none
    */
   void confirm(String named) throws SQLException {
     Connection driver = physical;
@@ -113,12 +113,12 @@ final class WatchedConnection extends FailoverWatch.Waiter {
     return Objects.requireNonNullElse(server, "");
   }
 
-  /** A statement is sent without asking for the server, so a later call may wait for its work. */
+  /** Records a statement sent without identifying the server; a later call may wait for it. */
   void noteUnwatchedStatement() {
     hasWork = true;
   }
 
-  /** Learns the server once, before the first unfenced statement that a query may precede. */
+  /** Identifies the server once, before the first unfenced statement that a query may precede. */
   void identifyBefore(String sql) throws SQLException {
     CurrentLeadership.find().ifPresent(it -> grant = it.grant());
     if (physical == null && (SqlCommands.mayFollowQuery(sql) || isOutsideTransaction(sql))) {
@@ -137,7 +137,7 @@ final class WatchedConnection extends FailoverWatch.Waiter {
     if (!servers.canFailOver()) {
       return "";
     }
-    // At a fence's first use, the kind of database was not known yet in enter().
+    // On a fence's first use, enter() did not know the database product yet.
     watch.add(this);
     Connection driver = driver();
     physical = driver;
@@ -158,7 +158,7 @@ final class WatchedConnection extends FailoverWatch.Waiter {
     server = found;
   }
 
-  /** Reacts to an error that shows the connection to be dead, or its server to be read-only. */
+  /** Handles an error that shows that the connection is dead, or that its server is read-only. */
   void noteFailure(Throwable failure) {
     Throwable cause = failure;
     for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
@@ -167,7 +167,7 @@ final class WatchedConnection extends FailoverWatch.Waiter {
           servers.forget(driver());
           physical = null;
           server = null;
-          // Some pools do not look at errors, and would lend it again.
+          // Some pools ignore errors, and would hand the connection out again.
           boolean unused = ApplicationPool.evict(connection);
         } else if (SqlStates.isReadOnly(e)
             && watch.noteReadOnlyError(server(), takenNanos)
@@ -182,7 +182,7 @@ final class WatchedConnection extends FailoverWatch.Waiter {
     return aborted;
   }
 
-  /** Such a transaction cannot commit any more, and its candidate waits for it (S-5). */
+  /** A transaction whose lease has expired cannot commit, and its candidate waits for it (S-5). */
   @Override
   boolean isAbandoned(long nowNanos) {
     FencedWriter owner = writer;
@@ -221,8 +221,8 @@ final class WatchedConnection extends FailoverWatch.Waiter {
   }
 
   /**
-   * A connection that was dead before its first use can never name its server. It counts as
-   * replaced only while it runs nothing of the application, and so waits for no lock.
+   * A connection that died before its first use can never identify its server. It counts as
+   * replaced only while it runs no application statement, and so cannot be waiting for a lock.
    */
   private boolean isReplaced() {
     String own = server;

@@ -22,7 +22,7 @@ import javax.sql.DataSource;
 import javax.sql.XAConnection;
 
 /**
- * What JDBC does not offer of HikariCP, Agroal, DBCP 2 and Tomcat's pool.
+ * Operations beyond JDBC on HikariCP, Agroal, DBCP 2 and Tomcat's pool.
  *
  * <p>Threads: thread-safe.
  */
@@ -177,7 +177,7 @@ public final class ApplicationPool {
             .filter(factory -> factory.getName().equals("defaultValidator"))
             .map(it -> "connectionValidator to defaultValidatorWithTimeout");
       }
-      // A query's timeout needs the server, so it does not end that wait.
+      // A query timeout needs a response from the server, so it does not end that wait.
       boolean isMissing =
           (product == Product.DBCP || product == Product.TOMCAT)
               && call(pool, product == Product.DBCP ? "getTestOnBorrow" : "isTestOnBorrow")

@@ -28,7 +28,7 @@ public final class DriverConnections {
   private static final String MARIADB = "org.mariadb.";
   private static final String POSTGRESQL = "org.postgresql.jdbc.";
 
-  /** MySQL's is first, because with several hosts a busy connection blocks any other question. */
+  /** MySQL's is first: a busy multi-host connection blocks unwrapping to any other type. */
   private static final List<String> DRIVERS =
       List.of(
           MYSQL + "cj.jdbc.JdbcConnection",
@@ -81,7 +81,7 @@ public final class DriverConnections {
     return isOf(connection, POSTGRESQL) || isOf(connection, MYSQL) || isOf(connection, MARIADB);
   }
 
-  /** The id with which a MySQL or MariaDB server, or a proxy in front of it, greeted the driver. */
+  /** The connection id from the handshake of a MySQL or MariaDB server, or of a proxy before it. */
   public static Optional<Long> findSessionId(Connection connection) {
     Connection physical = physical(connection);
     Object owner = physical;
@@ -127,7 +127,7 @@ public final class DriverConnections {
     return abort(connection, physical(connection));
   }
 
-  /** The same if it was unwrapped earlier. With several hosts, MySQL's driver can block that. */
+  /** Takes a connection unwrapped earlier: MySQL's multi-host driver can block unwrapping. */
   public static boolean abort(Connection connection, Connection physical) {
     Optional<Socket> socket = findSocket(physical);
     if (socket.isEmpty() && mayKill(physical)) {
@@ -147,7 +147,7 @@ public final class DriverConnections {
     }
   }
 
-  /** These drivers ignore an abort. */
+  /** Closes H2 and SQLite connections, whose drivers ignore an abort. */
   private static void closeEmbedded(Connection physical) throws SQLException {
     if (isOf(physical, "org.h2.") || isOf(physical, "org.sqlite.")) {
       physical.close();

@@ -15,7 +15,7 @@ final class OptionalTypes {
 
   private OptionalTypes() {}
 
-  /** Does not ask {@code isWrapperFor}, which Tomcat's pool answers incorrectly. */
+  /** Does not call {@code isWrapperFor}, which Tomcat's pool implements incorrectly. */
   static Optional<Object> unwrap(Wrapper wrapper, String className) {
     Class<?> type = TYPES.computeIfAbsent(className, OptionalTypes::load).orElse(null);
     try {

@@ -20,7 +20,7 @@ public enum SqlErrorKind {
   /** Any other error, such as a missing table. */
   OTHER;
 
-  /** MySQL's and MariaDB's error codes are below this, and those of H2 that matter here above. */
+  /** MySQL's and MariaDB's error codes are below this, and H2's relevant codes are above it. */
   private static final int FIRST_H2_CODE = 7_000;
 
   /**
@@ -80,7 +80,7 @@ public enum SqlErrorKind {
     return kind(e, POSTGRES_DENIED.contains(state), state.matches("53...|55P03|58030|25P03"));
   }
 
-  /** For MySQL and MariaDB, whose states often say nothing or mislead. */
+  /** Uses the error code, because MySQL's and MariaDB's SQL states are often generic or wrong. */
   public static SqlErrorKind ofMysql(SQLException e) {
     int code = e.getErrorCode();
     return kind(
