@@ -15,6 +15,7 @@ final class PageLinks {
   private static final Pattern MENTION =
       Pattern.compile("(?<![\\w/.])(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+  private static final Pattern KEPT_ANCHOR = Pattern.compile("<a id=\"([^\"]+)\"></a>");
 
   private final Set<String> files;
   private final Map<String, String> pages;
@@ -54,8 +55,14 @@ final class PageLinks {
     return files.contains(path) || files.stream().anyMatch(file -> file.startsWith(path + "/"));
   }
 
-  /** The anchors that GitHub derives from a page's headings. */
+  /** The anchors of a page's headings, and those that it keeps from a heading's earlier title. */
   private Stream<String> anchors(String page) {
+    return Stream.concat(
+        headingAnchors(page), KEPT_ANCHOR.matcher(prose(page)).results().map(it -> it.group(1)));
+  }
+
+  /** The anchors that GitHub derives from a page's headings. */
+  private Stream<String> headingAnchors(String page) {
     return HEADING
         .matcher(prose(page))
         .results()
