@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 
 /**
  * The values that the job table stores in columns meant for something else, so that earlier
- * versions can share it. These forms are released and fixed (docs/reference/jobs.md#stored-format).
+ * versions can share it. These forms are released and fixed
+ * (docs/internals/scheduler.md#stored-format).
  */
 final class JobCodec {
   private static final String ADJUSTED = " adjusted for DST";
