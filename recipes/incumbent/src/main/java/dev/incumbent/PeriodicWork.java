@@ -32,8 +32,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Work that runs once in each period, whoever leads: the coordinator remembers when the last
- * completed run began. A leader waits for the next one and continues to lead.
+ * Runs work once per period, on whichever replica leads. The coordinator stores the start time of
+ * the last completed run. The leader keeps its leadership while it waits for the next run.
  *
  * <p>The outcome of each run is published in the candidate's metadata while it leads, and in the
  * detail of the leadership's end afterwards.
@@ -41,10 +41,10 @@ import java.util.function.Function;
 final class PeriodicWork implements LeaderTask {
   private static final Logger LOG = System.getLogger(Incumbent.class.getName());
 
-  /** Between two attempts to reach the coordinator. */
+  /** The delay between attempts to reach the coordinator. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /** How often a wait for a time of day looks at the wall clock, which can be set. */
+  /** How often a wait for a time of day rereads the wall clock, which may be adjusted. */
   private static final Duration CLOCK_CHECK = Duration.ofMinutes(1);
 
   /** What the work needs from its candidate. */
@@ -67,7 +67,7 @@ final class PeriodicWork implements LeaderTask {
   private final ScheduledExecutorService timer;
   private final WallClock clock;
 
-  /** When the last run began that could not be recorded: it counts here, and nowhere else. */
+  /** The start of the last run that could not be recorded. Only this replica counts that run. */
   private volatile Optional<Instant> unrecorded = Optional.empty();
 
   private volatile Optional<TimeLimitedRun> limited = Optional.empty();
@@ -198,7 +198,7 @@ final class PeriodicWork implements LeaderTask {
     published = host.publish(JobRecord.metadata(status, inherited, leadership.token()));
   }
 
-  /** The election; empty if the leadership was told to stop before the coordinator answered. */
+  /** Reads the election; empty if the stop signal fired before the coordinator responded. */
   private Optional<ElectionView> read(Leadership leadership) throws InterruptedException {
     do {
       try {
@@ -215,7 +215,7 @@ final class PeriodicWork implements LeaderTask {
     return Optional.empty();
   }
 
-  /** Returns false if the leadership was told to stop before a run is due. */
+  /** Waits until a run is due. Returns false if the stop signal fires first. */
   private boolean awaitDue(Leadership leadership, ElectionView view) throws InterruptedException {
     Optional<Instant> last =
         view.lastRun()
@@ -246,7 +246,7 @@ final class PeriodicWork implements LeaderTask {
     return !leadership.stopSignal().await(left);
   }
 
-  /** A clock that was set back makes nobody wait for longer than a period. */
+  /** Caps the wait at one period, in case the clock was set back. */
   private Duration until(Instant due) {
     Instant now = now();
     Instant latest = schedule.nextStart(now);
@@ -258,7 +258,7 @@ final class PeriodicWork implements LeaderTask {
     return Instant.ofEpochMilli(clock.epochMillis());
   }
 
-  /** Returns false if it was told to stop before the run was recorded. */
+  /** Returns false if the leadership was lost or stopped before the run was recorded. */
   private boolean record(Leadership leadership, Instant began) throws InterruptedException {
     while (true) {
       Optional<IncumbentException> failure = failureOf(elections.recordRun(leadership, began));
@@ -284,7 +284,7 @@ final class PeriodicWork implements LeaderTask {
             leadership.election(),
             failure.get().getMessage());
         if (leadership.stopSignal().cause().isEmpty()) {
-          // The answer is here before the word to stop: else this would pass for work that is over.
+          // The stop signal has not fired yet, so returning would look like normal completion.
           leadership.endsAs(EndReason.LOST, "a completed run was not recorded");
         }
         return false;

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * <p>Threads: thread-safe.
  */
 final class AclToken {
-  /** What a header can carry. */
+  /** The characters that are valid in an HTTP header. */
   private static final Pattern FORM = Pattern.compile("[!-~]+");
 
   private static final int MAX_BYTES = 4_096;

@@ -36,7 +36,7 @@ record ConsulAddress(
   private static final int MAX_PORT = 65_535;
   private static final int MAX_PREFIX = 200;
 
-  /** What every version of Consul takes as a part of a key. */
+  /** A key segment that every Consul version accepts. */
   private static final String FOLDER = "[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*";
 
   private static final Pattern PREFIX = Pattern.compile(FOLDER + "(/" + FOLDER + ")*");
@@ -135,7 +135,7 @@ record ConsulAddress(
         "coordinator '" + place + "' is rejected: " + why + "; " + FORM);
   }
 
-  /** The label only: the rest may be secret. */
+  /** Returns only the label, because the other fields may contain secrets. */
   @Override
   public String toString() {
     return label;

@@ -37,7 +37,7 @@ import java.util.concurrent.TimeoutException;
 final class ConsulAgent {
   private static final int HTTP_THREADS = 8;
 
-  /** Asks the leader, which makes sure that it still is the leader. */
+  /** Consistent mode: the leader confirms with a quorum that it is still the leader. */
   static final String CONSISTENT = "consistent";
 
   private static final Set<Integer> DENIALS = Set.of(401, 403);
@@ -46,11 +46,11 @@ final class ConsulAgent {
   private static final int MAX_MESSAGE = 300;
 
   /**
-   * What was answered.
+   * An HTTP response.
    *
-   * @param index Consul's index of what was read; 0 if the answer has none. Consul sends one with
-   *     every result, also for a missing key, so an answer without it is a proxy's own
-   * @param retryAfter how long to wait before the next request, if the answer asks for that
+   * @param index the {@code X-Consul-Index} header, or 0. Consul sends it with every read result,
+   *     even for a missing key, so a response without it comes from a proxy
+   * @param retryAfter the delay before the next request, if the response asks for one
    */
   record Reply(int status, String body, long index, Optional<Duration> retryAfter) {
     boolean isOk() {
@@ -91,9 +91,9 @@ final class ConsulAgent {
   }
 
   /**
-   * Reads what is there, or is not.
+   * Reads a key, which may be missing.
    *
-   * @throws UnavailableException if there is any other answer, or none
+   * @throws UnavailableException on any other response, or if there is no response
    */
   Reply read(String key, String settings, CallDeadline limit) {
     Reply reply;
@@ -109,9 +109,9 @@ final class ConsulAgent {
   }
 
   /**
-   * Reads a key, or what its settings ask for.
+   * Sends a GET request for a key, with {@code settings} as the query string.
    *
-   * @throws IOException if there was no answer within that time
+   * @throws IOException if there was no response in time
    */
   Reply get(String key, String settings, Duration within) throws IOException {
     return send(request(key, settings).GET(), within);
@@ -121,7 +121,7 @@ final class ConsulAgent {
    * Writes a key.
    *
    * @throws ConnectException if nothing was sent
-   * @throws IOException if there was no answer in time; it may have been written
+   * @throws IOException if there was no response in time; the write may have been applied
    */
   Reply put(String key, String settings, String value, CallDeadline limit) throws IOException {
     return send(request(key, settings).PUT(BodyPublishers.ofString(value)), limit.left());
@@ -182,7 +182,7 @@ final class ConsulAgent {
         () -> request(address.prefix() + "/", "keys&stale&wait=2s&index=" + Long.MAX_VALUE));
   }
 
-  /** What people may read of an answer that is no result. */
+  /** Describes an error response for a user-facing message. */
   String explain(Reply reply) {
     if (reply.isOk() || reply.status() == 404) {
       return "the response (status "
@@ -194,7 +194,7 @@ final class ConsulAgent {
     return "Consul returned " + reply.status() + (cut.isEmpty() ? "" : " " + cut);
   }
 
-  /** A request was not executed, with that effect. */
+  /** Returns the exception for a request that Consul did not execute. */
   UnavailableException refused(String effect, Reply reply) {
     String message = explain(reply) + " (" + label() + ": " + effect + ")";
     if (reply.isDenied()) {
@@ -215,12 +215,12 @@ final class ConsulAgent {
                 + "/\" { policy = \"write\" }");
   }
 
-  /** Surely nothing took effect. */
+  /** Returns the exception for a call that definitely had no effect. */
   UnavailableException unavailable(String message) {
     return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, label() + ": " + message));
   }
 
-  /** The same, because there was no answer about that key. */
+  /** Like {@link #unavailable}, for a request that received no response. */
   UnavailableException unreachable(String key, IOException e) {
     String message = label() + ": cannot reach key '" + key + "': " + e.getMessage();
     return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), e);

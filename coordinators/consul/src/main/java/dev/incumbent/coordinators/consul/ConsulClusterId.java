@@ -16,10 +16,10 @@ import java.util.Optional;
  * <p>Threads: thread-safe; calls may block.
  */
 final class ConsulClusterId {
-  /** How long a check of the key holds. */
+  /** How long a successful check of the key remains valid. */
   private static final Duration CHECK_EVERY = Duration.ofSeconds(5);
 
-  /** How many keys are read in search of one that holds a record. */
+  /** The maximum number of keys read when searching for a valid record. */
   private static final int MAX_SAMPLES = 16;
 
   private final ConsulAgent agent;
@@ -43,7 +43,7 @@ final class ConsulClusterId {
     id.disableSetup();
   }
 
-  /** The id as it was read first; created if there is none. */
+  /** Returns the cached id. The first call reads it, or creates it if there is none. */
   String get(CallDeadline limit) {
     if (id.known().isEmpty()) {
       requireInPlace(limit);
@@ -51,12 +51,12 @@ final class ConsulClusterId {
     return id.known().orElseThrow();
   }
 
-  /** Reads the key, whatever it holds. */
+  /** Reads the key and ignores its value. */
   void ping(CallDeadline limit) {
     Reply unused = agent.read(key, ConsulAgent.CONSISTENT + "&raw", limit);
   }
 
-  /** {@link #requireInPlace}, unless that has just succeeded. */
+  /** Calls {@link #requireInPlace}, unless it succeeded recently. */
   void checkIfDue(CallDeadline limit) {
     if (id.known().isEmpty() || System.nanoTime() - checkAtNanos >= 0) {
       requireInPlace(limit);
@@ -122,7 +122,7 @@ final class ConsulClusterId {
     return Optional.of(id);
   }
 
-  /** Returns false if another client was first. */
+  /** Returns false if another client created the key first. */
   private boolean create(String id, CallDeadline limit) {
     try {
       Reply reply = agent.put(key, "cas=0", id, limit);
@@ -135,7 +135,7 @@ final class ConsulClusterId {
     }
   }
 
-  /** Others elect by other records, or soon will. */
+  /** Other clients now use different election records, or soon will. */
   private LeadershipLostException replaced(String what) {
     return lost(
         ("key '%s' %s, so the elections that this process was using have been replaced."

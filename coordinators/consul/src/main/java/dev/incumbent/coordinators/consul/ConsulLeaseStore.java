@@ -52,7 +52,7 @@ final class ConsulLeaseStore implements LeaseStore {
   /** One name for all servers: the leader always has every acknowledged write. */
   private static final String SERVERS = "consul";
 
-  /** Answers to a write that Consul gives before it begins. */
+  /** HTTP statuses with which Consul rejects a write before executing it. */
   private static final Set<Integer> REFUSALS = Set.of(400, 401, 403, 404, 405, 413, 429);
 
   private final Duration call;
@@ -161,7 +161,7 @@ final class ConsulLeaseStore implements LeaseStore {
         && compareAndSet(election, ifVersion, next);
   }
 
-  /** The index with which a record can be replaced; empty if it has not that version. */
+  /** Returns the {@code cas} index for replacing the record; empty if its version differs. */
   private OptionalLong indexOf(ElectionName election, long version, CallDeadline limit) {
     if (version == 0) {
       cluster.requireInPlace(limit);

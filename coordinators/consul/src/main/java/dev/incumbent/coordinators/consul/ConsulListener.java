@@ -27,7 +27,7 @@ import java.util.function.IntSupplier;
 final class ConsulListener {
   private static final Logger LOG = System.getLogger(ConsulListener.class.getName());
 
-  /** Consul adds up to a sixteenth. */
+  /** The blocking query's wait time. Consul adds up to 1/16 as jitter. */
   private static final Duration WAIT = Duration.ofSeconds(30);
 
   private static final Duration PATIENCE = WAIT.multipliedBy(17).dividedBy(16).plusSeconds(5);
@@ -55,7 +55,7 @@ final class ConsulListener {
   }
 
   /**
-   * Begins to listen.
+   * Starts listening.
    *
    * @param followed how many elections are read after each change
    */
@@ -77,7 +77,7 @@ final class ConsulListener {
         try {
           listen();
         } catch (IOException | IllegalArgumentException e) {
-          // That Consul is out of reach is told by the calls that need it.
+          // The store's other calls report that Consul is unreachable.
           LOG.log(Level.DEBUG, "the watch failed; polling until it is restarted", e);
         }
       } while (!closed.await(takeRetryMillis(), TimeUnit.MILLISECONDS));
@@ -92,7 +92,7 @@ final class ConsulListener {
     return millis;
   }
 
-  /** Until it fails, or is closed. */
+  /** Repeats the blocking query until it fails or the listener is closed. */
   private void listen() throws IOException, InterruptedException {
     long index = 0;
     List<ElectionName> before = List.of();
@@ -120,7 +120,7 @@ final class ConsulListener {
     return pace.takeMillis(System.nanoTime(), followed.getAsInt());
   }
 
-  /** The index to wait with, after an answer that had one to a question that had one. */
+  /** Returns the index for the next blocking query, given the last request's and response's. */
   static long next(long asked, long answered) {
     return answered < asked ? 0 : Math.max(1, answered);
   }
@@ -133,19 +133,19 @@ final class ConsulListener {
     static final int BURST = 50;
     static final int A_SECOND = 20;
 
-    /** A query itself, and what it costs where nothing is read after it. */
+    /** The minimum cost of a query, in reads, even if no read follows it. */
     private static final int LEAST = 5;
 
     private static final long EACH_NANOS = TimeUnit.SECONDS.toNanos(1) / A_SECOND;
 
-    /** When all that was taken will have been earned. */
+    /** The time at which the rate limit's budget will be full again. */
     private long evenNanos;
 
     Pace(long nowNanos) {
       evenNanos = nowNanos;
     }
 
-    /** Takes a query with so many reads; returns how long to wait before it may begin. */
+    /** Charges for a query followed by {@code reads} reads, and returns the delay before it. */
     long takeMillis(long nowNanos, int reads) {
       long owedNanos = Math.max(evenNanos - nowNanos, 0) + Math.max(reads, LEAST) * EACH_NANOS;
       evenNanos = nowNanos + owedNanos;

@@ -16,7 +16,7 @@ import java.net.URI;
  * <p>Threads: thread-safe.
  */
 public final class ConsulProvider implements CoordinatorProvider {
-  /** Where Consul's own tools look for a token, too. */
+  /** The environment variable from which Consul's own tools also read the token. */
   static final String TOKEN = "CONSUL_HTTP_TOKEN";
 
   static final String TOKEN_FILE = "CONSUL_HTTP_TOKEN_FILE";

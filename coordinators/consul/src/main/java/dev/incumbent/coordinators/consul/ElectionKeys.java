@@ -31,7 +31,7 @@ final class ElectionKeys {
     this.folder = folder;
   }
 
-  /** The beginning of the keys of all elections whose names begin so. */
+  /** Returns the key prefix of the elections whose names start with {@code prefix}. */
   String beginning(String prefix) {
     StringBuilder key = new StringBuilder(folder);
     for (byte one : prefix.getBytes(StandardCharsets.UTF_8)) {
@@ -48,12 +48,12 @@ final class ElectionKeys {
     return beginning(election.value());
   }
 
-  /** The beginning of all keys. */
+  /** Returns the common prefix of all keys. */
   String folder() {
     return folder;
   }
 
-  /** Asks Consul's leader for the elections whose names begin so, in no order. */
+  /** Lists the elections with this name prefix, unordered, using a consistent read. */
   List<ElectionName> list(ConsulAgent agent, String prefix, CallDeadline limit) {
     Reply reply = agent.read(beginning(prefix), ConsulAgent.CONSISTENT + "&keys", limit);
     try {
@@ -64,9 +64,9 @@ final class ElectionKeys {
   }
 
   /**
-   * The elections whose keys were answered, in no order.
+   * Returns the elections in a key listing, unordered.
    *
-   * @throws IllegalArgumentException if the answer is no list of keys
+   * @throws IllegalArgumentException if the response is not a list of keys
    */
   List<ElectionName> elections(Reply reply) {
     List<ElectionName> names = new ArrayList<>();

@@ -31,13 +31,13 @@ final class KeptConnections {
     this.http = http;
   }
 
-  /** A request begins, and may need one more. */
+  /** Records the start of a request, which may open another connection. */
   synchronized void begin() {
     used++;
     most = Math.max(most, used);
   }
 
-  /** A request has ended; its connection may be kept. */
+  /** Records the end of a request, whose connection may stay open. */
   synchronized void end() {
     used--;
   }
@@ -69,7 +69,7 @@ final class KeptConnections {
     asked.forEach(it -> it.cancel(true));
   }
 
-  /** A body of which nothing is ever sent; it is asked for once the request has a connection. */
+  /** A body that never sends data. The client subscribes once the request has a connection. */
   private record Endless(CountDownLatch taken) implements BodyPublisher {
     @Override
     public long contentLength() {

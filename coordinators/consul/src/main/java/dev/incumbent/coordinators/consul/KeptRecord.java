@@ -17,13 +17,13 @@ import java.util.Base64;
  * @param modifyIndex Consul's revision of the key
  */
 record KeptRecord(String cluster, String write, StoredRecord stored, long modifyIndex) {
-  /** What Consul takes as a value. */
+  /** Consul's size limit for a value. */
   private static final int MAX_VALUE_BYTES = 512 * 1_024;
 
-  /** For all fields but the body: the longest names, escaped. */
+  /** Space reserved for all fields except the body, assuming the longest names, escaped. */
   private static final int FRAME_BYTES = 4 * 1_024;
 
-  /** Base64 makes four bytes of three. */
+  /** Base64 encodes three bytes as four. */
   static final int MAX_BODY_BYTES = (MAX_VALUE_BYTES - FRAME_BYTES) / 4 * 3;
 
   static String valueOf(String cluster, String write, StoredRecord stored) {
@@ -31,7 +31,7 @@ record KeptRecord(String cluster, String write, StoredRecord stored, long modify
     value.addProperty("cluster", cluster);
     value.addProperty("token", stored.token());
     value.addProperty("holder", stored.holder());
-    // As text: many readers of JSON round a number of that size.
+    // A string, because many JSON parsers round 64-bit numbers.
     value.addProperty("version", Long.toString(stored.version()));
     value.addProperty("write", write);
     value.addProperty("body", Base64.getEncoder().encodeToString(stored.body().toArray()));
@@ -39,9 +39,9 @@ record KeptRecord(String cluster, String write, StoredRecord stored, long modify
   }
 
   /**
-   * Reads Consul's answer about one key.
+   * Parses Consul's response for one key.
    *
-   * @throws IllegalArgumentException if its value is no record
+   * @throws IllegalArgumentException if the value is not an election record
    */
   static KeptRecord of(String answer) {
     try {

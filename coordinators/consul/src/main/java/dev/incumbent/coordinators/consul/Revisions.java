@@ -30,10 +30,10 @@ final class Revisions {
   private final Map<ElectionName, Revision> known = new LinkedHashMap<>();
 
   /**
-   * A record was read.
+   * Caches the revision of a record that was just read.
    *
-   * @param index 0 if there is none
-   * @param askedNanos when it was asked for
+   * @param index 0 if the record does not exist
+   * @param askedNanos when the read started
    */
   synchronized void read(ElectionName election, long version, long index, long askedNanos) {
     known.remove(election);
@@ -48,7 +48,7 @@ final class Revisions {
     return (int) known.values().stream().filter(it -> it.isFresh(nowNanos)).count();
   }
 
-  /** The index of that version, which is about to be replaced; empty if it must be read. */
+  /** Removes and returns the cached index of this version; empty if it must be read again. */
   synchronized OptionalLong take(ElectionName election, long version, long nowNanos) {
     return Optional.ofNullable(known.remove(election))
         .filter(it -> it.version() == version)

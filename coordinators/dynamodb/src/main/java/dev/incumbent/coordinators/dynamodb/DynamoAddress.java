@@ -88,7 +88,7 @@ record DynamoAddress(
     return "dynamodb://" + table + "/" + prefix;
   }
 
-  /** Returns the shell command that creates the table. No part needs quoting but the endpoint. */
+  /** Returns the shell command that creates the table. Only the endpoint needs quoting. */
   String createCommand() {
     return ("aws dynamodb create-table --table-name %s --region %s%s --billing-mode PAY_PER_REQUEST"
             + " --attribute-definitions AttributeName=pk,AttributeType=S"

@@ -55,7 +55,7 @@ final class DynamoLeaseStore implements LeaseStore {
   /** One name for all servers: a consistent read has every acknowledged write of its region. */
   private static final String SERVERS = "dynamodb";
 
-  /** Sorts after every continuation of a name, which has at most 255 bytes. */
+  /** Sorts after every possible suffix of a name, which has at most 255 bytes. */
   private static final String LAST = Character.toString(Character.MAX_CODE_POINT).repeat(64);
 
   /** Sorts after every election, also on a server that compares bounds as UTF-16. */
@@ -138,7 +138,7 @@ final class DynamoLeaseStore implements LeaseStore {
     return inKnownTable(() -> table.get(key)).map(it -> field(it, CLUSTER, AttributeValue::s));
   }
 
-  /** A table that has disappeared is not one that is yet to be created. */
+  /** Reports a table that existed before as deleted, rather than as not yet created. */
   private <T> T inKnownTable(Supplier<T> call) {
     try {
       return call.get();
@@ -245,7 +245,7 @@ final class DynamoLeaseStore implements LeaseStore {
         .toList();
   }
 
-  /** Compares as DynamoDB sorts. */
+  /** Compares in DynamoDB's sort order: by unsigned UTF-8 bytes. */
   private static boolean isBefore(String one, String other) {
     return Arrays.compareUnsigned(one.getBytes(UTF_8), other.getBytes(UTF_8)) < 0;
   }

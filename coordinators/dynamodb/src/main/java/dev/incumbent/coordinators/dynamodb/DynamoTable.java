@@ -53,7 +53,7 @@ final class DynamoTable implements AutoCloseable {
   private static final String INVALID = "ValidationException";
   private static final Duration THROTTLE_PAUSE = Duration.ofSeconds(1);
 
-  /** With these, DynamoDB rejects a request before it applies it. */
+  /** HTTP statuses with which DynamoDB rejects a request before applying it. */
   private static final Set<Integer> REJECTIONS = Set.of(400, 403, 413);
 
   private static final Set<String> LOGIN_ERRORS =
@@ -226,7 +226,7 @@ final class DynamoTable implements AutoCloseable {
           "the table does not exist. Check the region, or run: " + address.createCommand(), e);
     }
     if (LOGIN_ERRORS.contains(code)) {
-      // Without the server's text, which can repeat the session token.
+      // Omit the server's message, which can contain the session token.
       return denied("the login was rejected (" + code + "). Check the credentials and clock", e);
     }
     return switch (code) {
@@ -238,7 +238,7 @@ final class DynamoTable implements AutoCloseable {
     };
   }
 
-  /** Returns whether the table is missing or has other keys. */
+  /** Returns whether the table is missing or has a different key schema. */
   static boolean isAboutTable(StoreDeniedException denial) {
     return denial.getCause() instanceof AwsServiceException e
         && (e instanceof ResourceNotFoundException

@@ -27,7 +27,7 @@ final class CallLimits implements ClientInterceptor {
     this.call = call;
   }
 
-  /** The call failed before there was a connection for it. */
+  /** Marks a call that failed before it had a connection. */
   static final class NeverSent extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -36,7 +36,7 @@ final class CallLimits implements ClientInterceptor {
     }
   }
 
-  /** Knows whether the call was handed to a connection. */
+  /** Tracks whether the call was handed to a connection. */
   private static final class Sending extends ClientStreamTracer.Factory {
     private final AtomicBoolean begun = new AtomicBoolean();
 

@@ -34,7 +34,7 @@ final class ChangeWatch {
   private final EtcdLayout layout;
   private final Consumer<ElectionName> changed;
 
-  /** The revision up to which everything was told. */
+  /** The revision up to which all changes have been reported. */
   private volatile long heard;
 
   private volatile boolean closed;
@@ -45,12 +45,12 @@ final class ChangeWatch {
     this.changed = changed;
   }
 
-  /** Begins soon: the process' first connection takes a while. */
+  /** Starts asynchronously, because the first connection in a process is slow. */
   void start() {
     connection.later(this::begin, Duration.ZERO);
   }
 
-  /** Tells what was changed since it was heard last, and listens from then on. */
+  /** Reports the changes since the last known revision, then watches from there. */
   private void begin() {
     if (closed) {
       return;
@@ -75,7 +75,7 @@ final class ChangeWatch {
   private void listen(TxnResponse listed) {
     long now = listed.getHeader().getRevision();
     if (now < heard) {
-      // Another history: all of it is news.
+      // The revision decreased, so this is another history: report all elections.
       heard = 0;
       begin();
       return;
@@ -99,12 +99,12 @@ final class ChangeWatch {
         delay);
   }
 
-  /** Ends with the connection. */
+  /** Prevents restarts. The current watch ends when the connection is closed. */
   void close() {
     closed = true;
   }
 
-  /** One watch, from its beginning to its end. */
+  /** The listener for a single watch. */
   private final class Hearing implements Watch.Listener {
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile Optional<Watcher> watcher = Optional.empty();

@@ -30,7 +30,7 @@ record EtcdAddress(
     String label) {
   static final String SCHEME = "etcd";
 
-  /** Where the elections are if the URI does not say it. */
+  /** The key prefix if the URI has no path. */
   static final String DEFAULT_PREFIX = "/incumbent";
 
   static final String FORM =
@@ -42,12 +42,12 @@ record EtcdAddress(
   private static final Pattern ENDPOINT =
       Pattern.compile("(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9._-]+)(?::([0-9]{1,5}))?");
 
-  /** No colon: keys have one behind the prefix, so that no prefix reaches into another's keys. */
+  /** Excludes colons: keys contain one after the prefix, so two prefixes never share keys. */
   private static final Pattern PREFIX = Pattern.compile("(/[A-Za-z0-9._-]+)+");
 
-  /** Who asks. */
+  /** The credentials of an etcd user. */
   record Login(String user, Supplier<Optional<String>> password) {
-    /** The name only. */
+    /** Returns only the user name. */
     @Override
     public String toString() {
       return user;
@@ -55,15 +55,15 @@ record EtcdAddress(
   }
 
   /**
-   * Looks at it, and at the files that it names; contacts no server.
+   * Parses the URI and reads the files that it names, without contacting a server.
    *
-   * @param environment has the password of the URI's user, if the URI has none
-   * @throws IllegalArgumentException naming what is wrong, and what is allowed
+   * @param environment supplies the user's password if the URI has none
+   * @throws IllegalArgumentException with the cause and the expected form
    */
   static EtcdAddress of(URI uri, Map<String, String> environment) {
     String authority = uri.getRawAuthority();
     if (authority == null) {
-      // What follows may be anything.
+      // Omit the rest of the URI, which may contain secrets.
       throw refused(SCHEME + ":…", "the host is missing");
     }
     int at = authority.lastIndexOf('@');
@@ -107,7 +107,7 @@ record EtcdAddress(
     return List.copyOf(endpoints);
   }
 
-  /** A slash more at its end is no other place: replicas that differ in it meet. */
+  /** Ignores a trailing slash, so that URIs with and without one share their elections. */
   private static String prefix(String path, String label) {
     String prefix = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     if (prefix.isEmpty()) {
@@ -163,7 +163,7 @@ record EtcdAddress(
         "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
   }
 
-  /** The label only: the rest may be secret. */
+  /** Returns only the label, because the other fields may contain secrets. */
   @Override
   public String toString() {
     return label;

@@ -41,12 +41,10 @@ final class EtcdConnection implements AutoCloseable {
   /** The minimum lifetime of a client, because many calls can fail at the same time. */
   private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A member that has answered nothing for so long is silent; it may only be busy before. */
+  /** After this long without a response, a member counts as unresponsive rather than busy. */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /**
-   * The library's own: it tells at INFO how it was built. Kept, or its level would be forgotten.
-   */
+  /** gRPC logs its configuration at INFO. A strong reference keeps the level that is set here. */
   private static final Logger LIBRARY_LOG = Logger.getLogger("io.grpc");
 
   static {
@@ -58,7 +56,7 @@ final class EtcdConnection implements AutoCloseable {
   private static final int TOKEN_RETRIES = 2;
   private static final int TOKEN_RETRY_MILLIS = 10;
 
-  /** A client, its login, since when it is used, and when it was answered last. */
+  /** A client with its login, its creation time and the time of its last response. */
   private record Link(
       Client client, Optional<EtcdLogin> login, long madeNanos, AtomicLong answeredNanos) {
     Link(Client client, Optional<EtcdLogin> login) {
@@ -71,7 +69,7 @@ final class EtcdConnection implements AutoCloseable {
         return now - madeNanos >= LEAST_NANOS;
       }
       if (login.filter(EtcdLogin::isPending).isPresent()) {
-        // The login's own deadline decides; silence counts from its end.
+        // The login has its own deadline; measure the silence from when it ends.
         answeredNanos.set(now);
       }
       return now - answeredNanos.get() >= SILENCE_NANOS;
@@ -86,9 +84,9 @@ final class EtcdConnection implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Contacts nothing yet.
+   * Does not contact a server.
    *
-   * @param call how long a call may take
+   * @param call the timeout of each call
    */
   EtcdConnection(EtcdAddress address, Duration call) {
     this.address = address;
@@ -96,12 +94,12 @@ final class EtcdConnection implements AutoCloseable {
     this.timer = Daemon.timer(work -> Daemon.thread("incumbent-etcd-" + address, work));
   }
 
-  /** Does it after that time, even if this was closed meanwhile. */
+  /** Runs {@code work} after the delay, even if the connection is closed in the meantime. */
   void later(Runnable work, Duration delay) {
     ScheduledFuture<?> unused = timer.schedule(work, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Begins a transaction. What it fails with is etcd's status, or that of the connection. */
+  /** Sends a transaction. The future fails with etcd's status or a connection error. */
   CompletableFuture<TxnResponse> commit(UnaryOperator<Txn> work) {
     Link used;
     CompletableFuture<TxnResponse> answer;
@@ -121,7 +119,7 @@ final class EtcdConnection implements AutoCloseable {
         });
   }
 
-  /** The client that is used now. */
+  /** Returns the current client. */
   Client client() {
     return link().client();
   }
@@ -137,7 +135,7 @@ final class EtcdConnection implements AutoCloseable {
     return link.get();
   }
 
-  /** What is under way on it may still be answered. */
+  /** Discards the client, and closes it later so that calls in flight can still complete. */
   private synchronized void leave(Link failed) {
     if (link.equals(Optional.of(failed))) {
       link = Optional.empty();
@@ -151,12 +149,12 @@ final class EtcdConnection implements AutoCloseable {
             .target(MemberResolver.target(address.endpoints(), begin++))
             .loadBalancerPolicy("pick_first")
             .waitForReady(false)
-            // A call is begun by its caller: nothing of that blocks.
+            // Start calls on the caller's thread; starting one never blocks.
             .executorService(MoreExecutors.newDirectExecutorService())
             .connectTimeout(call)
             .retryMaxAttempts(TOKEN_RETRIES)
             .retryDelay(TOKEN_RETRY_MILLIS);
-    // gRPC runs the last one first: a login bypasses the call's limits.
+    // gRPC runs the last interceptor first, so a login bypasses the call's limits.
     login.ifPresent(builder::interceptor);
     builder.interceptor(new CallLimits(call));
     address.tls().map(EtcdConnection::forHttp2).ifPresent(builder::sslContext);
@@ -190,7 +188,7 @@ final class EtcdConnection implements AutoCloseable {
       last = link;
       link = Optional.empty();
     }
-    // What it still has to do it does: clients that were left are closed.
+    // Tasks that are already scheduled still run, and close the discarded clients.
     timer.shutdown();
     last.ifPresent(it -> it.client().close());
   }

@@ -16,21 +16,21 @@ import java.util.concurrent.TimeoutException;
 
 /** Classifies a call's error as not applied or unknown, and builds its message. */
 final class EtcdErrors {
-  /** How etcd begins what it says itself. */
+  /** The prefix of error messages that come from the etcd server. */
   private static final String OWN = "etcdserver: ";
 
   private static final String FULL = "database space exceeded";
 
-  /** etcd tells its errors of one code apart only by their text; so does its own client. */
+  /** etcd errors with the same code differ only in their text, which etcd's client matches too. */
   private static final String LEARNER = "rpc not supported for learner";
 
-  /** How gRPC says that {@link MemberResolver} found nothing. */
+  /** gRPC's message when {@link MemberResolver} found no address. */
   private static final String NO_ADDRESS = "no usable address";
 
   private static final String OVERLOADED = "too many requests";
   private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(500);
 
-  /** With these etcd refuses before it does anything. */
+  /** Status codes with which etcd rejects a request before executing it. */
   private static final Set<Status.Code> REFUSALS =
       Set.of(
           Status.Code.INVALID_ARGUMENT,
@@ -56,7 +56,7 @@ final class EtcdErrors {
     this.keys = keys;
   }
 
-  /** Whether the member works, and does not want this. */
+  /** Whether the member is reachable and rejected the request. */
   static boolean isRefused(Throwable failure) {
     Status status = Status.fromThrowable(failure);
     return REFUSALS.contains(status.getCode())
@@ -65,14 +65,12 @@ final class EtcdErrors {
             .isPresent();
   }
 
-  /**
-   * Whether another member would refuse it too. From etcd 3.6 on, a learner's code is a refusal.
-   */
+  /** Whether every member would reject it. Since etcd 3.6, a learner also uses a rejection code. */
   static boolean isRefusedByAll(Throwable failure) {
     return isRefused(failure) && !says(failure, LEARNER);
   }
 
-  /** Whether it stays refused until an operator acts: a login, a permission, the quota. */
+  /** Whether the rejection lasts until an operator fixes the login, a permission or the quota. */
   static boolean isDenied(Throwable failure) {
     return isRefusedByAll(failure)
         && !says(failure, OVERLOADED)
@@ -83,7 +81,7 @@ final class EtcdErrors {
     return String.valueOf(Status.fromThrowable(failure).getDescription()).contains(text);
   }
 
-  /** Whether it has no space left. That may also be said of a write that was done. */
+  /** Whether the space quota is exceeded. etcd may also report this for an applied write. */
   static boolean isFull(Throwable failure) {
     return isRefused(failure) && says(failure, FULL);
   }
@@ -136,7 +134,7 @@ final class EtcdErrors {
     return new OutcomeUnknownException(Failure.of(FailureCode.OUTCOME_UNKNOWN, message), failure);
   }
 
-  /** The innermost reason, in one line. */
+  /** Describes the root cause in one line. */
   private String explain(Throwable failure) {
     if (isLate(failure)) {
       return address + ": the request timed out";

@@ -18,13 +18,13 @@ import io.etcd.jetcd.Response.Header;
  */
 final class EtcdHistory {
   /**
-   * What was known when a call began.
+   * What was known when a call started.
    *
    * @param number counts the histories that this process has seen
    * @param written the revision of the last write to any election that this process knows of
    */
   record Mark(int number, long cluster, long term, long revision, long written) {
-    /** Names the history: see {@link dev.incumbent.store.Sighting#server}. */
+    /** Identifies the history: see {@link dev.incumbent.store.Sighting#server}. */
     String name() {
       return number + "/" + Long.toHexString(cluster);
     }
@@ -44,15 +44,14 @@ final class EtcdHistory {
   }
 
   /**
-   * A call was answered.
+   * Records a response, and returns the history that it belongs to.
    *
-   * @param begun as it was when the call began
-   * @param written the revision of the last write that the answer tells of; 0 if it tells of none
-   * @return the history that answered
+   * @param begun the mark when the call started
+   * @param written the revision of the last write according to the response; 0 if it shows none
    */
   synchronized Mark answered(Mark begun, Header header, long written) {
     if (begun.number() != newest.number()) {
-      // Whichever of the two it was: the next answer shows it.
+      // The history changed during the call. The next response shows which one is current.
       return begun;
     }
     boolean same = begun.precedes(header, written);

@@ -44,13 +44,13 @@ final class EtcdLayout {
     return bytes(elections + election);
   }
 
-  /** The first key after that name, of those that begin with that prefix. */
+  /** Returns the start of the key range for names with {@code prefix} after {@code after}. */
   ByteSequence first(String prefix, String after) {
     boolean begins = after.isEmpty() || compare(after, prefix) < 0;
     return bytes(elections + (begins ? prefix : after + "\0"));
   }
 
-  /** What lies behind all names that begin with that prefix: no byte of UTF-8 is 0xff. */
+  /** Returns the end of the key range for names with this prefix. UTF-8 never contains 0xff. */
   ByteSequence end(String prefix) {
     return bytes(elections + prefix).concat(ByteSequence.from(new byte[] {(byte) 0xff}));
   }
@@ -60,7 +60,7 @@ final class EtcdLayout {
         one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** What a key has behind the prefix of all elections. */
+  /** Returns the key without the common prefix of all elections. */
   String text(ByteSequence key) {
     return utf8(key).substring(elections.length());
   }
@@ -86,7 +86,7 @@ final class EtcdLayout {
     return utf8(clusterValue).split(" ", 2)[0];
   }
 
-  /** The election that was written last; empty if none was yet. */
+  /** The most recently written election; empty if there has been no write. */
   static Optional<ElectionName> written(ByteSequence clusterValue) {
     String[] parts = utf8(clusterValue).split(" ", 2);
     return parts.length < 2 ? Optional.empty() : name(parts[1]);
@@ -99,9 +99,9 @@ final class EtcdLayout {
   }
 
   /**
-   * Reads a record's value.
+   * Parses a record's value.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if it is not an election record
    */
   static StoredRecord record(ByteSequence value) {
     byte[] all = value.getBytes();
@@ -118,7 +118,7 @@ final class EtcdLayout {
         Long.parseLong(line[0]), Long.parseLong(line[1]), line[2], Bytes.copyOf(body));
   }
 
-  /** That the key's value begins with that word. */
+  /** Returns the conditions under which the key's value starts with {@code word}. */
   static Cmp[] begins(ByteSequence key, String word) {
     return new Cmp[] {
       new Cmp(key, Cmp.Op.GREATER, CmpTarget.value(bytes(word))),
@@ -126,7 +126,7 @@ final class EtcdLayout {
     };
   }
 
-  /** That there is no such key. */
+  /** Returns the condition under which the key does not exist. */
   static Cmp absent(ByteSequence key) {
     return new Cmp(key, Cmp.Op.EQUAL, CmpTarget.createRevision(0));
   }

@@ -74,22 +74,22 @@ final class EtcdLeaseStore implements LeaseStore {
   private volatile boolean createsId = true;
 
   /**
-   * Contacts nothing yet.
+   * Does not contact a server.
    *
-   * @param call after which a call is given up
+   * @param call the time after which a call is abandoned
    */
   EtcdLeaseStore(EtcdAddress address, Duration call, StoreCapabilities capabilities) {
     this.capabilities = capabilities;
     this.call = call;
     this.layout = new EtcdLayout(address.prefix());
     this.errors = new EtcdErrors(address);
-    // Shorter than the call, so that its answer is heard.
+    // Shorter than the call timeout, so that the request's own error arrives first.
     this.connection = new EtcdConnection(address, call.multipliedBy(9).dividedBy(10));
   }
 
-  /** An answer, and the history that it is of. */
+  /** A response, and the history that it belongs to. */
   private record DatedAnswer(TxnResponse response, EtcdHistory.Mark from) {
-    /** What the transaction read, in its order. */
+    /** Returns the result of the transaction's read at this position. */
     List<KeyValue> read(int at) {
       return response.getGetResponses().get(at).getKvs();
     }
@@ -130,7 +130,7 @@ final class EtcdLeaseStore implements LeaseStore {
             });
   }
 
-  /** Creates the id unless there is one; puts it back if it was deleted. */
+  /** Creates the id if there is none, or restores it if it was deleted. */
   private CompletableFuture<String> makeId() {
     if (!createsId) {
       return CompletableFuture.failedFuture(StoredClusterId.missing());
@@ -159,7 +159,7 @@ final class EtcdLeaseStore implements LeaseStore {
     }
   }
 
-  /** Its records are those that this store began with, or it is not used. */
+  /** Fails if the cluster id differs from the first one that this store saw. */
   private synchronized void requireSame(String found) {
     String known = cluster.orElse(found);
     cluster = Optional.of(known);
@@ -252,8 +252,8 @@ final class EtcdLeaseStore implements LeaseStore {
   }
 
   /**
-   * etcd has no space left, and says so of a write, too, that has just taken the last: the record
-   * tells whether this was it.
+   * Reads the record to find out whether a write was applied. etcd also reports "database space
+   * exceeded" for an applied write that used up the quota.
    */
   private CompletableFuture<Boolean> wasSet(
       ElectionName election, long ifVersion, StoredRecord next, Throwable full) {
@@ -362,7 +362,7 @@ final class EtcdLeaseStore implements LeaseStore {
     return "election '" + election + "'";
   }
 
-  /** Begins a transaction, and looks which history answers it. */
+  /** Sends a transaction, and determines which history its response belongs to. */
   private CompletableFuture<DatedAnswer> commit(UnaryOperator<Txn> work) {
     EtcdHistory.Mark begun = history.mark();
     return connection
@@ -373,7 +373,7 @@ final class EtcdLeaseStore implements LeaseStore {
                     response, history.answered(begun, response.getHeader(), written(response))));
   }
 
-  /** The revision of the last write to any election, if the answer tells it. */
+  /** The revision of the last write to any election, or 0 if the response does not show it. */
   private long written(TxnResponse response) {
     if (!response.getPutResponses().isEmpty()) {
       return response.getHeader().getRevision();
@@ -386,7 +386,7 @@ final class EtcdLeaseStore implements LeaseStore {
         .orElse(0);
   }
 
-  /** How a failure of etcd's is told. */
+  /** Converts an etcd failure into an exception for the caller. */
   private interface Wording {
     IncumbentException of(String what, Throwable failure);
   }

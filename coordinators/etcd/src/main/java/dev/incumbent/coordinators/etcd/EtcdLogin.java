@@ -44,7 +44,7 @@ final class EtcdLogin implements ClientInterceptor {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** How long a rejected login answers for the calls that follow it. */
+  /** How long a rejected login is cached, failing further calls without a new attempt. */
   private static final Duration REJECTION_KEPT = Duration.ofSeconds(2);
 
   private final EtcdAddress.Login user;
@@ -56,7 +56,7 @@ final class EtcdLogin implements ClientInterceptor {
     this.user = user;
   }
 
-  /** Whether calls are waiting for a login, so that their lateness says nothing of the member. */
+  /** Whether calls are waiting for a login, so that a timeout does not indicate a member fault. */
   synchronized boolean isPending() {
     return !timedOut && current.filter(it -> !it.isDone()).isPresent();
   }
@@ -124,7 +124,7 @@ final class EtcdLogin implements ClientInterceptor {
             new SimpleForwardingClientCallListener<>(listener) {
               @Override
               public void onClose(Status status, Metadata trailers) {
-                // jetcd then repeats the call, which etcd has not executed.
+                // jetcd then retries the call, which etcd has not executed.
                 if (Errors.isAlwaysSafeToRetry(status)) {
                   expire(credentials.used);
                 }
@@ -136,7 +136,7 @@ final class EtcdLogin implements ClientInterceptor {
     };
   }
 
-  /** Of one call. gRPC asks for them once the call has a connection. */
+  /** The credentials of one call. gRPC requests them once the call has a connection. */
   private final class Credentials extends CallCredentials {
     private final Channel channel;
     private volatile Optional<CompletableFuture<String>> used = Optional.empty();

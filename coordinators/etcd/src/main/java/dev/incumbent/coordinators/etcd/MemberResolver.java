@@ -68,7 +68,7 @@ final class MemberResolver extends NameResolver {
             .build();
     try {
       return Arrays.stream(InetAddress.getAllByName(member.getHost()))
-          // A name server that rotates its answers must not undo the rotation by turn.
+          // Sort, so that round-robin DNS cannot cancel out the rotation by turn.
           .sorted(Comparator.comparing(InetAddress::getHostAddress))
           .map(it -> new EquivalentAddressGroup(new InetSocketAddress(it, member.getPort()), named))
           .toList();
@@ -140,7 +140,7 @@ final class MemberResolver extends NameResolver {
       return true;
     }
 
-    /** The lowest, so that the application's other channels keep their default scheme. */
+    /** The lowest priority, so that the application's other channels keep their default scheme. */
     @Override
     protected int priority() {
       return 0;

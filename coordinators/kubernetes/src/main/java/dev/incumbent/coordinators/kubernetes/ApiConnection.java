@@ -42,10 +42,10 @@ final class ApiConnection {
   private static final long TOKEN_SECONDS = 60;
   private static final int MAX_CAUSES = 16;
 
-  /** Between two looks at credentials that are refused. */
+  /** The minimum interval between reloads of rejected credentials. */
   private static final long REFUSED_SECONDS = 5;
 
-  /** For all clients: it takes long to learn the library's classes, and knows no others. */
+  /** Shared by all clients: it is slow to initialize, and only handles the library's classes. */
   private static final KubernetesSerialization JSON = serialization();
 
   private final Duration callTimeout;
@@ -55,10 +55,10 @@ final class ApiConnection {
       Daemon.timer(work -> Daemon.thread("incumbent-kubernetes-credentials", work));
   private volatile KubernetesClient client;
 
-  /** The header of the last 429 or 503; the library's exceptions carry no headers. */
+  /** The {@code Retry-After} header of the last 429 or 503; fabric8's exceptions omit headers. */
   private volatile String retryAfter = "";
 
-  /** Only used by the timer's thread, once there is one. */
+  /** After construction, only used by the timer's thread. */
   private Config config;
 
   /**
@@ -84,12 +84,12 @@ final class ApiConnection {
     int silence = Math.toIntExact(callTimeout.toMillis() * 3 / 4);
     with.setRequestTimeout(silence);
     with.setConnectionTimeout(silence);
-    // A write that is sent again would find its own first attempt, and call that another's.
+    // A retried write would conflict with its own first attempt, and appear to have lost.
     with.setRequestRetryBackoffLimit(0);
     with.setWatchReconnectLimit(0);
-    // One connection for all calls would hold them all up when it falls silent.
+    // With HTTP/2, one stalled connection would block all calls.
     with.setHttp2Disable(true);
-    // Those of an identity provider are asked for over the network, by the library alone.
+    // Leave an auth provider's tokens to the library, which fetches them over the network.
     if (with.getOauthToken() == null && with.getAuthProvider() == null) {
       token.set(with.getAutoOAuthToken());
       with.setOauthTokenProvider(token::get);
@@ -113,7 +113,7 @@ final class ApiConnection {
     }
   }
 
-  /** How long the server has asked to wait by that failure; empty if it has not. */
+  /** Returns the delay that the server requested with this failure, if any. */
   Optional<Duration> retryAfter(KubernetesClientException failure) {
     String header = retryAfter;
     boolean asked =
@@ -122,12 +122,12 @@ final class ApiConnection {
     return asked ? Optional.of(RetryAfter.parse(header, Instant.now())) : Optional.empty();
   }
 
-  /** The one with the newest credentials: not to be kept. */
+  /** Returns the client with the latest credentials. Do not cache it. */
   KubernetesClient client() {
     return client;
   }
 
-  /** A call failed: if that is for the credentials, they are read again. */
+  /** Reloads the credentials if they may have caused this failure. */
   void failed(KubernetesClientException why) {
     // A replaced CA or an expired certificate fails the handshake instead.
     boolean denied =
@@ -142,7 +142,7 @@ final class ApiConnection {
   }
 
   /**
-   * @param refused whether a token alone will not do
+   * @param refused whether to replace the whole client rather than only the token
    */
   private void renew(boolean refused) {
     try {
@@ -156,7 +156,7 @@ final class ApiConnection {
         Optional.ofNullable(newest.getAutoOAuthToken()).ifPresent(token::set);
       }
     } catch (RuntimeException e) {
-      // They may be being written just now; that the old ones do not serve is told by the calls.
+      // The files may be in mid-update. If the old credentials fail, the calls report that.
       LOG.log(Level.DEBUG, "could not reload the credentials", e);
     }
   }

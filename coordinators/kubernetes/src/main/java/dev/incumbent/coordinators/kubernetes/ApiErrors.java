@@ -23,10 +23,10 @@ final class ApiErrors {
   static final int FORBIDDEN = HttpURLConnection.HTTP_FORBIDDEN;
   static final int TOO_MANY_REQUESTS = 429;
 
-  /** A patch whose tests fail, and an object that breaks a rule. */
+  /** The status for a failed JSON patch test, or for an object that fails validation. */
   private static final int INVALID = 422;
 
-  /** Between two words of a type's name. */
+  /** Matches the boundary between two words of a class name. */
   private static final Pattern WORD =
       Pattern.compile("(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])");
 
@@ -48,7 +48,7 @@ final class ApiErrors {
         Failure.of(FailureCode.UNAVAILABLE, effect + ": " + explain(failure)), failure);
   }
 
-  /** A login, a Role, an admission rule or a missing namespace: only an operator can change it. */
+  /** Whether an operator must fix the login, a Role, an admission rule or a missing namespace. */
   private static boolean isDenial(KubernetesClientException e) {
     int code = e.getCode();
     return code == HttpURLConnection.HTTP_UNAUTHORIZED
@@ -70,25 +70,25 @@ final class ApiErrors {
     };
   }
 
-  /** Whether the API server itself says so: a proxy's 404 has no such status. */
+  /** Whether the API server itself returned the 404. A proxy's 404 has no such Status object. */
   static boolean isNotFound(KubernetesClientException e) {
     return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
         && e.getStatus() != null
         && "NotFound".equals(e.getStatus().getReason());
   }
 
-  /** Whether an answer with this status may ask to wait. */
+  /** Whether a response with this status may carry {@code Retry-After}. */
   static boolean isOverload(int code) {
     return code == TOO_MANY_REQUESTS || code == HttpURLConnection.HTTP_UNAVAILABLE;
   }
 
-  /** Whether a write may have been refused because what it was to replace is not there. */
+  /** Whether a write may have been rejected because the Lease changed since it was read. */
   static boolean mayBeConflict(KubernetesClientException e) {
     int code = e.getCode();
     return code == CONFLICT || code == INVALID || code == HttpURLConnection.HTTP_NOT_FOUND;
   }
 
-  /** A write failed. */
+  /** Classifies a failed write as not applied or unknown. */
   static IncumbentException unwritten(String what, KubernetesClientException e) {
     if (isRefusal(e.getCode()) || isUnsent(e)) {
       return notApplied(what + " was not changed", e);
@@ -101,7 +101,7 @@ final class ApiErrors {
     return new OutcomeUnknownException(Failure.of(FailureCode.OUTCOME_UNKNOWN, message), e);
   }
 
-  /** What the server refuses it has not done; a time-out may come from a proxy on the way. */
+  /** A 4xx means that the request was not applied, except a 408, which may come from a proxy. */
   private static boolean isRefusal(int code) {
     return code >= HttpURLConnection.HTTP_BAD_REQUEST
         && code < HttpURLConnection.HTTP_INTERNAL_ERROR
@@ -120,7 +120,7 @@ final class ApiErrors {
     return false;
   }
 
-  /** What people may read of it: neither requests nor credentials. */
+  /** Describes the failure for a user-facing message, without requests or credentials. */
   static String explain(Throwable failure) {
     if (failure instanceof KubernetesClientException e) {
       Optional<String> told = Optional.ofNullable(e.getStatus()).map(Status::getMessage);
@@ -136,7 +136,7 @@ final class ApiErrors {
     return words(root) + (message.isEmpty() ? "" : ": " + message.lines().findFirst().orElse(""));
   }
 
-  /** An {@code UnknownHostException} is an unknown host: its message alone would be the name. */
+  /** Converts the class name to words, such as "unknown host": the message may be only a name. */
   private static String words(Throwable failure) {
     return WORD.matcher(failure.getClass().getSimpleName().replaceFirst("Exception$", ""))
         .replaceAll(" ")

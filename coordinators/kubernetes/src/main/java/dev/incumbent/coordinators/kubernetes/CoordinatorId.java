@@ -35,7 +35,7 @@ final class CoordinatorId {
   private volatile Optional<String> known = Optional.empty();
   private volatile boolean createsId = true;
 
-  /** What the Lease had when it was read last. */
+  /** The id that the Lease contained at the last read. */
   private volatile Optional<String> kept = Optional.empty();
 
   CoordinatorId(LeaseApi api, Executor background) {
@@ -76,7 +76,7 @@ final class CoordinatorId {
     return id.isPresent() ? id.get() : keep();
   }
 
-  /** Makes sure that it is kept, before anything is that it belongs to. */
+  /** Ensures that the id is stored. Must be called before a record with this id is created. */
   String keep() {
     for (int i = 0; i < ATTEMPTS; i++) {
       Optional<String> found = api.get(LeaseNames.COORDINATOR).flatMap(CoordinatorId::of);
@@ -116,7 +116,7 @@ final class CoordinatorId {
     }
   }
 
-  /** The records are those that this client began with, or they are not used. */
+  /** Fails if the id differs from the first one that this client saw. */
   synchronized String require(String found, String lease) {
     String id = known.orElse(found);
     if (!id.equals(found)) {

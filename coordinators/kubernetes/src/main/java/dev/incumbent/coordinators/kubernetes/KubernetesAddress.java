@@ -33,9 +33,9 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
   private static final String POD_NAME = "pod";
 
   /**
-   * Looks at it, and reads the kubeconfig; contacts no server.
+   * Parses the URI and reads the kubeconfig, without contacting a server.
    *
-   * @throws IllegalArgumentException naming what is wrong, and what is allowed
+   * @throws IllegalArgumentException with the cause and the expected form
    */
   static KubernetesAddress of(URI uri) {
     String label = CoordinatorUri.of(uri.toString()).toString();
@@ -62,7 +62,7 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
       throw refused(label, "kubeconfig " + file + " does not exist");
     }
     Config config = requireCluster(label, read(label, file, context));
-    // The library takes the current one for one that is not there.
+    // The library falls back to the current context if the requested one does not exist.
     boolean isThere =
         context == null
             || (config.getCurrentContext() != null
@@ -79,12 +79,12 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
           ? Config.autoConfigure(context)
           : Config.fromKubeconfig(context, new File(file));
     } catch (RuntimeException e) {
-      // Parsers repeat what they cannot read, and that holds credentials: without the cause.
+      // Omit the cause: parser errors quote the input, which contains credentials.
       throw refused(label, "the kubeconfig cannot be read");
     }
   }
 
-  /** The library takes a name for the cluster that leads nowhere outside of one. */
+  /** Rejects the library's default server address, which resolves only inside a cluster. */
   static Config requireCluster(String label, Config config) {
     if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL)) {
       throw refused(
@@ -114,7 +114,7 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
         "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
   }
 
-  /** The namespace only: the rest may be secret. */
+  /** Returns only the namespace, because the other fields may contain secrets. */
   @Override
   public String toString() {
     return "kubernetes://" + namespace;

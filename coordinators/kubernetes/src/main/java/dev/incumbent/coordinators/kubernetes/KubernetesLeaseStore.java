@@ -48,12 +48,15 @@ import java.util.function.Consumer;
  * <p>Threads: thread-safe. A call blocks for at most its timeout.
  */
 final class KubernetesLeaseStore implements LeaseStore {
-  /** Kubernetes promises that of a hundred changes 99 take less than a second: a quarter of it. */
+  /**
+   * Kubernetes' latency SLO for writes is 1 s at the 99th percentile; a call may take a quarter of
+   * the lease.
+   */
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(
           true, Duration.ofSeconds(1), Duration.ofSeconds(2), LeaseFormat.LARGEST_BODY, false);
 
-  /** All of them: they read and write one etcd, which keeps every write that was answered. */
+  /** One name for all API servers: they share one etcd, which has every acknowledged write. */
   private static final String SERVERS = "kubernetes";
 
   private final String namespace;
@@ -78,7 +81,7 @@ final class KubernetesLeaseStore implements LeaseStore {
   }
 
   /**
-   * Contacts nothing yet.
+   * Does not contact a server.
    *
    * @throws IllegalArgumentException if the credentials cannot be used
    */
@@ -183,7 +186,7 @@ final class KubernetesLeaseStore implements LeaseStore {
                 .formatted(election, sight.lease().holder())));
   }
 
-  /** Who holds the election's Lease, if that is another elector. */
+  /** Returns the holder of the election's Lease, if it is another elector. */
   Optional<ForeignHolder> foreignHolder(ElectionName election) {
     return Optional.of(look(election).lease())
         .filter(LeaseView::isHeldByAnother)
@@ -229,7 +232,7 @@ final class KubernetesLeaseStore implements LeaseStore {
     return after.isPresent();
   }
 
-  /** Writes it in place of {@code before}; empty if that is not there any more. */
+  /** Replaces {@code before}. Returns empty if the Lease has changed in the meantime. */
   private Optional<LeaseView> send(
       ElectionName election, LeaseView before, LeaseFormat.Written written) {
     String name = LeaseNames.of(election);
@@ -244,7 +247,7 @@ final class KubernetesLeaseStore implements LeaseStore {
         throw api.unwritten("election '" + election + "'", e);
       }
       LeaseView now = lookAfter(e, election);
-      // Something on the way may have sent it twice.
+      // An intermediary may have sent the write twice.
       if (now.isBy(written)) {
         return Optional.of(now);
       }

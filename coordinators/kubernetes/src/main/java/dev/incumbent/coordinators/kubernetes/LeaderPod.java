@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * <p>Threads: thread-safe; a dedicated thread makes the calls.
  */
 final class LeaderPod {
-  /** The label's name is the Lease's. */
+  /** The prefix of the label's key, which is followed by the Lease's name. */
   static final String PREFIX = "leader.incumbent.dev/";
 
   private static final Logger LOG = System.getLogger(LeaderPod.class.getName());
@@ -57,7 +57,7 @@ final class LeaderPod {
     return pod;
   }
 
-  /** This process has just shown that it leads. */
+  /** Records that this process has just acquired or renewed the leadership. */
   void leads(ElectionName election, long token) {
     Long before;
     synchronized (led) {
@@ -68,7 +68,7 @@ final class LeaderPod {
     }
   }
 
-  /** The leadership with that token is the election's; 0 if there is none. */
+  /** Records the token of the election's current leader; 0 if there is none. */
   void sees(ElectionName election, long token) {
     boolean ended;
     synchronized (led) {
@@ -106,7 +106,7 @@ final class LeaderPod {
     }
   }
 
-  /** Has the pods labelled as it is now. */
+  /** Updates the pods' labels to match the current leadership. */
   private void put(ElectionName election) {
     String label = PREFIX + LeaseNames.labelOf(election);
     try {
@@ -139,7 +139,7 @@ final class LeaderPod {
         .patch(MERGE, "{\"metadata\":{\"labels\":{\"" + label + "\":" + value + "}}}");
   }
 
-  /** Takes the labels back that are there yet, unless that takes long. */
+  /** Removes the remaining labels, waiting at most one second. */
   void close() {
     List<ElectionName> left;
     synchronized (led) {

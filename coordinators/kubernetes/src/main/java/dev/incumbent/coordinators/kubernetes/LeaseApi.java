@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The calls of the API server, in one namespace: {@code get}, {@code list}, {@code watch}, {@code
+ * Calls to the API server, in one namespace: {@code get}, {@code list}, {@code watch}, {@code
  * create} and {@code patch} of Leases.
  */
 final class LeaseApi {
@@ -53,7 +53,7 @@ final class LeaseApi {
     return connection.client().leases().inNamespace(namespace);
   }
 
-  /** Those that have a record. */
+  /** Selects the Leases that contain an election record. */
   FilterWatchListDeletable<Lease, LeaseList, Resource<Lease>> labelled() {
     return leases().withLabel(LeaseFormat.LABEL, "true");
   }
@@ -70,7 +70,7 @@ final class LeaseApi {
     try {
       return Optional.of(leases().withName(name).require());
     } catch (ResourceNotFoundException e) {
-      // The library wraps every failure so; its get() would take a proxy's 404 for "not found".
+      // require() wraps every failure in this type; get() would treat a proxy's 404 as missing.
       if (!(e.getCause() instanceof KubernetesClientException failure)) {
         throw e;
       }
@@ -86,7 +86,7 @@ final class LeaseApi {
     return throttled(e).orElseGet(() -> ApiErrors.unreadable(what, e));
   }
 
-  /** What a failed {@link #create} or {@link #patch} means. */
+  /** Classifies a failure of {@link #create} or {@link #patch}. */
   IncumbentException unwritten(String what, KubernetesClientException e) {
     connection.failed(e);
     // After a 503 the write may have been applied; the read that follows is throttled instead.
@@ -109,7 +109,7 @@ final class LeaseApi {
     return leases().resource(lease).create();
   }
 
-  /** Takes all of its steps, or none. */
+  /** Applies a JSON patch atomically. */
   Lease patch(String name, List<Map<String, Object>> steps) {
     Lease named =
         new LeaseBuilder()
@@ -122,7 +122,7 @@ final class LeaseApi {
     return leases().resource(named).patch(TESTED, patch);
   }
 
-  /** Empty also if the Role does not allow listing, as one with {@code resourceNames} does not. */
+  /** Returns any record; empty if none exists or the Role denies list ({@code resourceNames}). */
   Optional<Lease> anyRecord() {
     try {
       return labelled().list(new ListOptionsBuilder().withLimit(1L).build()).getItems().stream()
@@ -136,8 +136,8 @@ final class LeaseApi {
   }
 
   /**
-   * A page of elections. Their Leases come in the order of their own names: those that are not
-   * called as their elections first, so that the others need not all be read.
+   * Returns a page of elections. Leases are listed by name, and those with generated names sort
+   * early, so the listing can stop once it has found enough Leases after them.
    */
   List<ElectionName> list(String prefix, String after, int limit) {
     TreeSet<ElectionName> found = new TreeSet<>();

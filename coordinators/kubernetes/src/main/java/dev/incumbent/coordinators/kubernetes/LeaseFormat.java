@@ -18,7 +18,7 @@ import java.util.UUID;
 final class LeaseFormat {
   private static final String PREFIX = "incumbent.dev/";
 
-  /** A label of every Lease that has a record. */
+  /** The label on every Lease that contains a record. */
   static final String LABEL = PREFIX + "election";
 
   static final String ELECTION = PREFIX + "election";
@@ -30,12 +30,12 @@ final class LeaseFormat {
   static final String SPEC = PREFIX + "spec";
   static final String OVERTAKEN = PREFIX + "overtaken";
 
-  /** Of each write another one: two clients may write the same record in the same microsecond. */
+  /** A unique id per write: two clients may write the same record in the same microsecond. */
   static final String WRITE = PREFIX + "write";
 
   /**
-   * All annotations of an object together have 256 KiB. In base64 this has 235 KiB: the rest is for
-   * the record's other annotations, at most 2 KiB, and for those of other tools.
+   * An object's annotations are limited to 256 KiB in total. This is 235 KiB in Base64, which
+   * leaves room for the record's other annotations (at most 2 KiB) and those of other tools.
    */
   static final int LARGEST_BODY = 176 << 10;
 
@@ -45,7 +45,7 @@ final class LeaseFormat {
     return Optional.ofNullable(lease.getMetadata().getAnnotations()).map(it -> it.get(name));
   }
 
-  /** The Lease that keeps whose tokens these are. */
+  /** Builds the Lease that stores the coordinator id. */
   static Lease coordinator(String id) {
     return new LeaseBuilder()
         .withNewMetadata()
@@ -55,7 +55,7 @@ final class LeaseFormat {
         .build();
   }
 
-  /** The record of a Lease that has one. */
+  /** Decodes the record. The Lease must contain one. */
   static StoredRecord stored(Lease lease, LeaseView view) {
     Map<String, String> record = lease.getMetadata().getAnnotations();
     byte[] body = Base64.getDecoder().decode(record.getOrDefault(BODY, ""));
@@ -64,9 +64,9 @@ final class LeaseFormat {
   }
 
   /**
-   * A record to be written, with the spec that goes with it.
+   * A record to be written, with its Lease spec.
    *
-   * @param leading who leads by it
+   * @param leading the leadership in that record
    */
   record Written(
       LeaseSpec spec, Map<String, String> annotations, Optional<LeaseSpecs.Leading> leading) {
@@ -102,9 +102,9 @@ final class LeaseFormat {
     }
 
     /**
-     * The JSON patch that writes it in place of {@code before}, and of nothing else. The uid tells
-     * a Lease that was deleted and made again. The record's version tells one that was restored
-     * from a backup, after which the API server counts its own versions from an older one.
+     * Returns a JSON patch that replaces exactly {@code before}. The uid test detects a Lease that
+     * was deleted and recreated. The record version test detects a restore from a backup, after
+     * which the API server reuses resource versions.
      */
     List<Map<String, Object>> replacing(LeaseView before) {
       List<Map<String, Object>> steps = new ArrayList<>();

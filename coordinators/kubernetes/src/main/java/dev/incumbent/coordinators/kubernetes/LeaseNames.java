@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
  * where the hash makes it unique.
  */
 final class LeaseNames {
-  /** Sorts before nearly all other names; none of those that are taken as they are begins so. */
+  /** The prefix of generated names. It sorts before nearly all others; no plain name has it. */
   private static final String RESERVED = "0-incumbent-";
 
-  /** The Lease that keeps the coordinator's id. It ends in no hash. */
+  /** The Lease that stores the coordinator id. Unlike generated names, it has no hash suffix. */
   static final String COORDINATOR = RESERVED + "coordinator";
 
   private static final Pattern VALID =
@@ -36,15 +36,12 @@ final class LeaseNames {
     return isPlain && !name.startsWith(RESERVED) ? name : RESERVED + shortened(name, READABLE);
   }
 
-  /**
-   * Whether the Leases up to that one, in the API server's order, include all that are called
-   * otherwise than their elections.
-   */
+  /** Whether this Lease sorts after all generated names in the API server's order. */
   static boolean isBeyondReserved(String lease) {
     return lease.compareTo(RESERVED) > 0 && !lease.startsWith(RESERVED);
   }
 
-  /** The name of the election's Lease, or what tells it from others, as the name of a label. */
+  /** Returns the Lease's name for use in a label key, shortened with a hash if it is too long. */
   static String labelOf(ElectionName election) {
     String lease = of(election);
     return lease.length() <= MAX_LABEL ? lease : shortened(lease, MAX_LABEL - HASH - 1);

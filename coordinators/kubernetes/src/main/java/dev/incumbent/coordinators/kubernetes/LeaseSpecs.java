@@ -19,14 +19,12 @@ import java.util.Optional;
  */
 final class LeaseSpecs {
   /**
-   * client-go compares records whose renewal time has whole seconds: it may see a renewal up to a
-   * second late.
+   * client-go compares renewal times in whole seconds, so it may notice a renewal up to a second
+   * late.
    */
   private static final int SECONDS_UNSEEN = 1;
 
-  /**
-   * The holder of a paused election that has no leader: other electors take a Lease without one.
-   */
+  /** The holder of a paused election without a leader. Other electors would take a free Lease. */
   static final String PAUSED = "incumbent.dev/paused";
 
   /** A paused election is not renewed, so its Lease must not expire: ten years. */
@@ -37,7 +35,7 @@ final class LeaseSpecs {
   /**
    * The leadership in a record.
    *
-   * @param renewed whether the record's last write was its holder's
+   * @param renewed whether the record's last write was made by its leader
    */
   record Leading(long token, long ttlMillis, boolean renewed) {}
 
@@ -85,7 +83,7 @@ final class LeaseSpecs {
   /**
    * The spec that replaces {@code before}.
    *
-   * @param leading by the next record, if no other elector has taken that leadership over
+   * @param leading the leadership in {@code next}, unless another elector has taken it over
    */
   static LeaseSpec next(LeaseView before, StoredRecord next, Optional<Leading> leading) {
     ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MICROS);
@@ -113,7 +111,7 @@ final class LeaseSpecs {
     return Math.toIntExact((ttlMillis + 999) / 1_000) + SECONDS_UNSEEN;
   }
 
-  /** Tells a spec from every other that an elector writes: each sets the time of its renewal. */
+  /** Returns a fingerprint of the spec. Every elector's write changes it, by setting renewTime. */
   static String mark(LeaseSpec spec) {
     String renewed =
         Optional.ofNullable(spec.getRenewTime()).map(it -> it.toInstant().toString()).orElse("");

@@ -8,15 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A Lease as the API server had it, but for the record's body.
+ * A snapshot of a Lease, without the record's body.
  *
- * @param uid another one for each Lease that was made; empty if there is none
- * @param version of the record; 0 if there is none
- * @param token the last one that the record had granted
- * @param overtaken the tokens up to this one are of leaderships that another elector took over
- * @param specWritten what {@link LeaseSpecs#mark} said of the spec that came with the record
- * @param write the id of the record's last write; empty if a version that gave it none wrote it
- * @param hasAnnotations any at all; the library takes none for an empty map, and so with labels
+ * @param uid changes when the Lease is recreated; empty if the Lease does not exist
+ * @param version the record's version; 0 if there is no record
+ * @param token the last token that the record granted
+ * @param overtaken leaderships up to this token were taken over by another elector
+ * @param specWritten the {@link LeaseSpecs#mark} of the spec that was written with the record
+ * @param write the id of the record's last write; empty if an older release wrote it without one
+ * @param hasAnnotations false for an empty map, which the library also returns for a missing one;
+ *     the same applies to labels
  */
 record LeaseView(
     String uid,
@@ -32,7 +33,7 @@ record LeaseView(
   static final LeaseView NONE =
       new LeaseView("", "", 0, 0, 0, "", "", false, false, new LeaseSpec());
 
-  /** What client-go takes if a Lease does not say it. */
+  /** client-go's default lease duration, used if the Lease specifies none. */
   private static final int DEFAULT_SECONDS = 15;
 
   /**
@@ -64,25 +65,25 @@ record LeaseView(
     return !uid.isEmpty();
   }
 
-  /** Whether it has not been written since. */
+  /** Whether both are snapshots of the same Lease with no write in between. */
   boolean isSameAs(LeaseView other) {
     return uid.equals(other.uid)
         && resourceVersion.equals(other.resourceVersion)
         && version == other.version;
   }
 
-  /** Whether that write has made it what it is. */
+  /** Whether this state is the result of the given write. */
   boolean isBy(LeaseFormat.Written written) {
     return write.equals(written.annotations().get(LeaseFormat.WRITE))
         && Long.toString(version).equals(written.annotations().get(LeaseFormat.VERSION));
   }
 
-  /** Whether the spec is none that came with the record: another elector wrote it, or a person. */
+  /** Whether another elector or an operator has changed the spec since the record was written. */
   boolean isOfAnother() {
     return exists() && !LeaseSpecs.mark(spec).equals(specWritten);
   }
 
-  /** Whether the spec names another elector as the holder, however long ago that renewed. */
+  /** Whether the spec names another elector as the holder, even if its lease has expired. */
   boolean isHeldByAnother() {
     return isOfAnother() && !holder().isEmpty();
   }
@@ -92,13 +93,13 @@ record LeaseView(
     return Optional.ofNullable(spec.getHolderIdentity()).orElse("");
   }
 
-  /** How long the holder may be silent. */
+  /** The time after its last renewal at which the holder's lease expires. */
   Duration duration() {
     int seconds = Optional.ofNullable(spec.getLeaseDurationSeconds()).orElse(DEFAULT_SECONDS);
     return Duration.ofSeconds(seconds);
   }
 
-  /** Up to which token the next write has to take leaderships for overtaken. */
+  /** Returns the highest token that the next write must mark as taken over. */
   long overtakenNow() {
     return isOfAnother() ? Math.max(overtaken, token) : overtaken;
   }

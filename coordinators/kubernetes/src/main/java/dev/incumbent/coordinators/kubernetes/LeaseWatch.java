@@ -67,7 +67,7 @@ final class LeaseWatch {
     }
   }
 
-  /** Returns how long the server has asked to wait before the next one. */
+  /** Runs one watch, and returns the delay that the server requested before the next. */
   private Duration watch() throws InterruptedException {
     CountDownLatch end = new CountDownLatch(1);
     ended = end;
@@ -84,13 +84,13 @@ final class LeaseWatch {
       say(e);
       return api.retryAfter(e).orElse(Duration.ZERO);
     } catch (IllegalStateException e) {
-      // The library says so of a client that was closed meanwhile.
+      // The library throws this if the client was closed in the meantime.
       LOG.log(Level.DEBUG, "the watch has ended", e);
     }
     return Duration.ZERO;
   }
 
-  /** Once: that the server is out of reach is told by its other calls. */
+  /** Logs a denied watch once. The store's other calls report an unreachable server. */
   private void say(KubernetesClientException e) {
     String why = ApiErrors.explain(e);
     if (e.getCode() == ApiErrors.FORBIDDEN && !why.equals(said)) {

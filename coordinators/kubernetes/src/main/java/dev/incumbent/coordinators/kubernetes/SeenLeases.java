@@ -29,7 +29,7 @@ final class SeenLeases {
     return Optional.ofNullable(sights.get(election));
   }
 
-  /** It was read, or written, now. */
+  /** Records the state of a Lease that was just read or written. */
   synchronized SeenLease see(ElectionName election, LeaseView lease) {
     long nanos = System.nanoTime();
     SeenLease now =
@@ -40,17 +40,17 @@ final class SeenLeases {
     return now;
   }
 
-  /** The protocol is told that leaderships up to that token were overtaken. */
+  /** Records that the protocol was notified of the takeover of leaderships up to this token. */
   synchronized void told(ElectionName election, long token) {
     get(election).ifPresent(it -> sights.put(election, it.told(token)));
   }
 
   /**
-   * A Lease as this client saw it last.
+   * A Lease as this client last observed it.
    *
-   * @param sinceNanos since when its spec is seen to be as it is, by this process's own clock
-   * @param toldToken the last overtaken leadership of which the protocol was told
-   * @param ourToken the last token of the record that was seen last, also if that is deleted now
+   * @param sinceNanos when the current spec was first observed, on this process's clock
+   * @param toldToken the last token whose takeover was reported to the protocol
+   * @param ourToken the last token of the last observed record, even if it has since been deleted
    * @param foreignLease how long after {@code sinceNanos} another elector may lead; zero if none
    */
   record SeenLease(
@@ -60,8 +60,8 @@ final class SeenLeases {
     }
 
     /**
-     * It is read, or written, now. An elector whose Lease is deleted leads on, and may have renewed
-     * just before: its lease runs in full from the first read that finds no Lease.
+     * Applies a new observation. An elector whose Lease is deleted continues to lead and may have
+     * just renewed, so its full lease duration counts from the first read that finds no Lease.
      */
     SeenLease next(LeaseView now, long nanos) {
       boolean isSame = lease.uid().equals(now.uid()) && lease.spec().equals(now.spec());

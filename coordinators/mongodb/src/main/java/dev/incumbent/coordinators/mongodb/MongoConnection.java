@@ -110,7 +110,7 @@ public final class MongoConnection implements AutoCloseable {
   }
 
   /**
-   * Returns whether a rejected password has been rotated since. A client's password is fixed, so
+   * Returns whether a rejected password has since been rotated. A client's password is fixed, so
    * the next call then creates another client. Until a rejection, the old one may still be valid.
    */
   private synchronized boolean retireIfRotated(Optional<String> rejected) {
@@ -121,7 +121,7 @@ public final class MongoConnection implements AutoCloseable {
     if (retired != null && clientPassword.equals(rejected)) {
       client = null;
       var timer = Daemon.timer(work -> Daemon.thread("incumbent-mongodb-close", work));
-      // Calls that are in progress end first.
+      // Let calls in progress finish first.
       var unused =
           timer.schedule(retired::close, uri.orElseThrow().timeout().toMillis(), MILLISECONDS);
       timer.shutdown();

@@ -65,13 +65,13 @@ final class MongoLeaseStore implements LeaseStore {
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(true, Duration.ofSeconds(1), Duration.ofSeconds(1));
 
-  /** One name for all members: a new primary has every write that a majority acknowledged. */
+  /** One name for all members: a new primary has every majority-committed write. */
   private static final String SERVERS = "mongodb";
 
-  /** A number, which no comparison with a name matches. */
+  /** A number, so that no query for election names (strings) matches it. */
   static final BsonInt32 CLUSTER_KEY = new BsonInt32(0);
 
-  /** Below the call timeout of the smallest lease. */
+  /** Shorter than the call timeout of the smallest lease. */
   private static final long RECONNECT_MILLIS = 200;
 
   private static final String CLUSTER = "cluster";

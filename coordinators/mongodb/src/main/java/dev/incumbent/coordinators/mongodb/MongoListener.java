@@ -16,8 +16,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
- * Reports changed elections from a change stream, on its own thread. A stream that fails is opened
- * again at the present, because the protocol polls for whatever was missed.
+ * Reports changed elections from a change stream, on its own thread. A stream that fails is
+ * reopened without a resume token, because polling finds any missed changes.
  */
 final class MongoListener implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(MongoListener.class.getName());

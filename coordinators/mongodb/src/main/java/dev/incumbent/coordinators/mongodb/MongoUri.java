@@ -88,7 +88,7 @@ final class MongoUri {
         | IllegalStateException
         | UnsupportedOperationException
         | MongoException e) {
-      // Without the cause, which can repeat the password.
+      // Omit the cause, which can contain the password.
       throw new IllegalArgumentException(
           "'%s' is not a valid MongoDB URI (%s): expected %s"
               .formatted(
@@ -162,7 +162,7 @@ final class MongoUri {
     return settings(new ConnectionString(driverText()));
   }
 
-  /** Retryable writes stay on: the server applies one once, and repeats its first result. */
+  /** Retryable writes stay on: the server applies each once, and returns the original result. */
   private MongoClientSettings settings(ConnectionString parsed) {
     return MongoClientSettings.builder()
         .applicationName("incumbent")

@@ -38,7 +38,7 @@ public final class RedisAddress {
       Pattern.compile("(?:([\\w.-]+)|\\[([\\p{XDigit}:.]+)])(?::(\\d{1,5}))?");
   private static final Pattern NAME = Pattern.compile("[\\w.:-]{1,200}");
 
-  /** A user, if any, and the current password. */
+  /** An optional user name, and the current password. */
   record Login(Optional<String> user, Supplier<Optional<String>> password, String variable) {
     /** Returns the arguments of {@code AUTH}; none if the server needs no login. */
     List<String> arguments() {
@@ -114,7 +114,7 @@ public final class RedisAddress {
   }
 
   /**
-   * Returns a key prefix or a scope.
+   * Validates and returns a key prefix or a scope.
    *
    * @throws IllegalArgumentException if it is too long, or has a character that is not allowed
    */
@@ -180,7 +180,7 @@ public final class RedisAddress {
     return name;
   }
 
-  /** The server, or else the Sentinels. */
+  /** The Redis server, or the Sentinels if Sentinel is used. */
   List<InetSocketAddress> hosts() {
     return hosts;
   }

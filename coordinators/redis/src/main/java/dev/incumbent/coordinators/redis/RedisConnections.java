@@ -23,7 +23,7 @@ import redis.clients.jedis.exceptions.JedisException;
  *
  * <p>A request is sent at most once. Each calling thread uses one connection, and up to {@value
  * #MAX_IDLE} are kept afterwards. A connection is used only if the server's role and settings were
- * checked on it in the last 5 s, which also weeds out those that the server closed while idle.
+ * checked on it in the last 5 s, which also discards connections that the server closed while idle.
  *
  * <p>Errors: {@link dev.incumbent.error.OutcomeUnknownException} if a write was sent but not
  * answered. Every other {@link IncumbentException} means that it was not sent, or was answered with
@@ -118,7 +118,7 @@ public final class RedisConnections implements AutoCloseable {
       reusable = true;
       return reply;
     } catch (JedisDataException e) {
-      // Not reused: after a failover, the same host name can lead to another server.
+      // Not reused: after a failover, the same host name can resolve to another server.
       throw RedisErrors.of(address, address.login(), e);
     } catch (JedisException e) {
       discardIdle();
@@ -202,7 +202,7 @@ public final class RedisConnections implements AutoCloseable {
     link.close();
   }
 
-  /** What broke one connection has probably broken the others. */
+  /** A failure of one connection has probably broken the others too. */
   private synchronized void discardIdle() {
     idle.forEach(it -> discard(it.link()));
     idle.clear();

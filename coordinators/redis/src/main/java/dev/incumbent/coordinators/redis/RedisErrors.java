@@ -74,7 +74,7 @@ final class RedisErrors {
     };
   }
 
-  /** Omits the reply, which can repeat the password. */
+  /** Omits the reply, which can contain the password. */
   static IncumbentException ofLogin(RedisAddress address, Login login, JedisDataException e) {
     if (String.valueOf(e.getMessage()).startsWith(TOO_MANY_CLIENTS)) {
       return ofReply(address, login, TOO_MANY_CLIENTS);
@@ -92,7 +92,7 @@ final class RedisErrors {
         "the login was rejected: %s. Check the URI and $%s".formatted(cause, login.variable()));
   }
 
-  /** Not a denial: during a failover, a hosted service's address also leads to a replica. */
+  /** Not a denial: during a failover, a hosted service's address can resolve to a replica. */
   static UnavailableException replica(RedisAddress address) {
     return address.sentinel().isPresent()
         ? unavailable(address, "the server that the Sentinels name is not the primary yet")

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A server's reply to {@code INFO}, and what follows from it. */
+/** A parsed {@code INFO} reply, with the suitability and durability checks based on it. */
 final class RedisInfo {
   private final RedisAddress address;
   private final Map<String, String> fields = new HashMap<>();

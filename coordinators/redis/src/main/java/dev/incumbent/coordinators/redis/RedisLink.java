@@ -104,7 +104,7 @@ final class RedisLink implements AutoCloseable {
     return connection.getOne();
   }
 
-  /** At least 1, because a socket reads 0 as no limit. */
+  /** At least 1, because a socket timeout of 0 means no limit. */
   private static int millisUntil(long deadlineNanos) {
     long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
     return (int) Math.max(1, Math.min(millis, Integer.MAX_VALUE));

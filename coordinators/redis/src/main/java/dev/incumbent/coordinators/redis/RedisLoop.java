@@ -3,7 +3,7 @@ package dev.incumbent.coordinators.redis;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 
-/** A daemon thread that uses one connection, and starts over a second after losing it. */
+/** A daemon thread that uses one connection, and reconnects one second after losing it. */
 final class RedisLoop implements AutoCloseable {
   private static final long RETRY_MILLIS = 1_000;
 
@@ -39,7 +39,7 @@ final class RedisLoop implements AutoCloseable {
         Thread.sleep(RETRY_MILLIS);
       }
     } catch (InterruptedException e) {
-      // Closed.
+      // Interrupted by close().
     }
   }
 

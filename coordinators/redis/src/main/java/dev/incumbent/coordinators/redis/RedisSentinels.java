@@ -19,7 +19,7 @@ import redis.clients.jedis.exceptions.JedisException;
  * Tracks the primary by polling every Sentinel. A replaced primary can continue to accept writes,
  * so a client cannot wait for its connection to fail. The highest configuration epoch wins, because
  * a partitioned Sentinel still names the old primary. It is kept when its Sentinel stops answering,
- * and given up only if every Sentinel answers with a lower one: then they have been reset.
+ * and discarded only if every Sentinel reports a lower one, which means that they were reset.
  *
  * <p>Thread-safe. The first call starts one thread per Sentinel.
  */
@@ -62,7 +62,7 @@ final class RedisSentinels implements AutoCloseable {
     return primary.orElseThrow(this::failure).server();
   }
 
-  /** The first answer may be outdated, so the other Sentinels get one interval to add theirs. */
+  /** The first reply may be stale, so the other Sentinels get one poll interval to reply. */
   private boolean isSettled() {
     return closed
         || answers.size() + failures.size() == loops.size()

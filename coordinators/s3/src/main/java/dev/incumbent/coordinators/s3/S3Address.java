@@ -104,7 +104,7 @@ public record S3Address(
       }
       return endpoint;
     } catch (URISyntaxException e) {
-      // Without the cause, which repeats the input.
+      // Omit the cause, which contains the input.
       throw invalid(uri, expected);
     }
   }

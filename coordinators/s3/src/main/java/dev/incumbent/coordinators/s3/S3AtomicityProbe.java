@@ -31,10 +31,10 @@ final class S3AtomicityProbe {
 
   private static final int WRITERS = 8;
 
-  /** Raced at the same time, because a server may delay the losers for seconds. */
+  /** The number of keys tested in parallel, because a server may delay the losers for seconds. */
   private static final int KEYS = 5;
 
-  /** The first creates the object, and the others replace it. */
+  /** The first race creates the object, and the others replace it. */
   private static final int RACES_PER_KEY = 4;
 
   private static final int ATTEMPTS = 3;
@@ -96,7 +96,7 @@ final class S3AtomicityProbe {
     return winners;
   }
 
-  /** A race that only a rate limit kept all writers from winning is repeated. */
+  /** Runs one race, and retries it if throttling prevented every writer from winning. */
   private int race(String key, ExecutorService threads) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       Optional<String> etag = bucket.get(key, 1, TIMEOUT).map(S3Bucket.Download::etag);

@@ -70,11 +70,11 @@ public final class S3Bucket implements AutoCloseable {
     MISMATCH,
     /** The object was deleted. */
     MISSING,
-    /** The PUT met another write, so its condition may not have been evaluated. */
+    /** The PUT collided with another write, so its condition may not have been evaluated. */
     CONFLICT
   }
 
-  /** An object, or its start. */
+  /** A downloaded object, or its first bytes. */
   public static final class Download {
     private final String etag;
     private final byte[] bytes;
@@ -145,7 +145,7 @@ public final class S3Bucket implements AutoCloseable {
     return new S3Bucket(client, address.bucket(), List.of(), closer);
   }
 
-  /** The chain's own message lists every provider's complaint, in over 1,000 characters. */
+  /** Shortens the chain's error, which lists every provider's failure in over 1,000 characters. */
   static AwsCredentialsProvider explained(
       AwsCredentialsProvider chain, Map<String, String> environment) {
     AwsCredentialLookups lookups = new AwsCredentialLookups(environment);
@@ -200,7 +200,7 @@ public final class S3Bucket implements AutoCloseable {
         if (S3Errors.code(response).equals("NoSuchKey")) {
           return Optional.empty();
         }
-        // An empty object has no range.
+        // A range request for an empty object fails with 416.
         if (response.statusCode() == 416) {
           return Optional.of(new Download("", new byte[0]));
         }
@@ -234,7 +234,7 @@ public final class S3Bucket implements AutoCloseable {
               () -> new ByteArrayInputStream(bytes), bytes.length, "application/octet-stream"));
       return PutResult.WRITTEN;
     } catch (RuntimeException e) {
-      // AWS answers 409 to a loser of a race, and NoSuchKey to If-Match on a deleted object.
+      // AWS returns 409 to the loser of a race, and NoSuchKey for If-Match on a deleted object.
       if (e instanceof AwsServiceException response
           && (response.statusCode() == 412
               || response.statusCode() == 409

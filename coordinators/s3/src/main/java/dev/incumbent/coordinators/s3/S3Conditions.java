@@ -24,8 +24,8 @@ import java.util.function.Supplier;
  * Makes conditional writes, checks that the server enforces their conditions, and finds the form of
  * ETag that it accepts. It is public only for the S3 fence, and is not a supported API.
  *
- * <p>A probe is a PUT whose condition must fail. It lands on a server that ignores conditions, so
- * it goes to a scratch object. Methods fail as those of {@link S3Bucket} do. Thread-safe.
+ * <p>A probe is a PUT whose condition must fail. It succeeds on a server that ignores conditions,
+ * so it targets a scratch object. Methods fail as those of {@link S3Bucket} do. Thread-safe.
  */
 public final class S3Conditions {
   static final String SCRATCH = ".incumbent-probe";
@@ -33,7 +33,7 @@ public final class S3Conditions {
   /** Probes are billed, so a rejected server is not probed again for this long. */
   private static final Duration REJECTED_FOR = Duration.ofMinutes(1);
 
-  /** A probe that meets another client's proves nothing, and is repeated after a random pause. */
+  /** A probe that collides with another client's proves nothing, so it is retried with jitter. */
   private static final int MAX_COLLISIONS = 4;
 
   private static final long COLLISION_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
@@ -81,7 +81,7 @@ public final class S3Conditions {
   }
 
   /**
-   * Probes the server, unless it has passed before or the scratch object may not be written.
+   * Probes the server, unless it has passed before or the scratch object is not writable.
    *
    * @param timeLeft called before each request; throws if no time is left
    * @throws StoreDeniedException if the server ignores a condition
@@ -98,7 +98,7 @@ public final class S3Conditions {
     lock(timeLeft.get());
     try {
       failed = failed.filter(it -> System.nanoTime() - failedNanos < REJECTED_FOR.toNanos());
-      // The first of the two may have created the scratch object.
+      // Probe twice: the first PUT may have created the scratch object.
       if (failed.isEmpty()
           && !passed.contains(probe)
           && lands(probe, timeLeft)
@@ -117,7 +117,7 @@ public final class S3Conditions {
     }
   }
 
-  /** Servers delay or throttle PUTs that meet on one key. */
+  /** Serializes probes, because servers delay or throttle concurrent PUTs to one key. */
   private void lock(Duration timeout) {
     try {
       if (probing.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -204,7 +204,7 @@ public final class S3Conditions {
     }
   }
 
-  /** Only after a real write, so that a credential that could write nothing is probed later. */
+  /** Runs after a successful write, so credentials that cannot write yet are probed later. */
   private void waiveIfDenied() {
     if (scratchDenied && !waived.getAndSet(true)) {
       String message =

@@ -18,7 +18,7 @@ import java.util.UUID;
  * </pre>
  *
  * <p>An ETag is usually a hash of the body, so an old one would match again if the same bytes
- * returned. The random {@code write} field prevents that, and identifies the write.
+ * recurred. The random {@code write} field prevents that, and identifies the write.
  */
 public final class S3Document {
   /** Enough for the longest names, percent-encoded. */
@@ -36,7 +36,7 @@ public final class S3Document {
     this.contentStart = contentStart;
   }
 
-  /** Returns a document that differs from every other. */
+  /** Returns a document with a unique {@code write} field. */
   public static S3Document of(String kind, Map<String, String> values, byte[] content) {
     Map<String, String> fields = new TreeMap<>(values);
     fields.put(WRITE, UUID.randomUUID().toString());

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * Maps election names to keys. A byte that a server might interpret becomes {@code !} and two hex
- * digits. Servers that store objects as files allow 255 bytes between slashes, so a long key is cut
- * and ends with {@code !!} and a hash.
+ * digits. Servers that store objects as files allow 255 bytes between slashes, so a long key is
+ * truncated and ends with {@code !!} and a hash.
  *
  * @param prefix the start of all keys, ending with a slash
  */
@@ -26,13 +26,13 @@ record S3ElectionKeys(String prefix) {
         : startOf(election.value()) + HASHED + sha256(escaped);
   }
 
-  /** Returns what the keys of all names with this start have in common. */
+  /** Returns the key prefix of the elections whose names start with {@code namePrefix}. */
   String startOf(String namePrefix) {
     String escaped = escape(namePrefix);
     return prefix + escaped.substring(0, Math.min(escaped.length(), MAX_READABLE));
   }
 
-  /** Whether only the record has the whole name. */
+  /** Whether the key is truncated, so that only the record contains the full name. */
   boolean isHashed(String key) {
     return key.indexOf(HASHED, prefix.length()) >= 0;
   }

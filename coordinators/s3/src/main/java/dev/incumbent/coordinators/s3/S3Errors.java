@@ -62,7 +62,7 @@ final class S3Errors {
       String request, boolean isWrite, AwsServiceException e) {
     int status = e.statusCode();
     String code = code(e);
-    // Not the server's message, which can repeat the signed request with its session token.
+    // Omit the server's message, which can contain the signed request and its session token.
     String message =
         (request + " failed with HTTP " + status + " " + code.replaceAll("\\W", "")).strip();
     if (status == 401 || status == 403 || BAD_LOGIN.contains(code)) {
@@ -78,7 +78,7 @@ final class S3Errors {
     if (status == 501) {
       return new StoreDeniedException(message + ": use a server that supports conditional writes");
     }
-    // Some servers also send SlowDown after a write that reached only a part of their disks.
+    // Some servers also send SlowDown after a write that reached only some of their disks.
     if (status == 429 || (!isWrite && code.startsWith("SlowDown"))) {
       return new StoreThrottledException(message, THROTTLE_PAUSE);
     }

@@ -86,7 +86,7 @@ final class S3LeaseStore implements LeaseStore {
 
   @Override
   public BackendReport inspect() {
-    // A client of its own, because the losers of a race can take longer than a call may.
+    // Use a separate client, because the losers of a race can exceed the call timeout.
     try (S3Bucket patient = S3Bucket.open(address, S3AtomicityProbe.TIMEOUT)) {
       // Also loads the SDK, which can take longer than a call on a busy host.
       var unused = patient.get(idKey, 1, call.multipliedBy(2));
@@ -214,7 +214,7 @@ final class S3LeaseStore implements LeaseStore {
     if (conditions.put(keys.of(election), current.map(Found::etag), document, timeLeft)) {
       return true;
     }
-    // A proxy that repeats a PUT turns its success into a conflict.
+    // If a proxy retries a successful PUT, the retry reports a conflict.
     try {
       return find(election, timeLeft)
           .filter(it -> document.isSameWriteAs(it.document()))

@@ -14,10 +14,10 @@ import org.apache.zookeeper.data.Stat;
  */
 final class ElectionList {
   /**
-   * The names as they were.
+   * A cached listing.
    *
-   * @param made the transaction that made the root
-   * @param changed the one that made or deleted an election last
+   * @param made the root's {@code czxid}: the transaction that created it
+   * @param changed its {@code pzxid}: the transaction that last created or deleted an election
    */
   private record Known(long made, long changed, List<ElectionName> names) {}
 
@@ -29,7 +29,7 @@ final class ElectionList {
   }
 
   /**
-   * @param stat the root's, as it is now; empty if it is gone
+   * @param stat the root's current stat; empty if the root does not exist
    */
   CompletableFuture<List<ElectionName>> names(SessionRequests requests, Optional<Stat> stat) {
     Known last = known;
@@ -50,7 +50,7 @@ final class ElectionList {
                       .flatMap(node -> ElectionNodes.decode(node).stream())
                       .sorted()
                       .toList();
-              // Perhaps newer than that: then it is asked for once more.
+              // The names may be newer than the stat. That only causes one extra fetch.
               known = new Known(made, changed, names);
               return names;
             });

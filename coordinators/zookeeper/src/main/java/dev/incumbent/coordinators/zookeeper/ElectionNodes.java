@@ -34,7 +34,7 @@ final class ElectionNodes {
     return node.toString();
   }
 
-  /** ZooKeeper takes no surrogates, so nothing beyond the first 65,536 characters. */
+  /** ZooKeeper rejects surrogates, so only the Basic Multilingual Plane is allowed. */
   private static boolean isAllowed(int c) {
     boolean control = c < 0x20 || (c >= 0x7F && c <= 0x9F);
     return !control && c != '/' && c != '%' && c < 0xFFF0 && (c < 0xD800 || c > 0xF8FF);

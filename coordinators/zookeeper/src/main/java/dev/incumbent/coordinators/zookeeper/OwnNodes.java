@@ -5,11 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tells an election's node that Incumbent created from another application's node of that name.
- * Ours holds {@link #MARK}. Earlier versions left it empty: such a node counts as ours only if this
- * process has read a record in it.
+ * Distinguishes an election node that Incumbent created from another application's node with that
+ * name. Incumbent's nodes contain {@link #MARK}. Earlier releases left them empty, so an empty node
+ * counts only if this process has read a record under it.
  *
- * <p>Bound: the {@value #MAX} nodes that were read last. Threads: thread-safe.
+ * <p>Bound: the {@value #MAX} most recently read nodes. Threads: thread-safe.
  */
 final class OwnNodes {
   /** The data of an election's node. */
@@ -17,7 +17,7 @@ final class OwnNodes {
 
   private static final int MAX = 20_000;
 
-  /** By path, the transaction that created the node. */
+  /** Maps each node's path to its {@code czxid}, the transaction that created it. */
   private final Map<String, Long> withRecord = new LinkedHashMap<>();
 
   synchronized void sawRecordIn(String path, long createdZxid) {

@@ -21,9 +21,9 @@ final class RecordNode {
   }
 
   /**
-   * Reads it.
+   * Decodes a record node.
    *
-   * @throws IllegalArgumentException if the node is no record
+   * @throws IllegalArgumentException if the node does not contain a record
    */
   static StoredRecord decode(String name, Bytes kept) {
     byte[] data = kept.toArray();

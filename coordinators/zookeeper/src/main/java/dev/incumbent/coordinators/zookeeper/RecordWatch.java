@@ -30,12 +30,12 @@ final class RecordWatch implements Watcher {
     this.root = root;
   }
 
-  /** From now on this one is told. */
+  /** Sets the listener, replacing any earlier one. */
   void tell(Consumer<ElectionName> changed) {
     listener = Optional.of(changed);
   }
 
-  /** There is a connection, or soon will be. */
+  /** Sets the watch on a session that is connected or connecting. */
   void connected(ZooKeeper session) {
     if (listener.isPresent()) {
       session.addWatch(

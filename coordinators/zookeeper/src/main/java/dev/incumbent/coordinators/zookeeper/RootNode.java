@@ -51,7 +51,7 @@ final class RootNode {
     return id.isPresent() ? CompletableFuture.completedFuture(id.get()) : make(requests);
   }
 
-  /** Finds the node or makes it, with the id that is known here. */
+  /** Reads the node's id, first creating the node with this client's id if it is missing. */
   CompletableFuture<String> make(SessionRequests requests) {
     return make(requests, ATTEMPTS);
   }
@@ -89,7 +89,7 @@ final class RootNode {
             });
   }
 
-  /** With its parents. */
+  /** Creates a node and any missing parents. */
   private CompletableFuture<Boolean> create(SessionRequests requests, String path, byte[] data) {
     Op create = Op.create(path, data, address.access(), CreateMode.PERSISTENT);
     return requests
@@ -110,8 +110,8 @@ final class RootNode {
   }
 
   /**
-   * Brings the session up to date, and looks whether the records are still those that this process
-   * began with. Empty if there are none any more.
+   * Syncs the session, and verifies that the cluster id is the one that this process first saw.
+   * Returns the root's stat, or empty if the root was deleted.
    */
   CompletableFuture<Optional<Stat>> look(SessionRequests requests) {
     CompletableFuture<Boolean> synced = requests.sync(address.root());
@@ -126,7 +126,7 @@ final class RootNode {
             });
   }
 
-  /** Fails a transaction with {@code BADVERSION} if the node's data changed since the last look. */
+  /** Fails a transaction with {@code BADVERSION} if the node's data changed since the last read. */
   Op unchanged() {
     return Op.check(address.root(), version);
   }

@@ -20,18 +20,18 @@ import org.apache.zookeeper.data.Stat;
  * either.
  */
 record SessionRequests(ZooKeeper session) {
-  /** A node as it is. */
+  /** A node's data and stat. */
   record Znode(Bytes data, Stat stat) {}
 
-  /** The names of a node's children, and the node's own state. */
+  /** The names of a node's children, and the node's own stat. */
   record Children(List<String> names, Stat parent) {}
 
-  /** Another name for another session; known once anything was answered. */
+  /** The session id in hex. It is only valid once the server has responded. */
   String name() {
     return Long.toHexString(session.getSessionId());
   }
 
-  /** Lets what is read next be no older than what any server had answered by now. */
+  /** Makes later reads reflect every write that any server has acknowledged so far. */
   CompletableFuture<Boolean> sync(String path) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     session.sync(
@@ -39,7 +39,7 @@ record SessionRequests(ZooKeeper session) {
     return answer;
   }
 
-  /** Empty if there is no such node. */
+  /** Reads a node; empty if it does not exist. */
   CompletableFuture<Optional<Znode>> node(String path) {
     CompletableFuture<Optional<Znode>> answer = new CompletableFuture<>();
     session.getData(
@@ -55,7 +55,7 @@ record SessionRequests(ZooKeeper session) {
     return answer;
   }
 
-  /** Empty if there is no such node. */
+  /** Lists a node's children; empty if the node does not exist. */
   CompletableFuture<Optional<Children>> children(String path) {
     CompletableFuture<Optional<Children>> answer = new CompletableFuture<>();
     session.getChildren(
@@ -67,14 +67,14 @@ record SessionRequests(ZooKeeper session) {
     return answer;
   }
 
-  /** Does all of them or none; tells the code of the one that failed. */
+  /** Runs the operations in one atomic {@code multi}. Returns OK or the failed operation's code. */
   CompletableFuture<Code> all(List<Op> operations) {
     CompletableFuture<Code> answer = new CompletableFuture<>();
     session.multi(operations, (code, at, context, results) -> answer.complete(known(code)), null);
     return answer;
   }
 
-  /** One that this client does not know tells nothing. */
+  /** Maps a code that this client does not know to {@code SYSTEMERROR}, an unknown outcome. */
   private static Code known(int code) {
     return Objects.requireNonNullElse(Code.get(code), Code.SYSTEMERROR);
   }

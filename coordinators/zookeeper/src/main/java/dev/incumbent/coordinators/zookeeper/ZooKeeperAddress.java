@@ -34,15 +34,15 @@ record ZooKeeperAddress(
   private static final int MAX_PORT = 65_535;
   private static final int MAX_ROOT_BYTES = 255;
 
-  /** A name or an address, in brackets if it has colons. */
+  /** A host name or IP address (in brackets for IPv6), with an optional port. */
   private static final Pattern SERVER =
       Pattern.compile("(\\[[0-9a-fA-F:.%]+]|[^\\[\\]:\\s]+)(?::([0-9]{1,5}))?");
 
   /**
-   * Looks at it; contacts no server.
+   * Parses the URI without contacting a server.
    *
-   * @param environment has the password of the URI's user, if it is not in the URI
-   * @throws IllegalArgumentException naming what is wrong, and what is allowed
+   * @param environment supplies the user's password if the URI has none
+   * @throws IllegalArgumentException with the cause and the expected form
    */
   static ZooKeeperAddress of(URI uri, Map<String, String> environment) {
     CoordinatorUri typed = CoordinatorUri.of(uri.toString());
@@ -140,17 +140,17 @@ record ZooKeeperAddress(
         "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
   }
 
-  /** Who may use the nodes that are made: the user alone, or everybody if there is none. */
+  /** The ACL for new nodes: only the user has access, or every client if there is no user. */
   List<ACL> access() {
     return login.isPresent() ? ZooDefs.Ids.CREATOR_ALL_ACL : ZooDefs.Ids.OPEN_ACL_UNSAFE;
   }
 
-  /** What people may see: no user, no password. */
+  /** Returns the address for messages, without user or password. */
   String label() {
     return SCHEME + "://" + servers + root;
   }
 
-  /** The label only: the rest is secret. */
+  /** Returns only the label, because the other fields contain secrets. */
   @Override
   public String toString() {
     return label();

@@ -34,18 +34,18 @@ import org.apache.zookeeper.common.ZKConfig;
 final class ZooKeeperClient implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ZooKeeperClient.class.getName());
 
-  /** A server that is silent for two thirds of it is left for another one. */
+  /** The session timeout, in call timeouts. After 2/3 of it, a silent server is abandoned. */
   private static final int CALLS_A_SESSION = 3;
 
-  /** What servers grant at least by default; after each new session grants wait for a while. */
+  /** The servers' default minimum session timeout. Each new session delays grants for a while. */
   private static final long LEAST_SESSION_MILLIS = 4_000;
 
   private static final long LONGEST_SESSION_MILLIS = 15_000;
 
-  /** Longer than servers take to restart: to give a session up costs a second or two. */
+  /** Longer than a server restart, because abandoning a session costs a second or two. */
   private static final long LEAST_PATIENCE_MILLIS = 10_000;
 
-  /** Of an answer, as the names of all elections are; the servers bound requests by themselves. */
+  /** Large enough for the names of all elections. The servers limit request sizes themselves. */
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
   private final ZooKeeperAddress address;
@@ -58,9 +58,9 @@ final class ZooKeeperClient implements AutoCloseable {
   private volatile long lostNanos = System.nanoTime();
 
   /**
-   * Begins to connect.
+   * Starts connecting.
    *
-   * @param connected told of each new connection, on a thread that must not block
+   * @param connected called for each new connection, on a thread that must not block
    */
   ZooKeeperClient(ZooKeeperAddress address, Duration call, Consumer<ZooKeeper> connected) {
     this.address = address;
@@ -90,7 +90,7 @@ final class ZooKeeperClient implements AutoCloseable {
     ZKClientConfig config = new ZKClientConfig();
     config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(MAX_ANSWER_BYTES));
     if (System.getProperty("java.security.auth.login.config") == null) {
-      // Else each connection asks the name service for the servers' names, for Kerberos.
+      // Otherwise each connection does a DNS lookup of the server's name for Kerberos.
       config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
     }
     if (address.encrypted()) {
@@ -122,9 +122,9 @@ final class ZooKeeperClient implements AutoCloseable {
   }
 
   /**
-   * The session of now. What is asked of it is answered by it, or fails.
+   * Returns the current session. A request on it completes in that session or fails.
    *
-   * @throws Exception if there is none
+   * @throws Exception if there is no session
    */
   ZooKeeper session() throws Exception {
     long silentMillis = (System.nanoTime() - lostNanos) / 1_000_000;
@@ -144,7 +144,7 @@ final class ZooKeeperClient implements AutoCloseable {
     }
   }
 
-  /** On a thread of its own: the old session takes its time to end. */
+  /** Replaces the session on a separate thread, because closing the old one can be slow. */
   private void renew() {
     if (renewing.compareAndSet(false, true)) {
       Daemon.start(
@@ -165,7 +165,7 @@ final class ZooKeeperClient implements AutoCloseable {
     }
   }
 
-  /** Idempotent. The session ends in the background, or by itself. */
+  /** Idempotent. The session is closed in the background, or expires. */
   @Override
   public void close() {
     if (!closed) {

@@ -40,7 +40,7 @@ import org.apache.zookeeper.Op;
  * </pre>
  *
  * <p>A write deletes the child of the version that it replaces and creates the next one in a single
- * transaction, so it cannot replace any other record. ZooKeeper's own node versions would not do:
+ * transaction, so it cannot replace any other record. ZooKeeper's own node versions are unsuitable:
  * they restart when a node is deleted and repeat after a restore, whereas the protocol's versions
  * are random. All nodes are persistent, so losing a session deletes nothing.
  *
@@ -56,8 +56,8 @@ import org.apache.zookeeper.Op;
  */
 final class ZooKeeperLeaseStore implements LeaseStore {
   /**
-   * A server takes requests of 1,048,575 bytes ({@code jute.maxbuffer}): the record, its path three
-   * times, and who may see it.
+   * A request is limited to 1,048,575 bytes ({@code jute.maxbuffer}), which must hold the record,
+   * three copies of its path, and its ACL.
    */
   static final int MAX_BODY_BYTES = (1 << 20) - (8 << 10);
 
@@ -65,18 +65,18 @@ final class ZooKeeperLeaseStore implements LeaseStore {
       new StoreCapabilities(
           true, Duration.ofSeconds(1), Duration.ofSeconds(1), MAX_BODY_BYTES, false);
 
-  /** How often what others change meanwhile is looked at again, within one call. */
+  /** The maximum number of attempts per call when other clients make concurrent changes. */
   private static final int ATTEMPTS = 20;
 
-  /** With these nothing was changed, and nothing will be until an operator acts. */
+  /** Codes for a request that was not applied, and will fail until an operator acts. */
   private static final Set<Code> DENIED =
       Set.of(Code.NOAUTH, Code.AUTHFAILED, Code.INVALIDACL, Code.QUOTAEXCEEDED);
 
-  /** With these nothing was changed either. */
+  /** Other codes for a request that was not applied. */
   private static final Set<Code> REFUSED =
       Set.of(Code.BADARGUMENTS, Code.UNIMPLEMENTED, Code.NOTREADONLY, Code.THROTTLEDOP);
 
-  /** ZooKeeper names no time when it throttles. */
+  /** ZooKeeper does not specify a retry delay when it throttles. */
   private static final Duration THROTTLE_PAUSE = Duration.ofMillis(500);
 
   private final ZooKeeperAddress address;
@@ -88,7 +88,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
   private final RecordWatch changes;
   private final ZooKeeperClient client;
 
-  /** Begins to connect. */
+  /** Starts connecting. */
   ZooKeeperLeaseStore(ZooKeeperAddress address, Duration call) {
     this(address, call, CAPABILITIES);
   }
@@ -155,7 +155,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
     return address.root() + "/" + ElectionNodes.encode(election);
   }
 
-  /** A record that is replaced between the two requests is looked for again. */
+  /** Lists the children, then reads the record. Retries if it is replaced in between. */
   private CompletableFuture<Optional<StoredRecord>> record(
       SessionRequests requests, String election, int attempts) {
     if (attempts == 0) {
@@ -167,7 +167,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
             found -> {
               List<String> versions = found.map(SessionRequests.Children::names).orElse(List.of());
               if (!versions.stream().allMatch(it -> it.matches("-?[0-9]+"))) {
-                // Deleting them as records could release another application's lock.
+                // Deleting these children as records could release another application's lock.
                 throw new IllegalStateException(
                     election + " contains data other than an election record: choose another path");
               }
@@ -262,8 +262,8 @@ final class ZooKeeperLeaseStore implements LeaseStore {
   }
 
   /**
-   * The election's node exists. If only its record was deleted it is replaced, since deleting a
-   * node is the one operation that fails if it has gained a child meanwhile.
+   * Handles an election node that already exists. If it has no record, it is deleted and created
+   * again, because delete is the only operation that fails if the node has gained a child.
    */
   private CompletableFuture<Boolean> recreate(
       SessionRequests requests,
@@ -328,7 +328,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
     try {
       changes.connected(client.session());
     } catch (Exception e) {
-      // Begins with the next connection.
+      // The watch is set on the next connection.
     }
   }
 
@@ -337,7 +337,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
     client.close();
   }
 
-  /** Asks once it is known whose records these are. What fails there surely changed nothing. */
+  /** Sends the request once the cluster id is known. A failure before that changes nothing. */
   private <T> CompletableFuture<T> ask(
       String what, Function<SessionRequests, CompletableFuture<T>> question) {
     CompletableFuture<T> answer;
