@@ -61,7 +61,7 @@ final class ClientWarmUp {
   private static final AtomicBoolean LED = new AtomicBoolean();
 
   private final ScheduledExecutorService timer =
-      Daemon.timer(task -> Daemon.thread("incumbent-rehearsal-timer", task));
+      Daemon.timer(task -> Daemon.thread("incumbent-warm-up-timer", task));
 
   /** The result of checking a fence: why it cannot be claimed, or empty if it can. */
   private record Check(long expiresNanos, Optional<String> failure) {}
@@ -77,7 +77,7 @@ final class ClientWarmUp {
   ClientWarmUp(TaskExecutor taskExecutor, LeadObstacles obstacles, Clocks clocks) {
     this.clocks = clocks;
     this.obstacles = obstacles;
-    executor = new SerialExecutor(taskExecutor, "incumbent-rehearsal");
+    executor = new SerialExecutor(taskExecutor, "incumbent-warm-up");
   }
 
   void later(CampaignConfig config, ClientCandidacy candidacy) {

@@ -37,7 +37,7 @@ final class LeadObstacles {
   private final Duration lasts;
   private final Consumer<Optional<String>> health;
   private final ScheduledExecutorService timer =
-      Daemon.timer(task -> Daemon.thread("incumbent-obstacles-timer", task));
+      Daemon.timer(task -> Daemon.thread("incumbent-health-timer", task));
 
   /**
    * @param lasts how long a problem is reported after a waiting candidate last ran into it

@@ -57,7 +57,7 @@ public final class Incumbent implements AutoCloseable {
   private final LeadershipListeners listeners = new LeadershipListeners();
   private final Set<LastingCandidacy> candidacies = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService timer =
-      Daemon.readyTimer(work -> Daemon.thread("incumbent-stands-again", work));
+      Daemon.readyTimer(work -> Daemon.thread("incumbent-candidacy-timer", work));
 
   private volatile boolean closed;
 

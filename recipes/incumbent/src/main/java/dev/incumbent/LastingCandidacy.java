@@ -284,7 +284,7 @@ final class LastingCandidacy implements Candidacy {
             }
             done.countDown();
           };
-      Daemon.startOrRun("incumbent-closes-" + i, closing);
+      Daemon.startOrRun("incumbent-candidacy-closer-" + i, closing);
     }
     if (CurrentLeadership.find().isPresent()) {
       return;

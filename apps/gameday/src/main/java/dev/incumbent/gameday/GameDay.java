@@ -80,7 +80,7 @@ public final class GameDay {
             stopper.resumeAll();
             var unused = cutter.heal();
           };
-      Thread undo = new Thread(undoAll, "incumbent-gameday-undo");
+      Thread undo = new Thread(undoAll, "incumbent-gameday-cleanup");
       Runtime.getRuntime().addShutdownHook(undo);
       config.runner().onSignal(signal -> abort.abort(signal.name(), signal));
       GameDayContext context = new GameDayContext(config, plan.initial(), tools(stopper, cutter));

@@ -46,7 +46,7 @@ final class CommitRecorder {
     this.stopped = stopped;
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
-            EngineThreads.factory(node.getId().toString(), "committed"));
+            EngineThreads.factory(node.getId().toString(), "commit-recorder"));
   }
 
   void start() {

@@ -136,7 +136,7 @@ public final class EngineWarmUp {
         EnginePeer.HostPort address =
             new EnginePeer.HostPort(
                 InetAddress.getLoopbackAddress().getHostAddress(), socket.getLocalPort());
-        peers.add(new EnginePeer("rehearsal-" + i, address, address));
+        peers.add(new EnginePeer("warmup-" + i, address, address));
       }
     } finally {
       for (ServerSocket socket : taken) {

@@ -25,7 +25,7 @@ final class LeaderClasses {
   private LeaderClasses() {}
 
   static void loadInBackground(String nodeId) {
-    EngineThreads.factory(nodeId, "warm").newThread(LeaderClasses::loadAll).start();
+    EngineThreads.factory(nodeId, "class-preload").newThread(LeaderClasses::loadAll).start();
   }
 
   /** Returns the number of classes that were loaded. */

@@ -78,7 +78,8 @@ final class LeaderProcessWatch implements AutoCloseable {
 
   LeaderProcessWatch(String nodeId, Watcher watcher) {
     this.watcher = watcher;
-    this.thread = EngineThreads.factory(nodeId, "line").newThread(Daemon.lasting(this::run));
+    this.thread =
+        EngineThreads.factory(nodeId, "leader-watch").newThread(Daemon.lasting(this::run));
   }
 
   void start() {

@@ -120,7 +120,7 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
     PeerLogs(RaftServer server, RaftServer.Division node) {
       this.server = server;
       this.node = node;
-      this.threads = EngineThreads.factory(node.getId().toString(), "ask");
+      this.threads = EngineThreads.factory(node.getId().toString(), "quick-election");
     }
 
     /** Returns this node's last entry, or the lowest possible value if its log is empty. */

@@ -313,7 +313,8 @@ public final class RaftEngine implements Engine {
     if (stopped.compareAndSet(false, true)) {
       LOG.log(System.Logger.Level.DEBUG, "Node " + nodeId() + " is stopping", why);
       events.failed(why);
-      ThreadStarts.soon(EngineThreads.factory(nodeId(), "fail").newThread(this::shutDown)::start);
+      ThreadStarts.soon(
+          EngineThreads.factory(nodeId(), "shutdown").newThread(this::shutDown)::start);
     }
   }
 

@@ -194,7 +194,7 @@ final class NodeRuntime {
     inBackground("check", this::checkLogAndJoin);
     memberService.start();
     if (!insecure && config.bind().isEmpty() && config.peers().size() > 1) {
-      inBackground("names", this::warnIfUnreachable);
+      inBackground("address-check", this::warnIfUnreachable);
     }
   }
 
@@ -230,7 +230,7 @@ final class NodeRuntime {
     if (removed.compareAndSet(false, true)) {
       LOG.log(
           Level.INFO, "node at {0} was removed from its cluster, and is stopping", config.listen());
-      inBackground("removed", this::close);
+      inBackground("removal", this::close);
     }
   }
 
@@ -422,7 +422,7 @@ final class NodeRuntime {
   }
 
   void rehearse() {
-    var unused = inBackground("rehearse", warmUp::run);
+    var unused = inBackground("warm-up", warmUp::run);
   }
 
   /** See {@link Node#status}. */

@@ -36,7 +36,7 @@ public final class WireServer implements AutoCloseable {
   private final WireLoop loop;
   private final Function<WireService, StreamListener> services;
   private final TransportSecurity security;
-  private final HandshakeGate gate = new HandshakeGate("incumbent-front", MAX_HANDSHAKES);
+  private final HandshakeGate gate = new HandshakeGate("incumbent-server", MAX_HANDSHAKES);
 
   private WireServer(
       ServerSocketChannel socket,
@@ -74,7 +74,7 @@ public final class WireServer implements AutoCloseable {
     try {
       socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       socket.bind(address, BACKLOG);
-      WireLoop loop = new WireLoop("incumbent-front-" + address.getPort(), keepalive);
+      WireLoop loop = new WireLoop("incumbent-server-" + address.getPort(), keepalive);
       WireServer server = new WireServer(socket, loop, services, security);
       server.listen();
       loop.start();

@@ -28,12 +28,12 @@ final class EngineWarmUpTest {
     assertThat(directory).isEmptyDirectory();
     // A thread says that it is done a moment before it ends.
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
-      if (thread.getName().contains("rehearsal")) {
+      if (thread.getName().contains("warmup-")) {
         thread.join(5_000);
       }
     }
     assertThat(Thread.getAllStackTraces().keySet())
         .extracting(Thread::getName)
-        .noneMatch(name -> name.contains("rehearsal"));
+        .noneMatch(name -> name.contains("warmup-"));
   }
 }

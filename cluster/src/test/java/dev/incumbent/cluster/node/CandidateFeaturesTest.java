@@ -122,7 +122,7 @@ class CandidateFeaturesTest {
             CampaignConfig.of(ELECTION, HIGH).fencedBy(new Rehearsing(rehearsed)).build(),
             untilStopped(leads));
 
-        assertThat(rehearsed.get(60, TimeUnit.SECONDS)).isEqualTo("incumbent-rehearsal");
+        assertThat(rehearsed.get(60, TimeUnit.SECONDS)).isEqualTo("incumbent-warm-up");
 
         assertThat(leads).isNotDone();
         coordinator.elections().requestHandover(ELECTION, HIGH).join();

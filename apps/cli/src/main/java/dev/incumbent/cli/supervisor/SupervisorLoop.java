@@ -51,7 +51,7 @@ final class SupervisorLoop implements Runnable {
 
   /** Runs the futures' callbacks on a new thread, so that they cannot block the loop. */
   private static final Executor CALLBACK_EXECUTOR =
-      task -> Daemon.start("incumbent-supervisor-told", task);
+      task -> Daemon.start("incumbent-supervisor-callback", task);
 
   private final Perl perl;
   private final WatchdogProcess watchdog;

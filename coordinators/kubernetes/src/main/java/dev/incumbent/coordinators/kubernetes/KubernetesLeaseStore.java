@@ -61,7 +61,7 @@ final class KubernetesLeaseStore implements LeaseStore {
 
   private final String namespace;
   private final ScheduledExecutorService timer =
-      Daemon.timer(work -> Daemon.thread("incumbent-kubernetes-answers", work));
+      Daemon.timer(work -> Daemon.thread("incumbent-kubernetes-timer", work));
   private final LeaseApi api;
   private final Duration callTimeout;
   private final CoordinatorId id;

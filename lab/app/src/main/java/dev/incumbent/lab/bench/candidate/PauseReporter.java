@@ -20,7 +20,7 @@ public final class PauseReporter {
 
   /** Starts detecting pauses on a daemon thread. */
   static void start() {
-    Thread thread = new Thread(PauseReporter::detectPauses, "bench-silence");
+    Thread thread = new Thread(PauseReporter::detectPauses, "bench-pause-detector");
     thread.setDaemon(true);
     thread.start();
   }
