@@ -16,14 +16,19 @@ final class MysqlCommits {
       "('commit', 'writing to binlog', 'waiting for handler commit',"
           + " 'waiting for someone to free space', 'waiting for disk space')";
 
-  /** MariaDB skips the comment. For {@code INFO}, it would create a temporary table on disk. */
-  private static final String PROCESS_LIST =
-      "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE (LOWER(STATE) IN "
+  /** Does not read {@code INFO}, for which MariaDB would create a temporary table on disk. */
+  private static final String MARIADB =
+      "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE LOWER(STATE) IN "
           + STATES
-          + " /*!80000 OR INFO LIKE 'XA %' */) AND ID = ";
+          + " AND ID = ";
 
   /** MySQL has no state for {@code XA PREPARE}. */
-  private static final String THREADS =
+  private static final String MYSQL_OWN =
+      "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE (LOWER(STATE) IN "
+          + STATES
+          + " OR INFO LIKE 'XA %') AND ID = ";
+
+  private static final String MYSQL_ANY =
       "SELECT COUNT(*) FROM performance_schema.threads WHERE (LOWER(PROCESSLIST_STATE) IN "
           + STATES
           + " OR PROCESSLIST_INFO LIKE 'XA %') AND PROCESSLIST_ID = ";
@@ -38,8 +43,9 @@ final class MysqlCommits {
    * half a second. A procedure may commit often, and must still be cancelled.
    */
   static void cancelBetweenCommits(Connection connection, long session) throws SQLException {
+    String query = SqlDialect.of(connection) == SqlDialect.MARIADB ? MARIADB : MYSQL_OWN;
     for (int i = 0; i < POLLS; i++) {
-      if (!UnnamedStatements.isTrue(connection, PROCESS_LIST + session)) {
+      if (!UnnamedStatements.isTrue(connection, query + session)) {
         UnnamedStatements.execute(connection, "KILL QUERY " + session);
         return;
       }
@@ -50,6 +56,6 @@ final class MysqlCommits {
   /** Works for any session, given the privileges that are needed to find a lock's holders. */
   static boolean isCommitting(Connection connection, long session, boolean isMariadb)
       throws SQLException {
-    return UnnamedStatements.isTrue(connection, (isMariadb ? PROCESS_LIST : THREADS) + session);
+    return UnnamedStatements.isTrue(connection, (isMariadb ? MARIADB : MYSQL_ANY) + session);
   }
 }
