@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Sourced by ./verify, in the checkout's root: finds the suites that a change can affect.
+# Sourced by ./verify, in the checkout's root: finds the suites and the modules that a change can affect.
 
 # changed_files BASE: prints the files that differ from the merge base with BASE, including uncommitted ones.
 changed_files() {
@@ -8,10 +8,11 @@ changed_files() {
     git -c core.quotePath=false ls-files --others --exclude-standard
 }
 
-# affected_modules: reads paths, and prints their modules and every module that depends on one of these.
+# affected_modules [--with-bundles]: reads paths, and prints their modules and every module that depends on one of
+# these. Without the option, a changed adapter does not count for the modules that bundle all adapters.
 affected_modules() {
   # shellcheck disable=SC2046 # a list of files
-  awk -F '[<>]' '
+  awk -F '[<>]' -v with_bundles="${1:-}" '
     FILENAME != "-" {
       module = substr(FILENAME, 1, length(FILENAME) - length("/pom.xml"))
       modules[module]
@@ -41,6 +42,7 @@ affected_modules() {
           used = named[ends[2]]
           # These load every adapter, and their tests of an adapter are in the suite of that adapter.
           bundles = uses[edge] == "runtime" || ends[1] == "testing/coordinators" || ends[1] == "rules"
+          if (with_bundles) bundles = 0
           if (!(used in code) || ends[1] in code || (bundles && used ~ /^(coordinators|fences)\//)) continue
           code[ends[1]]
           grown = 1
@@ -55,6 +57,21 @@ affected_suites() {
   affected_modules | sed 's#^spring/boot4$#spring/boot3#' | while IFS= read -r module; do
     grep -rsohE --include='*.java' '@Tag\("[a-z0-9]+"\)' "$module/src/test"
   done | suite_names
+}
+
+# modules_to_test: reads paths, and prints the modules in which their suites run. Boot 4 runs the tests of Boot 3.
+modules_to_test() {
+  affected_modules --with-bundles | awk '/^spring\/boot[34]$/ { print "spring/boot3"; $0 = "spring/boot4" } 1' | sort -u
+}
+
+# other_tests MODULES: prints the test classes that none of these modules has, as Surefire's list of exclusions.
+other_tests() {
+  # The default, which any list replaces.
+  echo '**/*$*'
+  find . -name .git -prune -o -name target -prune -o -name node_modules -prune -o -path '*/src/test/java/*Test.java' -print |
+    awk -F /src/test/java/ -v modules=" $1 " '
+      { if (index(modules, " " substr($1, 3) " ")) kept[$2]; else other[$2] }
+      END { for (class in other) if (!(class in kept)) print class }'
 }
 
 # suite_names: reads @Tag annotations, and prints those that name a suite on one line.

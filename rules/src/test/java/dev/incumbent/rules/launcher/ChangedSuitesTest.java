@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The suites that {@code ./verify --changed} selects, for the modules of this checkout. */
+/** The suites and modules that {@code ./verify --changed} selects in this checkout. */
 @Tag("cli")
 class ChangedSuitesTest {
   @Test
@@ -52,9 +52,32 @@ class ChangedSuitesTest {
     assertThat(suites("pom.xml")).contains("kafka", "kits", "packages", "browser");
   }
 
+  @Test
+  void suitesRunOnlyInTheChangedModuleAndItsDependants() throws Exception {
+    assertThat(select("modules_to_test", "recipes/jobs/src/main/java/JobTable.java"))
+        .contains("recipes/jobs", "apps/cli", "spring/boot3", "spring/boot4")
+        .doesNotContain("coordinators/jdbc", "fences/jdbc", "coordinators/etcd", "cluster");
+  }
+
+  @Test
+  void anAdaptersSuiteAlsoRunsInTheModulesThatBundleIt() throws Exception {
+    assertThat(select("modules_to_test", "coordinators/etcd/src/main/java/A.java"))
+        .contains("coordinators/etcd", "fences/etcd", "apps/cli", "testing/coordinators");
+  }
+
+  @Test
+  void theStartersTestsRunUnderBothVersionsOfBoot() throws Exception {
+    assertThat(select("modules_to_test", "spring/boot3/src/test/java/ATest.java"))
+        .containsExactly("spring/boot3", "spring/boot4");
+  }
+
   private static List<String> suites(String... paths) throws Exception {
+    return select("affected_suites", paths);
+  }
+
+  private static List<String> select(String function, String... paths) throws Exception {
     Process shell =
-        new ProcessBuilder("sh", "-c", ". bin/changed.sh && affected_suites")
+        new ProcessBuilder("sh", "-c", ". bin/changed.sh && " + function)
             .directory(new File(System.getProperty("project.root")))
             .redirectErrorStream(true)
             .start();
@@ -63,6 +86,6 @@ class ChangedSuitesTest {
     }
     String out = new String(shell.getInputStream().readAllBytes(), UTF_8).strip();
     assertThat(shell.waitFor()).as(out).isZero();
-    return out.isEmpty() ? List.of() : List.of(out.split(" ", -1));
+    return out.isEmpty() ? List.of() : List.of(out.split("\\s", -1));
   }
 }

@@ -165,6 +165,25 @@ class VerifyAllTest {
   }
 
   @Test
+  void aChangeRunsASuiteOnlyInTheAffectedModulesUnlessTheSuiteIsNamed() throws Exception {
+    Files.writeString(checkout.write("pom.xml"), "<module>api</module>\n<module>core</module>\n");
+    Files.writeString(checkout.write("api/src/test/java/a/ATest.java"), "@Tag(\"sqlite\")");
+    shell(
+        "git init -q && git add . && git -c user.name=a -c user.email=a@example.org commit -qm a");
+    checkout.write("core/src/test/java/b/BTest.java");
+
+    assertThat(verify("--changed", "HEAD").exitCode()).isZero();
+    assertThat(verify("--changed", "HEAD", "sqlite").exitCode()).isZero();
+
+    Path excluded = checkout.root.toRealPath().resolve("target/verify/unaffected");
+    assertThat(checkout.builds()).hasSize(4);
+    assertThat(checkout.builds().get(1))
+        .contains("-pl core ", "only=sqlite ", "-Dsurefire.excludesFile=" + excluded);
+    assertThat(Files.readAllLines(excluded)).containsExactly("**/*$*", "a/ATest.java");
+    assertThat(checkout.builds().get(3)).contains("-pl api,core ").doesNotContain("excludesFile");
+  }
+
+  @Test
   void rejectsAnUnknownStep() throws Exception {
     Checkout.Run run = all("fast", "sqlite.long");
 
