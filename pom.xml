@@ -19,6 +19,7 @@
     </license>
   </licenses>
 
+  <!-- What is installed, and what its build depends on. The profile `development` adds the other modules. -->
   <modules>
     <module>api</module>
     <module>core</module>
@@ -59,28 +60,12 @@
     <module>spring/boot4</module>
     <module>spring/starter</module>
     <module>recipes/bom</module>
-    <module>testing/faulty</module>
-    <module>lab/history</module>
-    <module>testing/model</module>
-    <module>lab/simulation</module>
     <module>apps/hosts</module>
     <module>apps/gameday</module>
     <module>apps/output</module>
     <module>apps/agent</module>
     <module>apps/monitor</module>
-    <module>lab/harness</module>
-    <module>lab/faults</module>
     <module>apps/cli</module>
-    <module>lab/app</module>
-    <module>testing/breaks</module>
-    <module>testing/coordinators</module>
-    <module>testing/frameworks</module>
-    <module>lab/database</module>
-    <module>lab/peers</module>
-    <module>examples</module>
-    <module>examples/spring-job</module>
-    <module>examples/spring-batch</module>
-    <module>rules</module>
   </modules>
 
   <properties>
@@ -97,6 +82,8 @@
     <!-- Off, because javac cannot exempt our own deprecated internals; DeprecationRules checks the other libraries. The
          examples, and the modules whose libraries that rule cannot see, turn it on. -->
     <lint.deprecation>-deprecation</lint.deprecation>
+    <!-- Of the profile `release`. -->
+    <javadoc.phase>package</javadoc.phase>
     <!-- Automatic-Module-Name; each module overrides it. -->
     <module.name>${project.artifactId}</module.name>
     <!-- Flags that JDK 17 accepts and that spare JDK 25 its warnings; and no assertions of H2's own, one of which fails
@@ -774,6 +761,34 @@
   </build>
 
   <profiles>
+    <!-- Always active, except with -Dquick. -->
+    <profile>
+      <id>development</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>testing/faulty</module>
+        <module>lab/history</module>
+        <module>testing/model</module>
+        <module>lab/simulation</module>
+        <module>lab/harness</module>
+        <module>lab/faults</module>
+        <module>lab/app</module>
+        <module>testing/breaks</module>
+        <module>testing/coordinators</module>
+        <module>testing/frameworks</module>
+        <module>lab/database</module>
+        <module>lab/peers</module>
+        <module>examples</module>
+        <module>examples/spring-job</module>
+        <module>examples/spring-batch</module>
+        <module>rules</module>
+      </modules>
+    </profile>
+
     <!-- mvn -Pfix process-sources: formats in place instead of complaining. -->
     <profile>
       <id>fix</id>
@@ -866,6 +881,34 @@
       </build>
     </profile>
 
+    <!-- mvn -Pjar,release -Dquick install: the README's installation, without the linters and Javadoc. Like `demo`, it
+         has its own directory. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <lint.sources>-proc:none</lint.sources>
+        <javadoc.phase>none</javadoc.phase>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/quick</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <annotationProcessorPaths combine.self="override" />
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
     <!-- mvn -Pjar,release install: what is installed comes with its sources and its Javadoc. The profile of the
          same name in apps/cli builds the distribution. -->
     <profile>
@@ -909,6 +952,7 @@
             <executions>
               <execution>
                 <id>javadoc</id>
+                <phase>${javadoc.phase}</phase>
                 <goals>
                   <goal>jar</goal>
                 </goals>
