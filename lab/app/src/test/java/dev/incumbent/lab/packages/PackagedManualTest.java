@@ -50,6 +50,7 @@ final class PackagedManualTest {
         root.resolve("a.md"),
         """
         # A `title`
+        <a id="kept"></a> [good](#kept)
         [good](a.md#a-title) [good](#a-title) [external](https://example.org/gone)
         [file](gone.java) [heading](a.md#gone) [outside](..) <img src="gone.svg">
 
@@ -99,6 +100,9 @@ final class PackagedManualTest {
   private static boolean exists(Path target, String anchor) throws IOException {
     if (anchor.isEmpty() || !Files.exists(target)) {
       return Files.exists(target);
+    }
+    if (prose(target).contains("<a id=\"" + anchor + "\"></a>")) {
+      return true;
     }
     return HEADING
         .matcher(prose(target))
