@@ -783,7 +783,6 @@
         <module>lab/database</module>
         <module>lab/peers</module>
         <module>examples</module>
-        <module>examples/spring-job</module>
         <module>examples/spring-batch</module>
         <module>rules</module>
       </modules>

@@ -95,6 +95,7 @@
             <includes combine.children="append">
               <include>micronaut/src/**/*.java</include>
               <include>quarkus/src/**/*.java</include>
+              <include>spring-job/src/**/*.java</include>
             </includes>
           </java>
         </configuration>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-frameworks-test</artifactId>
 
   <name>Incumbent in other frameworks</name>
-  <description>Builds the Quarkus and Micronaut examples, and tests their replicas on PostgreSQL</description>
+  <description>Builds the Spring Boot, Quarkus and Micronaut examples, and tests their replicas on PostgreSQL</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -32,6 +32,11 @@
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-locks</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-spring-boot-starter</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -2,13 +2,11 @@ package dev.incumbent.examples.job;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.scheduling.annotation.EnableScheduling;
 
-/** Start any number of replicas on one database: each minute is reported once. */
+/** Start any number of replicas on one database: each invoice is written once. */
 @SpringBootApplication
-@EnableScheduling
 public class SpringJob {
-  /** Arguments: settings, such as {@code --spring.datasource.url=jdbc:postgresql://db/app}. */
+  /** Arguments: settings, such as {@code --spring.datasource.url=jdbc:postgresql://db/shop}. */
   public static void main(String[] args) {
     SpringApplication.run(SpringJob.class, args);
   }

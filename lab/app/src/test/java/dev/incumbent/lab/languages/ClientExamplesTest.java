@@ -48,17 +48,19 @@ class ClientExamplesTest {
   }
 
   @Test
-  void readmeExampleRejectsAStaleGrantAndContinues() throws Exception {
-    ClientPrograms.copy(CLIENTS, project.resolve("languages"));
-    Files.writeString(project.resolve("app.py"), block("README.md", "In Python", "python"));
-    ChildProcess app = shell.start(shell.setUp(block("README.md", "In Python", "sh")));
-    awaitState("payment", "sent");
+  void pythonExampleRejectsAStaleGrantAndContinues() throws Exception {
+    ClientPackage.PYTHON.install(project);
+    List<String> command = ClientPackage.PYTHON.compile(project, block(GUIDE, "Python", "python"));
+    shell.setUp(block(GUIDE, "Install", "sh"));
+    shell.sql("INSERT INTO shipment VALUES ('packed')");
+    ChildProcess app = shell.start(String.join(" ", command));
+    awaitState("shipment", "shipped");
 
-    shell.sql("UPDATE incumbent_fence SET grant_id = '' WHERE scope = 'payments'");
-    shell.await("the rejection", () -> shell.incumbent("show payments").out().contains("stale"));
+    shell.sql("UPDATE incumbent_fence SET grant_id = '' WHERE scope = 'ship'");
+    shell.await("the rejection", () -> shell.incumbent("show ship").out().contains("stale"));
 
-    shell.sql("UPDATE payment SET state = 'due'");
-    awaitState("payment", "sent");
+    shell.sql("UPDATE shipment SET state = 'packed'");
+    awaitState("shipment", "shipped");
     assertThat(shell.terminate(app)).isZero();
   }
 

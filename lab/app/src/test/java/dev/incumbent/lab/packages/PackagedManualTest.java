@@ -2,6 +2,7 @@ package dev.incumbent.lab.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows every relative link of the pages in the tarball and in the Debian package. */
+/** The manual in the tarball and in the Debian package: its links and its quick start. */
 @Tag("packages")
 final class PackagedManualTest {
   private static final Pattern CODE = Pattern.compile("(?ms)^ *```.*?^ *```$");
@@ -42,6 +43,30 @@ final class PackagedManualTest {
 
     assertThat(root.resolve("usr/share/doc/incumbent/docs/SUMMARY.md")).isRegularFile();
     assertThat(deadLinks(root)).isEmpty();
+  }
+
+  @Test
+  void theQuickStartRunsInTheUnpackedTarball() throws Exception {
+    unpack("tar -xzf \"$1\" --strip-components=1 -C \"$0\"", Network.tarball());
+    String command =
+        Files.readAllLines(root.resolve("docs/getting-started/quick-start.md")).stream()
+            .filter(line -> line.startsWith("    java "))
+            .findFirst()
+            .orElseThrow();
+    Path log = root.resolve("quick-start.log");
+
+    Process replica =
+        new ProcessBuilder("sh", "-c", "exec " + command)
+            .directory(root.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      Await.until(() -> !replica.isAlive() || Files.readString(log).contains("paid"));
+      assertThat(log).content().contains("paid with token 1");
+    } finally {
+      replica.destroyForcibly().waitFor();
+    }
   }
 
   @Test

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.incumbent.examples.job;
-
-import org.jspecify.annotations.NullMarked;
