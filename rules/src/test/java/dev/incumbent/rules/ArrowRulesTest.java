@@ -52,8 +52,8 @@ class ArrowRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"agent", "monitor"})
-  void thePackagesOfTheAgentAndOfMonitoringHaveNoCycle(String name) {
+  @ValueSource(strings = {"agent", "monitor", "gameday"})
+  void thePackagesOfAnAppHaveNoCycle(String name) {
     ArrowRules.packagesHaveNoCycle(Layout.PROJECT, name).check(Classes.PROJECT);
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.gameday;
 
+import dev.incumbent.gameday.config.AbortCause;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -8,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-final class AbortSignal {
+public final class AbortSignal {
   private final Thread scenarioThread;
   private @Nullable Reason reason;
   private boolean finished;
 
   /** The text for the report, and the cause. */
-  record Reason(String detail, AbortCause cause) {}
+  public record Reason(String detail, AbortCause cause) {}
 
   AbortSignal(Thread scenarioThread) {
     this.scenarioThread = scenarioThread;

@@ -1,5 +1,12 @@
 package dev.incumbent.gameday;
 
+import dev.incumbent.gameday.check.Precondition;
+import dev.incumbent.gameday.check.RuleResult;
+import dev.incumbent.gameday.config.AbortCause;
+import dev.incumbent.gameday.config.GamedayConfig;
+import dev.incumbent.gameday.config.Slos;
+import dev.incumbent.gameday.observation.Timeline;
+import dev.incumbent.gameday.observation.TimelineEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,14 +39,14 @@ public record GameDayReport(
     Optional<AbortSignal.Reason> aborted) {
 
   /** The overall result. */
-  enum Verdict {
+  public enum Verdict {
     CLEAN,
     VIOLATED,
     /** The game day was aborted, or the observations did not decide every rule. */
     INCOMPLETE
   }
 
-  Verdict verdict() {
+  public Verdict verdict() {
     if (!violations().isEmpty()) {
       return Verdict.VIOLATED;
     }
@@ -49,7 +56,7 @@ public record GameDayReport(
   }
 
   /** Returns the ids of the violated rules. */
-  List<String> violations() {
+  public List<String> violations() {
     return ruleResults.stream()
         .filter(r -> r.state() == RuleResult.State.VIOLATED)
         .map(RuleResult::rule)
@@ -57,7 +64,7 @@ public record GameDayReport(
         .toList();
   }
 
-  boolean sloBroken() {
+  public boolean sloBroken() {
     return slos.stream().anyMatch(Slos.Outcome::broken);
   }
 
@@ -76,7 +83,7 @@ public record GameDayReport(
     return aborted.map(AbortSignal.Reason::cause);
   }
 
-  long millisAt(long nanos) {
+  public long millisAt(long nanos) {
     return (nanos - frame.fromNanos()) / 1_000_000;
   }
 

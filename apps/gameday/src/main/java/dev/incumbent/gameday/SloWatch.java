@@ -1,5 +1,9 @@
 package dev.incumbent.gameday;
 
+import dev.incumbent.gameday.config.AbortCause;
+import dev.incumbent.gameday.config.Slos;
+import dev.incumbent.gameday.observation.Timeline;
+import dev.incumbent.gameday.scenario.GameDayContext;
 import java.time.Duration;
 
 /** Aborts the game day as soon as an SLO is violated. Runs on its own thread. */

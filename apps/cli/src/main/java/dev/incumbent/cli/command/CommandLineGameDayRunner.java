@@ -3,8 +3,8 @@ package dev.incumbent.cli.command;
 import dev.incumbent.cli.ProcessText;
 import dev.incumbent.cli.Version;
 import dev.incumbent.cli.run.Signals;
-import dev.incumbent.gameday.AbortCause;
-import dev.incumbent.gameday.GameDayRunner;
+import dev.incumbent.gameday.config.AbortCause;
+import dev.incumbent.gameday.config.GameDayRunner;
 import java.util.function.Consumer;
 
 /** Gives a game day this process's version, signals and locale. */

@@ -1,0 +1,62 @@
+package dev.incumbent.gameday.config;
+
+import java.util.Arrays;
+import java.util.stream.Collectors;
+
+/** What a game day does to a running election. */
+public enum GameDayScenario {
+  LEADER_CRASH("leader-crash", "kills every process of the leader with SIGKILL"),
+  LEADER_PAUSE("leader-pause", "pauses every process of the leader, then resumes them"),
+  HANDOVER("handover", "asks the leader to hand over"),
+  COORDINATOR_CRASH("coordinator-crash", "kills one coordinator node with SIGKILL"),
+  PARTITION("partition", "partitions one coordinator node from the others, then reconnects it"),
+  SPLIT_BRAIN_ATTEMPT(
+      "split-brain-attempt",
+      "pauses the leader past its lease, resumes it, and checks that its write is rejected");
+
+  private final String word;
+  private final String summary;
+
+  GameDayScenario(String word, String summary) {
+    this.word = word;
+    this.summary = summary;
+  }
+
+  public String word() {
+    return word;
+  }
+
+  String summary() {
+    return summary;
+  }
+
+  /**
+   * Rejects a scenario that needs the built-in cluster's keys or nodes on another coordinator.
+   *
+   * @throws GameDayRefusedException if this scenario cannot run there
+   */
+  public void requireSupportedBy(String scheme) {
+    boolean runsAnywhere = this == LEADER_CRASH || this == LEADER_PAUSE || this == HANDOVER;
+    if (!runsAnywhere && !scheme.equals("incumbent")) {
+      throw new GameDayRefusedException(
+          "scenario '%s' requires the built-in cluster: use leader-crash, leader-pause or handover"
+              .formatted(word));
+    }
+  }
+
+  /** Returns the scenario with the given name, or rejects the name as bad input. */
+  public static GameDayScenario of(String word) {
+    return Arrays.stream(values())
+        .filter(scenario -> scenario.word.equals(word))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new GameDayRefusedException(
+                    "scenario '"
+                        + word
+                        + "' is unknown: expected one of "
+                        + Arrays.stream(values())
+                            .map(GameDayScenario::word)
+                            .collect(Collectors.joining(", "))));
+  }
+}

@@ -1,0 +1,46 @@
+package dev.incumbent.gameday.fault;
+
+import dev.incumbent.gameday.check.Precondition;
+import dev.incumbent.gameday.config.GameDayRefusedException;
+import dev.incumbent.gameday.observation.InitialState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The leader's processes, identified once before the fault is injected. */
+public final class LeaderProcesses {
+  private @Nullable CandidateProcesses candidate;
+
+  /** Finds the processes. The check fails if they cannot be identified or signalled. */
+  public Precondition find(InitialState initial) {
+    return Precondition.of("incarnation", () -> locate(initial));
+  }
+
+  private String locate(InitialState initial) {
+    if (initial.view().holder().isEmpty()) {
+      throw new GameDayRefusedException("the election has no leader");
+    }
+    CandidateProcesses found = CandidateProcesses.require(initial.holder().incarnation());
+    ProcessStopper.requirePermission(found.parts().all());
+    candidate = found;
+    return initial.holder().incarnation() + " is " + describe(found.parts());
+  }
+
+  public CandidateProcesses candidate() {
+    if (candidate == null) {
+      throw new IllegalStateException("the preconditions have not been checked");
+    }
+    return candidate;
+  }
+
+  /** Describes the processes for the plan. */
+  public static String describe(CandidateProcesses.Parts parts) {
+    return "process "
+        + parts.main().pid()
+        + listIds(parts.helpers(), ", its children ")
+        + listIds(parts.work(), ", their work ");
+  }
+
+  private static String listIds(List<ProcessEntry> entries, String prefix) {
+    return entries.isEmpty() ? "" : prefix + ProcessStopper.ids(entries);
+  }
+}

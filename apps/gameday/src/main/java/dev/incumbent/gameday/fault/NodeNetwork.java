@@ -1,0 +1,111 @@
+package dev.incumbent.gameday.fault;
+
+import dev.incumbent.gameday.config.GameDayRefusedException;
+import dev.incumbent.hosts.Shell;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The network stack that a coordinator node has to itself: this machine's, or that of one of its
+ * network namespaces.
+ *
+ * @param ip the node's address on it
+ * @param iptables the command that filters its packets
+ * @param description for the plan and error messages
+ */
+public record NodeNetwork(String ip, List<String> iptables, String description) {
+  /** What partitioning a node requires. */
+  static final String NEEDS =
+      "partition requires root and a node with its own network stack: a real host (run "
+          + "the game day on that host), or a local cluster from 'incumbent dev --hosts'";
+
+  public NodeNetwork {
+    iptables = List.copyOf(iptables);
+  }
+
+  /** Returns a node's network stack, and refuses the game day if another node shares it. */
+  public static NodeNetwork require(String node, List<String> others) {
+    if (!Shell.ask(List.of("id", "-u")).text().equals("0")) {
+      throw new GameDayRefusedException(NEEDS + "; this user is not root");
+    }
+    InetAddress ip = ip(node);
+    if (ip.isLoopbackAddress()) {
+      throw new GameDayRefusedException(NEEDS + "; node " + node + " listens on loopback");
+    }
+    NodeNetwork network = find(node, ip);
+    if (!Shell.ask(network.command("-w", "-n", "-L", "OUTPUT")).ok()) {
+      throw new GameDayRefusedException("partition requires iptables");
+    }
+    if (others.stream().anyMatch(other -> ip(other).equals(ip))) {
+      throw new GameDayRefusedException(
+          NEEDS + "; another node has the same IP address as " + node);
+    }
+    return network;
+  }
+
+  /** Returns this machine's named network namespaces that have the address. */
+  static List<String> namespacesOf(InetAddress ip) {
+    return namespaces().filter(name -> hasAddress(name, ip.getHostAddress())).toList();
+  }
+
+  private static NodeNetwork find(String node, InetAddress ip) {
+    String address = ip.getHostAddress();
+    List<String> namespaces = namespacesOf(ip);
+    if (namespaces.size() == 1) {
+      String name = namespaces.get(0);
+      return new NodeNetwork(
+          address,
+          List.of("ip", "netns", "exec", name, "iptables"),
+          "network namespace " + name + " of this machine");
+    }
+    if (namespaces.isEmpty() && isLocal(ip)) {
+      return new NodeNetwork(address, List.of("iptables"), "this machine");
+    }
+    throw new GameDayRefusedException(
+        NEEDS + "; the network stack of node " + node + " cannot be identified on this machine");
+  }
+
+  private static Stream<String> namespaces() {
+    Shell.Output output = Shell.ask(List.of("ip", "netns", "list"));
+    return output.ok()
+        ? output.text().lines().map(line -> line.split(" ", 2)[0]).filter(n -> !n.isBlank())
+        : Stream.empty();
+  }
+
+  private static boolean hasAddress(String namespace, String address) {
+    return Shell.ask(List.of("ip", "-n", namespace, "-4", "-o", "addr", "show"))
+        .text()
+        .contains(" inet " + address + "/");
+  }
+
+  private static boolean isLocal(InetAddress ip) {
+    try {
+      return NetworkInterface.getByInetAddress(ip) != null;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Resolves the IP address of a node's {@code host:port}. */
+  public static InetAddress ip(String node) {
+    try {
+      InetAddress ip = InetAddress.getByName(node.substring(0, node.lastIndexOf(':')));
+      if (ip instanceof Inet4Address) {
+        return ip;
+      }
+      throw new GameDayRefusedException(
+          "cannot partition node " + node + ": expected an IPv4 address");
+    } catch (IOException e) {
+      throw new GameDayRefusedException(
+          "cannot partition node " + node + ": its host name cannot be resolved");
+    }
+  }
+
+  private List<String> command(String... arguments) {
+    return Stream.concat(iptables.stream(), Stream.of(arguments)).toList();
+  }
+}

@@ -1,0 +1,140 @@
+package dev.incumbent.gameday.fault;
+
+import dev.incumbent.gameday.config.GameDayRefusedException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Sends signals to processes, and ensures that none stays paused. A small shell keeps the list of
+ * paused processes, and resumes them if this process exits for any reason.
+ *
+ * <p>Each process is verified by id and start time just before it is signalled.
+ *
+ * <p>If the shell is killed too, processes can stay paused. Thread-safe.
+ */
+public final class ProcessStopper implements AutoCloseable {
+  /** The limit on passes over a candidate that keeps starting processes. */
+  private static final int MAX_ROUNDS = 20;
+
+  private static final String SCRIPT =
+      """
+      trap '' INT TERM HUP
+      pids=' '
+      while read -r what pid; do
+        case $what in
+          stopped) pids="$pids$pid " ;;
+          continued) case $pids in *" $pid "*) pids="${pids%% $pid *} ${pids#* $pid }" ;; esac ;;
+        esac
+      done
+      for pid in $pids; do kill -CONT "$pid" 2>/dev/null; done
+      exit 0
+      """;
+
+  private final Process shell;
+  private final PrintStream commands;
+  private final List<ProcessEntry> stopped = new ArrayList<>();
+
+  public ProcessStopper() {
+    try {
+      shell =
+          new ProcessBuilder("/bin/sh", "-c", SCRIPT)
+              .redirectOutput(Redirect.DISCARD)
+              .redirectError(Redirect.DISCARD)
+              .start();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot start /bin/sh to resume paused processes", e);
+    }
+    commands = new PrintStream(shell.getOutputStream(), true, StandardCharsets.US_ASCII);
+  }
+
+  /** Refuses the game day if this user may not signal all of the processes. */
+  public static void requirePermission(List<ProcessEntry> entries) {
+    if (!kill("0", entries)) {
+      throw new GameDayRefusedException(
+          "this user is not permitted to signal processes "
+              + ids(entries)
+              + ": run the game day as their owner or as root");
+    }
+  }
+
+  /** Pauses a candidate's processes, including any started meanwhile, and returns them. */
+  public synchronized List<ProcessEntry> stop(CandidateProcesses candidate) {
+    List<ProcessEntry> paused = new ArrayList<>();
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      List<ProcessEntry> fresh =
+          candidate.parts().all().stream().filter(e -> e.state() != 'Z' && !isStopped(e)).toList();
+      if (fresh.isEmpty()) {
+        return paused;
+      }
+      fresh.forEach(entry -> commands.println("stopped " + entry.pid()));
+      stopped.addAll(fresh);
+      paused.addAll(fresh);
+      kill("STOP", fresh);
+    }
+    throw new IllegalStateException(
+        "the candidate starts processes faster than they can be paused");
+  }
+
+  private boolean isStopped(ProcessEntry entry) {
+    return stopped.stream()
+        .anyMatch(e -> e.pid() == entry.pid() && e.startTicks() == entry.startTicks());
+  }
+
+  /** Resumes the given processes. */
+  public synchronized void resume(List<ProcessEntry> entries) {
+    kill("CONT", entries);
+    entries.forEach(entry -> commands.println("continued " + entry.pid()));
+    stopped.removeIf(e -> entries.stream().anyMatch(other -> other.pid() == e.pid()));
+  }
+
+  /** Resumes every process that is still paused, and returns their number. */
+  public synchronized int resumeAll() {
+    List<ProcessEntry> all = List.copyOf(stopped);
+    resume(all);
+    return all.size();
+  }
+
+  /** Kills the processes with SIGKILL. */
+  public static void crash(List<ProcessEntry> entries) {
+    kill("KILL", entries);
+  }
+
+  /** Sends a signal, and returns whether every process that is still alive received it. */
+  private static boolean kill(String signal, List<ProcessEntry> entries) {
+    List<ProcessEntry> alive = entries.stream().filter(ProcessEntry::isAlive).toList();
+    if (alive.isEmpty()) {
+      return true;
+    }
+    try {
+      Process kill =
+          new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + ids(alive))
+              .redirectErrorStream(true)
+              .redirectOutput(Redirect.DISCARD)
+              .start();
+      boolean delivered = kill.waitFor() == 0;
+      return delivered || alive.stream().noneMatch(ProcessEntry::isAlive);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot start /bin/sh to send signals", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  public static String ids(List<ProcessEntry> entries) {
+    return entries.stream().map(e -> Long.toString(e.pid())).collect(Collectors.joining(" "));
+  }
+
+  /** Resumes every process that is still paused. Idempotent. */
+  @Override
+  public void close() {
+    resumeAll();
+    commands.close();
+  }
+}

@@ -1,0 +1,5 @@
+/** Formats a game day's plan and results as text, JSON and HTML. */
+@NullMarked
+package dev.incumbent.gameday.report;
+
+import org.jspecify.annotations.NullMarked;

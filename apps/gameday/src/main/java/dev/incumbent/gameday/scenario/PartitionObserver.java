@@ -1,0 +1,88 @@
+package dev.incumbent.gameday.scenario;
+
+import dev.incumbent.election.NodeReport;
+import dev.incumbent.error.Failure;
+import dev.incumbent.gameday.check.RuleResult;
+import dev.incumbent.gameday.observation.InitialState;
+import dev.incumbent.gameday.observation.TimelineEvent;
+import dev.incumbent.session.NodeView;
+import java.util.List;
+
+/**
+ * Tracks what a partitioned node reports about itself, and which node leads the others. Not
+ * thread-safe.
+ */
+final class PartitionObserver {
+  private final GameDayContext context;
+  private final String node;
+  private final long faultNanos;
+  private String lastLeader = "";
+  private String lastState = "";
+  private boolean answered;
+  private boolean lostQuorum;
+  private String violation = "";
+
+  PartitionObserver(GameDayContext context, String node, long faultNanos) {
+    this.context = context;
+    this.node = node;
+    this.faultNanos = faultNanos;
+  }
+
+  /** Processes the nodes' current reports. */
+  void update(List<NodeReport> nodes) {
+    InitialState.leader(nodes.stream().filter(report -> !report.address().equals(node)).toList())
+        .ifPresent(this::noteLeader);
+    nodes.stream().filter(report -> report.address().equals(node)).forEach(this::updateOwn);
+  }
+
+  private void updateOwn(NodeReport own) {
+    own.view().ifPresent(this::checkQuorum);
+    lastState =
+        own.view()
+            .map(view -> view.role() + " in term " + view.term())
+            .or(() -> own.failure().map(Failure::message))
+            .orElse("");
+  }
+
+  private void noteLeader(NodeView leader) {
+    String detail = "node " + leader.address() + " is the Raft leader in term " + leader.term();
+    if (!detail.equals(lastLeader)) {
+      if (lastLeader.isEmpty()) {
+        context.measure("cutToRaftLeader", System.nanoTime() - faultNanos);
+      }
+      lastLeader = detail;
+      context.timeline().add(TimelineEvent.Kind.NOTE, "", 0, detail);
+    }
+  }
+
+  private void checkQuorum(NodeView own) {
+    answered = true;
+    if (!own.quorum() && !lostQuorum) {
+      lostQuorum = true;
+      context.measure("cutToNoQuorum", System.nanoTime() - faultNanos);
+      context
+          .timeline()
+          .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " reports that it has no quorum");
+    } else if (own.quorum() && lostQuorum) {
+      violation = "node " + node + " reported a quorum again in term " + own.term();
+    }
+  }
+
+  /** Checks S-10: the partitioned node reports that it has no quorum. */
+  RuleResult result(long droppedPackets) {
+    if (droppedPackets == 0) {
+      return RuleResult.notJudged("S-10", "the partition dropped no packets");
+    }
+    if (!answered) {
+      return RuleResult.notJudged("S-10", "the partitioned node could not be queried");
+    }
+    if (!violation.isEmpty()) {
+      return RuleResult.of("S-10", false, violation);
+    }
+    String report =
+        lostQuorum
+            ? "reported that it has no quorum"
+            : "never reported that it has no quorum; last state: " + lastState;
+    return RuleResult.of("S-10", lostQuorum, "while partitioned, node " + node + " " + report);
+  }
+}

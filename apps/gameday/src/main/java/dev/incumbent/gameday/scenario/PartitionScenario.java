@@ -1,0 +1,156 @@
+package dev.incumbent.gameday.scenario;
+
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.NodeReport;
+import dev.incumbent.gameday.check.Precondition;
+import dev.incumbent.gameday.check.RuleResult;
+import dev.incumbent.gameday.config.GamedayConfig;
+import dev.incumbent.gameday.fault.NodeNetwork;
+import dev.incumbent.gameday.observation.InitialState;
+import dev.incumbent.gameday.observation.TimelineEvent;
+import dev.incumbent.session.NodeView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code partition}: isolates a coordinator node, by default the Raft leader, from the other nodes
+ * only. Clients still reach it, and it must not serve them (S-10). The others elect a Raft leader,
+ * leaderships continue (L-3), and the node returns.
+ */
+final class PartitionScenario implements ScenarioRun {
+  private static final long POLL_MILLIS = 50;
+  private static final Duration DEFAULT_DURATION = Duration.ofSeconds(5);
+
+  private final GamedayConfig config;
+  private @Nullable NodeNetwork network;
+
+  PartitionScenario(GamedayConfig config) {
+    this.config = config;
+  }
+
+  @Override
+  public List<Precondition> checks(InitialState initial) {
+    return List.of(
+        Precondition.of("network", () -> describe(initial)),
+        Precondition.of("addresses", () -> addresses(initial)),
+        Continuity.majority(initial));
+  }
+
+  private String describe(InitialState initial) {
+    String node = Continuity.node(config, initial);
+    NodeNetwork found = NodeNetwork.require(node, others(initial));
+    network = found;
+    return "node " + node + " is the only node on " + found.description();
+  }
+
+  private String addresses(InitialState initial) {
+    others(initial).forEach(NodeNetwork::ip);
+    return "the other nodes are " + String.join(", ", others(initial));
+  }
+
+  private NodeNetwork network() {
+    if (network == null) {
+      throw new IllegalStateException("the preconditions have not been checked");
+    }
+    return network;
+  }
+
+  private List<String> others(InitialState initial) {
+    String node = Continuity.node(config, initial);
+    return initial.nodes().stream()
+        .map(NodeReport::address)
+        .filter(address -> !address.equals(node))
+        .toList();
+  }
+
+  private Duration duration() {
+    return config.pause().orElse(DEFAULT_DURATION);
+  }
+
+  @Override
+  public List<String> plan(InitialState initial) {
+    return List.of(
+        "write a test key repeatedly with the leader's token",
+        "drop all packets between node "
+            + Continuity.node(config, initial)
+            + " and "
+            + String.join(", ", others(initial))
+            + ", using an iptables chain on "
+            + network().description(),
+        "check which node is the Raft leader, and whether the partitioned node reports "
+            + "that it has no quorum",
+        "remove the chain after " + duration().toMillis() + " ms, and wait for the node to return",
+        "check whether '" + initial.holder().candidate() + "' is still the leader");
+  }
+
+  @Override
+  public void play(GameDayContext context) throws InterruptedException {
+    ElectionView.Holder holder = context.initial().holder();
+    String node = Continuity.node(config, context.initial());
+    ProbeWriter probe = new ProbeWriter(context, holder);
+    if (!probe.write("before the partition")) {
+      context.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
+      return;
+    }
+    long fault = System.nanoTime();
+    context
+        .cutter()
+        .cut(network(), others(context.initial()).stream().map(NodeNetwork::ip).toList());
+    context.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "partitioned: node " + node);
+    Continuity.awaitWrite(context, probe, "cutToAcknowledgedWrite", fault);
+    PartitionObserver observer = new PartitionObserver(context, node, fault);
+    watch(context, observer, fault, probe);
+    context.rule(observer.result(heal(context, node)));
+    awaitRejoin(context, node, probe);
+    context.unavailable().finish();
+    Continuity.check(context, holder);
+  }
+
+  /** Polls the nodes and keeps writing until the partition has lasted long enough. */
+  private void watch(
+      GameDayContext context, PartitionObserver observer, long fault, ProbeWriter probe)
+      throws InterruptedException {
+    while (System.nanoTime() - fault < duration().toNanos()) {
+      observer.update(context.coordinator().nodes());
+      boolean unused = probe.write("");
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  /** Removes the partition, and returns how many packets it dropped. */
+  private static long heal(GameDayContext context, String node) {
+    long dropped = context.cutter().heal().orElse(0);
+    String detail = "reconnected: node " + node + "; " + dropped + " packets were dropped";
+    context.timeline().add(TimelineEvent.Kind.HEALED, "", 0, detail);
+    return dropped;
+  }
+
+  private void awaitRejoin(GameDayContext context, String node, ProbeWriter probe)
+      throws InterruptedException {
+    long healed = System.nanoTime();
+    while (System.nanoTime() - healed < config.timeout().toNanos()) {
+      boolean unused = probe.write("");
+      if (hasRejoined(context.coordinator().nodes(), node)) {
+        context.measure("healToNodeBack", System.nanoTime() - healed);
+        context
+            .timeline()
+            .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " has rejoined the cluster");
+        context.rule(RuleResult.of("L-2", true, "the partitioned node returned"));
+        return;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    context.rule(RuleResult.of("L-2", false, "the partitioned node did not return"));
+  }
+
+  /** Whether the node has a quorum and is in the Raft leader's term. */
+  private static boolean hasRejoined(List<NodeReport> nodes, String node) {
+    Optional<NodeView> leader = InitialState.leader(nodes);
+    return nodes.stream()
+        .filter(report -> report.address().equals(node))
+        .flatMap(report -> report.view().stream())
+        .anyMatch(view -> view.quorum() && leader.filter(l -> l.term() == view.term()).isPresent());
+  }
+}

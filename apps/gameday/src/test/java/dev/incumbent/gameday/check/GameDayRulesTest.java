@@ -1,0 +1,62 @@
+package dev.incumbent.gameday.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Conditions;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.GrantId;
+import dev.incumbent.gameday.observation.InitialState;
+import dev.incumbent.gameday.observation.TimelineEvent;
+import dev.incumbent.session.SessionId;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class GameDayRulesTest {
+  @Test
+  void checksAnExpiryOnlyAgainstALeaseThatTheCoordinatorReported() {
+    assertThat(leaseRuleForExpiryAfterOneSecond(900))
+        .map(RuleResult::state)
+        .contains(RuleResult.State.HELD);
+    assertThat(leaseRuleForExpiryAfterOneSecond(1_100))
+        .map(RuleResult::state)
+        .contains(RuleResult.State.VIOLATED);
+    assertThat(leaseRuleForExpiryAfterOneSecond(-1)).isEmpty();
+  }
+
+  private static Optional<RuleResult> leaseRuleForExpiryAfterOneSecond(long leaseLeftMillis) {
+    ElectionView.Holder holder =
+        new ElectionView.Holder(
+            new SessionId(1, 1),
+            new CandidateName("a"),
+            "host",
+            Bytes.EMPTY,
+            new FencingToken(7),
+            new GrantId(1, 1),
+            Revocation.AFTER_LEASE,
+            true,
+            Optional.empty(),
+            0,
+            5_000);
+    ElectionView view =
+        new ElectionView(
+            new ElectionName("nightly"),
+            Optional.of(holder),
+            List.of(),
+            List.of(),
+            Conditions.NONE);
+    InitialState initial =
+        new InitialState(List.of(), 0, new Elections.Listed(view, leaseLeftMillis));
+    TimelineEvent end =
+        new TimelineEvent(1_000_000_000, TimelineEvent.Kind.ENDED, "a", 7, "expired");
+    return GameDayRules.check(initial, List.of(end)).stream()
+        .filter(it -> it.rule().equals("S-2"))
+        .findFirst();
+  }
+}
