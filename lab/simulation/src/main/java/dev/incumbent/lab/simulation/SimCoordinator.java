@@ -3,29 +3,13 @@ package dev.incumbent.lab.simulation;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.lab.simulation.client.SimClient;
-import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.client.SimTransport;
-import dev.incumbent.lab.simulation.fault.FaultInjector;
-import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.List;
 import java.util.Optional;
 
 /** The coordinator of a world: either a cluster or a compare-and-set store. */
 public interface SimCoordinator {
-  /** The faults that are specific to this kind of coordinator. */
-  interface Faults {
-    /**
-     * Injects one fault.
-     *
-     * @param process the affected process, if the fault affects one
-     */
-    void inject(SimFault fault, SimProcess process);
-
-    /** Ends every outage, slowdown and lag of the coordinator. */
-    void heal();
-  }
-
   /** Its machines, in order. */
   List<SimMachine> machines();
 
@@ -38,8 +22,6 @@ public interface SimCoordinator {
    * @param clientId unique among all incarnations of all processes
    */
   SimTransport newTransport(SimClient client, long clientId);
-
-  Faults faults(FaultInjector injector);
 
   void start();
 

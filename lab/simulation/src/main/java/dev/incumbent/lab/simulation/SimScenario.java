@@ -1,5 +1,7 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.core.access.Permission;
+import dev.incumbent.core.access.Principal;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lease.LeaseTimings;
@@ -180,5 +182,17 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
     List<SimFault> fewer = new ArrayList<>(faults);
     fewer.remove(index);
     return new SimScenario(seed, shape, fewer);
+  }
+
+  /** Whether each process has an administrator's credential, as in every tenth cluster. */
+  public boolean usesCredentials() {
+    return shape.store().isEmpty() && seed % 10 == 9;
+  }
+
+  /** The credential of the process on that machine. */
+  public Principal credential(String machine) {
+    return usesCredentials()
+        ? new Principal(machine, List.of(Permission.ADMIN))
+        : Principal.UNAUTHENTICATED;
   }
 }

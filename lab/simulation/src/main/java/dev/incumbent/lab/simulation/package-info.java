@@ -4,7 +4,8 @@
  * it in a {@link SimWorld}, and checks the invariants of {@code docs/spec.md} after every event.
  * {@link SimSoak} runs many seeds.
  *
- * <p>Start with {@link Simulation}, and then read {@code check}.
+ * <p>Start with {@link Simulation}, and then read {@code check}. Processes and coordinators see
+ * only the {@link SimEnvironment}.
  *
  * <ul>
  *   <li>{@code check}: the invariants.

@@ -6,16 +6,13 @@ import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.lab.simulation.SimScenario;
-import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 
 /**
- * All invariant checks of one world. The simulated components report to them, and a check throws
- * {@link ViolationException} at the first violation.
+ * The invariant checks to which the simulated components report. A check throws {@link
+ * ViolationException} at the first violation.
  */
 public final class InvariantChecks {
-  private final Scheduler scheduler;
-  private final boolean checksLeases;
   private final boolean checksKeys;
   private final GrantCheck grants = new GrantCheck();
   private final FenceCheck fences = new FenceCheck();
@@ -23,19 +20,16 @@ public final class InvariantChecks {
   private final CallbackCheck callbacks = new CallbackCheck();
   private final RaftTermCheck raftTerms = new RaftTermCheck();
   private final LogObserverCheck logObservers = new LogObserverCheck();
-  private final RecordCheck records;
+  private final RecordObserverCheck recordObservers = new RecordObserverCheck();
   private final RecordReadCheck recordReads;
   private final ObserverCheck observers;
   private final KeyValueCheck keyValues;
-  private final LeaseCheck leases = new LeaseCheck();
 
   public InvariantChecks(Scheduler scheduler, SimScenario.Shape shape) {
-    this.scheduler = scheduler;
     // If clock drift exceeds the bound, leases may overlap, and only the fence provides safety.
-    checksLeases = shape.withinRateBound();
-    records = new RecordCheck(grants, checksLeases);
+    boolean checksLeases = shape.withinRateBound();
     recordReads = new RecordReadCheck(scheduler, checksLeases);
-    observers = shape.store().isPresent() ? records.observers() : logObservers;
+    observers = shape.store().isPresent() ? recordObservers : logObservers;
     keyValues = new KeyValueCheck(scheduler, checksLeases);
     checksKeys = shape.keys();
   }
@@ -64,9 +58,8 @@ public final class InvariantChecks {
     return observers;
   }
 
-  /** The check of writes to a compare-and-set store. */
-  public RecordCheck records() {
-    return records;
+  RecordObserverCheck recordObservers() {
+    return recordObservers;
   }
 
   /** The check of reads of elections on a compare-and-set store. */
@@ -79,15 +72,12 @@ public final class InvariantChecks {
   }
 
   /** Checks a log entry that was committed and applied. */
-  public void onCommit(SimWorld world, ApplyResult applied, CoordinatorState state) {
+  public void onCommit(ApplyResult applied, CoordinatorState state) {
     grants.onEvents(applied.electionEvents());
     logObservers.onEvents(applied.electionEvents());
     checkNoHandoverWhilePaused(applied, state);
     if (checksKeys) {
       keyValues.onCommit(applied, state);
-    }
-    if (checksLeases) {
-      LeaseCheck.checkExpiries(world, applied, state);
     }
   }
 
@@ -111,10 +101,5 @@ public final class InvariantChecks {
     grants.onRestore();
     raftTerms.onRestore();
     keyValues.onRestore(state);
-  }
-
-  /** Checks the invariants that must hold after every event. */
-  public void check(SimWorld world) {
-    leases.check(world, checksLeases, scheduler.now());
   }
 }

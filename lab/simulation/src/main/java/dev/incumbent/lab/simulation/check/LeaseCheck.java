@@ -5,7 +5,6 @@ import dev.incumbent.core.machine.CoordinatorState;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.session.RenewedLease;
 import dev.incumbent.election.Revocation;
-import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimLeadership;
 import dev.incumbent.lab.simulation.client.SimProcess;
@@ -14,6 +13,7 @@ import dev.incumbent.session.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,19 +28,22 @@ public final class LeaseCheck {
   /** How late a running process may get the signal, since simultaneous events run in some order. */
   static final long SLACK_NANOS = 2 * Scheduler.MILLI;
 
-  /**
-   * A leadership as its own process sees it.
-   *
-   * @param leadsOn whether its work is running and has had no stop signal
-   */
-  public record Seen(
-      String election, long token, Revocation revocation, boolean valid, boolean leadsOn) {}
-
+  private final List<SimProcess> processes;
+  private final BiPredicate<SimLeadership, SimLeadership> allowsOverlap;
   private final List<SimLeadership> valid = new ArrayList<>();
 
-  void check(SimWorld world, boolean checksLeases, long nowNanos) {
+  /**
+   * @param allowsOverlap whether a fault of the coordinator exempts two leaderships from I7
+   */
+  public LeaseCheck(
+      List<SimProcess> processes, BiPredicate<SimLeadership, SimLeadership> allowsOverlap) {
+    this.processes = processes;
+    this.allowsOverlap = allowsOverlap;
+  }
+
+  public void check(boolean checksLeases, long nowNanos) {
     valid.clear();
-    for (SimProcess process : world.processes) {
+    for (SimProcess process : processes) {
       SimClient client = process.client();
       if (client != null) {
         for (SimLeadership leadership : client.application().leaderships()) {
@@ -48,7 +51,7 @@ public final class LeaseCheck {
             checkDeadline(leadership, process, nowNanos);
           }
           if (checksLeases && leadership.isValidByClock()) {
-            checkDisjoint(world, leadership);
+            checkDisjoint(leadership);
             valid.add(leadership);
           }
         }
@@ -57,11 +60,12 @@ public final class LeaseCheck {
   }
 
   /** I7: no session that this entry expires may have a valid lease at its client. */
-  static void checkExpiries(SimWorld world, ApplyResult applied, CoordinatorState state) {
+  public static void checkExpiries(
+      List<SimProcess> processes, ApplyResult applied, CoordinatorState state) {
     for (Command command : applied.entry().commands()) {
       if (command instanceof Command.ExpireSession expiry
           && state.session(expiry.session()).isEmpty()) {
-        world.processes.forEach(process -> checkExpiry(process.client(), expiry.session()));
+        processes.forEach(process -> checkExpiry(process.client(), expiry.session()));
       }
     }
   }
@@ -76,18 +80,18 @@ public final class LeaseCheck {
     }
   }
 
-  private void checkDisjoint(SimWorld world, SimLeadership leadership) {
+  private void checkDisjoint(SimLeadership leadership) {
     for (SimLeadership other : valid) {
       if (other.election().equals(leadership.election())
-          && !world.invariants.records().allowsOverlap(other, leadership)) {
+          && !allowsOverlap.test(other, leadership)) {
         checkOverlapAllowed(other.seen(), leadership.seen());
       }
     }
   }
 
   /** Both leaderships are valid now, which is legal only if the older is {@code ON_SUSPICION}. */
-  static void checkOverlapAllowed(Seen one, Seen other) {
-    Seen older = one.token() < other.token() ? one : other;
+  static void checkOverlapAllowed(SimLeadership.Seen one, SimLeadership.Seen other) {
+    SimLeadership.Seen older = one.token() < other.token() ? one : other;
     if (one.token() != other.token() && older.revocation() == Revocation.AFTER_LEASE) {
       throw new ViolationException("I7", one + " and " + other + " are valid at once");
     }
@@ -106,7 +110,7 @@ public final class LeaseCheck {
   /**
    * @param lateNanos the time since the leadership's deadline
    */
-  static void checkStopped(Seen leadership, long lateNanos) {
+  static void checkStopped(SimLeadership.Seen leadership, long lateNanos) {
     if (leadership.leadsOn() && lateNanos > SLACK_NANOS) {
       throw new ViolationException(
           "I9", leadership + " was not told to stop " + lateNanos + " ns after its deadline");

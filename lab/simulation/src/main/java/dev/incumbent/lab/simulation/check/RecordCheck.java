@@ -5,7 +5,7 @@ import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimLeadership;
 import dev.incumbent.lab.simulation.client.SimProcess;
@@ -52,34 +52,35 @@ public final class RecordCheck {
   /** Caches the last write, to avoid decoding it again. */
   private record Decoded(StoredRecord stored, RecordState state) {}
 
+  private final SimEnvironment environment;
+  private final List<SimProcess> processes;
   private final GrantCheck grants;
   private final boolean checksLeases;
-  private final RecordObserverCheck observers = new RecordObserverCheck();
+  private final RecordObserverCheck observers;
   private final List<LostLease> lostLeases = new ArrayList<>();
   private final TreeMap<ElectionName, Decoded> lastWritten = new TreeMap<>();
   private final TreeSet<ElectionName> rolledBack = new TreeSet<>();
 
-  RecordCheck(GrantCheck grants, boolean checksLeases) {
-    this.grants = grants;
-    this.checksLeases = checksLeases;
-  }
-
-  ObserverCheck observers() {
-    return observers;
+  public RecordCheck(SimEnvironment environment, List<SimProcess> processes) {
+    this.environment = environment;
+    this.processes = processes;
+    grants = environment.invariants.grants();
+    checksLeases = environment.scenario.shape().withinRateBound();
+    observers = environment.invariants.recordObservers();
   }
 
   /** Checks a write that has taken effect. */
-  public void onWrite(SimWorld world, SimStore.Write write, Optional<StoredRecord> replaced) {
+  public void onWrite(SimStore.Write write, Optional<StoredRecord> replaced) {
     RecordState before = state(write.election(), replaced);
     RecordState after = SimStore.decode(write.election(), write.next());
     lastWritten.put(write.election(), new Decoded(write.next(), after));
-    world.invariants.recordReads().onWrite(after);
+    environment.invariants.recordReads().onWrite(after);
     List<ElectionEvent> events = after.eventsAfter(after.index() - 1).orElse(List.of());
     if (checksLeases) {
-      checkExpiries(world, write, events);
+      checkExpiries(write, events);
     }
     if (!descendsFrom(before, after)) {
-      onRepair(world, replaced, after, events);
+      onRepair(replaced, after, events);
     } else {
       observers.onWrite(write.election(), events);
     }
@@ -112,16 +113,13 @@ public final class RecordCheck {
    * A write replaced a state that its writer did not know, which is legal only after a rollback.
    */
   private void onRepair(
-      SimWorld world,
-      Optional<StoredRecord> replaced,
-      RecordState after,
-      List<ElectionEvent> events) {
+      Optional<StoredRecord> replaced, RecordState after, List<ElectionEvent> events) {
     if (!rolledBack.contains(after.name())) {
       throw new ViolationException(
           "I4", "a write of '" + after.name() + "' replaces one that its writer did not know");
     }
-    world.tally.count(Exercised.RECORD_HEALED);
-    replaced.ifPresent(it -> recordLostLease(world, after.name(), it, false));
+    environment.tally.count(Exercised.RECORD_HEALED);
+    replaced.ifPresent(it -> recordLostLease(after.name(), it, false));
     grants.resetTo(after.name(), 0, heldTokenBefore(after, events));
     observers.startBranch(after);
   }
@@ -150,10 +148,10 @@ public final class RecordCheck {
     }
   }
 
-  private void checkExpiries(SimWorld world, SimStore.Write write, List<ElectionEvent> events) {
+  private void checkExpiries(SimStore.Write write, List<ElectionEvent> events) {
     for (ElectionEvent event : events) {
       if (event.reason().equals(Optional.of(EndReason.EXPIRED))) {
-        for (SimProcess process : world.processes) {
+        for (SimProcess process : processes) {
           SimClient client = process.client();
           if (client != null && client != write.writer().client()) {
             checkExpiry(event, client, write.writer().client());
@@ -175,17 +173,16 @@ public final class RecordCheck {
 
   /** The record is about to be rolled back or deleted. No process is notified. */
   public void onRollback(
-      SimWorld world,
       ElectionName name,
       Optional<StoredRecord> from,
       Optional<StoredRecord> to,
       boolean toAnotherServer) {
     rolledBack.add(name);
-    from.ifPresent(it -> recordLostLease(world, name, it, toAnotherServer));
+    from.ifPresent(it -> recordLostLease(name, it, toAnotherServer));
     RecordState state = state(name, to);
     grants.resetTo(name, state.lastToken(), heldToken(state));
     observers.startBranch(state);
-    for (SimProcess process : world.processes) {
+    for (SimProcess process : processes) {
       SimClient client = process.client();
       if (client != null && client.transport() instanceof PrivateNode node) {
         node.replies().onRollback();
@@ -196,11 +193,10 @@ public final class RecordCheck {
   /**
    * @param allReadersNotice whether every process that had read the record detects the rollback
    */
-  private void recordLostLease(
-      SimWorld world, ElectionName name, StoredRecord stored, boolean allReadersNotice) {
+  private void recordLostLease(ElectionName name, StoredRecord stored, boolean allReadersNotice) {
     Optional<RecordState.Lease> lease = SimStore.decode(name, stored).lease();
     List<SimClient> witnesses = new ArrayList<>();
-    for (SimProcess process : world.processes) {
+    for (SimProcess process : processes) {
       SimClient client = process.client();
       if (client != null
           && client.transport() instanceof PrivateNode node
@@ -220,7 +216,7 @@ public final class RecordCheck {
   }
 
   /** Whether a rollback exempts these two leaderships from I7. */
-  boolean allowsOverlap(SimLeadership one, SimLeadership other) {
+  public boolean allowsOverlap(SimLeadership one, SimLeadership other) {
     return wasLostUnseen(one, other.client()) || wasLostUnseen(other, one.client());
   }
 

@@ -6,7 +6,6 @@ import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
-import dev.incumbent.lab.simulation.store.PrivateNode;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,14 +58,14 @@ public final class RecordReadCheck {
     return lastWrite == null ? 0 : lastWrite.getValue();
   }
 
-  public void onRead(PrivateNode node, ClientMessage.Read read) {
+  public void onRead(String node, ClientMessage.Read read) {
     if (read.query() instanceof Query.Election query) {
       long index = indexAt(query.name(), scheduler.now());
       pendingReads.put(node + " " + read.id(), new Asked(query.name(), scheduler.now(), index));
     }
   }
 
-  public void onAnswer(PrivateNode node, ServerMessage.ReadAnswer answer) {
+  public void onAnswer(String node, ServerMessage.ReadAnswer answer) {
     Asked read = pendingReads.remove(node + " " + answer.id());
     if (read == null || staleReadInjected || rolledBack.contains(read.election())) {
       return;

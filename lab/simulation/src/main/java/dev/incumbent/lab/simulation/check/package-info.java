@@ -1,7 +1,8 @@
 /**
  * The invariants, under their ids in {@code docs/spec.md}. The checks see the true state of the
  * whole world, and throw {@link ViolationException} at the first violation. {@link InvariantChecks}
- * is the entry point.
+ * holds the shared checks. Those that inspect a component belong to that component, or to the
+ * world.
  *
  * <ul>
  *   <li>Fencing and durability (I1, I4): {@link FenceCheck}, {@link KeyValueCheck}, {@link

@@ -12,8 +12,8 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingStep;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.SimScenario;
-import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import dev.incumbent.lab.simulation.runtime.SimNetwork;
@@ -42,7 +42,7 @@ public final class SimApplication {
     OPERATOR
   }
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimClient client;
   private final int number;
   private final int incarnation;
@@ -61,16 +61,16 @@ public final class SimApplication {
   private boolean unhealthy;
   private boolean stuck;
 
-  SimApplication(SimWorld world, SimClient client, int number, int incarnation) {
-    this.world = world;
+  SimApplication(SimEnvironment environment, SimClient client, int number, int incarnation) {
+    this.environment = environment;
     this.client = client;
     this.number = number;
     this.incarnation = incarnation;
     leases = new SimLeases(client);
-    calls = new SimCalls(world);
-    observer = new SimObserver(world, client);
-    keys = new KeyClient(world, client);
-    fencingSteps = SimFencingAction.steps(world, client);
+    calls = new SimCalls(environment);
+    observer = new SimObserver(environment, client);
+    keys = new KeyClient(environment, client);
+    fencingSteps = SimFencingAction.steps(environment, client);
   }
 
   /** An election's name as it is stored. The second has an accent, and so two Unicode forms. */
@@ -92,7 +92,7 @@ public final class SimApplication {
   /** All fences of an election. */
   List<String> fences(String election) {
     List<String> fences = new ArrayList<>(List.of(firstFence(election)));
-    for (int i = 2; i <= world.scenario.shape().fences(); i++) {
+    for (int i = 2; i <= environment.scenario.shape().fences(); i++) {
       fences.add(firstFence(election) + "-" + i);
     }
     return fences;
@@ -143,10 +143,10 @@ public final class SimApplication {
 
   void start(Role newRole) {
     role = newRole;
-    SimMachine storage = world.storage.machine();
+    SimMachine storage = environment.storage.machine();
     for (int i = 0; i < 2; i++) {
-      requestPipes.add(world.network.pipe(client.machine(), storage));
-      replyPipes.add(world.network.pipe(storage, client.machine()));
+      requestPipes.add(environment.network.pipe(client.machine(), storage));
+      replyPipes.add(environment.network.pipe(storage, client.machine()));
     }
     if (role == Role.CALLER) {
       campaign(0);
@@ -154,22 +154,22 @@ public final class SimApplication {
     if (role != Role.CANDIDATE) {
       return;
     }
-    for (int i = 0; i < world.scenario.shape().elections(); i++) {
+    for (int i = 0; i < environment.scenario.shape().elections(); i++) {
       campaign(i);
     }
     observer.start();
-    if (world.scenario.shape().keys()) {
+    if (environment.scenario.shape().keys()) {
       keys.start();
     }
-    if (world.scenario.shape().adminWorkload()) {
-      new AdminWorkload(world, client).start();
+    if (environment.scenario.shape().adminWorkload()) {
+      new AdminWorkload(environment, client).start();
     }
   }
 
   void campaign(int election) {
     long candidacy = ++lastCandidacy;
     candidacies.put(candidacy, election);
-    SimScenario.Shape shape = world.scenario.shape();
+    SimScenario.Shape shape = environment.scenario.shape();
     Operation.Campaign campaign =
         new Operation.Campaign(
             electionAsSpelled(election),
@@ -200,7 +200,7 @@ public final class SimApplication {
   }
 
   Revocation revocation(long candidacy) {
-    boolean onSuspicion = (world.scenario.shape().onSuspicionMask() >> (number & 7) & 1) == 1;
+    boolean onSuspicion = (environment.scenario.shape().onSuspicionMask() >> (number & 7) & 1) == 1;
     return onSuspicion ? Revocation.ON_SUSPICION : Revocation.AFTER_LEASE;
   }
 
@@ -226,7 +226,7 @@ public final class SimApplication {
     if (lease == null) {
       return false;
     }
-    SimLeadership leadership = new SimLeadership(world, client, action, lease);
+    SimLeadership leadership = new SimLeadership(environment, client, action, lease);
     leaderships.add(leadership);
     leadership.start();
     return true;

@@ -9,7 +9,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.check.KeyValueCheck;
 import dev.incumbent.lab.simulation.cluster.SimBackups;
 import java.util.Optional;
@@ -28,14 +28,14 @@ public final class SimCalls {
       int era,
       Consumer<Optional<ServerMessage.ReadAnswer>> callback) {}
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final TreeMap<Long, PendingWrite> writes = new TreeMap<>();
   private final TreeMap<Long, PendingRead> reads = new TreeMap<>();
   private final TreeMap<Long, Consumer<OperationResult>> changes = new TreeMap<>();
   private long lastCallId;
 
-  SimCalls(SimWorld world) {
-    this.world = world;
+  SimCalls(SimEnvironment environment) {
+    this.environment = environment;
   }
 
   public long nextCallId() {
@@ -62,7 +62,8 @@ public final class SimCalls {
       SimClient client, Operation operation, String key, Consumer<OperationResult> callback) {
     long call = nextCallId();
     writes.put(
-        call, new PendingWrite(world.invariants.keyValues().startWrite(operation, key), callback));
+        call,
+        new PendingWrite(environment.invariants.keyValues().startWrite(operation, key), callback));
     client.deliver(new ClientEvent.Change(call, operation));
   }
 
@@ -73,9 +74,10 @@ public final class SimCalls {
       Consumer<Optional<ServerMessage.ReadAnswer>> callback) {
     Optional<KeyValueCheck.Read> tracked =
         ask.query() instanceof Query.Key key
-            ? Optional.of(world.invariants.keyValues().startRead(key.key(), ask.stale()))
+            ? Optional.of(environment.invariants.keyValues().startRead(key.key(), ask.stale()))
             : Optional.empty();
-    reads.put(ask.call(), new PendingRead(tracked, world.invariants.keyValues().era(), callback));
+    reads.put(
+        ask.call(), new PendingRead(tracked, environment.invariants.keyValues().era(), callback));
     client.deliver(ask);
   }
 
@@ -83,7 +85,10 @@ public final class SimCalls {
   void onSent(ClientMessage.Request request) {
     for (PendingWrite write : writes.values()) {
       if (write.tracked.isFor(request.operation())) {
-        world.invariants.keyValues().onSent(write.tracked, request.session(), request.sequence());
+        environment
+            .invariants
+            .keyValues()
+            .onSent(write.tracked, request.session(), request.sequence());
       }
     }
   }
@@ -95,7 +100,7 @@ public final class SimCalls {
     }
     PendingWrite write = writes.remove(call);
     if (write != null) {
-      world.invariants.keyValues().onReply(write.tracked, result);
+      environment.invariants.keyValues().onReply(write.tracked, result);
       write.callback.accept(result);
     }
   }
@@ -103,10 +108,10 @@ public final class SimCalls {
   void onAnswer(long call, ServerMessage.ReadAnswer answer) {
     PendingRead read = reads.remove(call);
     if (read != null) {
-      read.tracked.ifPresent(it -> world.invariants.keyValues().onReply(it, answer));
+      read.tracked.ifPresent(it -> environment.invariants.keyValues().onReply(it, answer));
       if (answer.answer() instanceof Answer.Piece piece) {
-        world.tally.count(Exercised.BACKUP);
-        world.invariants.keyValues().checkBackup(SimBackups.read(piece.bytes()), read.era);
+        environment.tally.count(Exercised.BACKUP);
+        environment.invariants.keyValues().checkBackup(SimBackups.read(piece.bytes()), read.era);
       }
       read.callback.accept(Optional.of(answer));
     }

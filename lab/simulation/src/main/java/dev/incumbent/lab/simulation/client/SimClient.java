@@ -8,10 +8,9 @@ import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClientProtocol;
 import dev.incumbent.core.session.ClientSettings;
 import dev.incumbent.core.session.ClockReading;
+import dev.incumbent.lab.simulation.SimCoordinator;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.SimScenario;
-import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.cluster.SimCredentials;
-import dev.incumbent.lab.simulation.cluster.SimStream;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import dev.incumbent.session.SessionId;
@@ -21,7 +20,23 @@ import java.util.OptionalLong;
 
 /** The client of one incarnation of a process. It hosts the production {@link ClientProtocol}. */
 public final class SimClient {
-  private final SimWorld world;
+  /** The hooks by which a scripted run observes a client. */
+  public interface Listener {
+    /** A client handled an event, and returned these actions. */
+    default void onEvent(SimClient client, ClientEvent event, List<ClientAction> actions) {}
+
+    /** A leader's work found its leadership valid, and is about to write. */
+    default void onValidityCheck(SimClient client, SimLeadership leadership) {}
+
+    /** A process sends a write. Returns the task to run when it arrives at the storage. */
+    default Runnable interceptWrite(SimClient client, Runnable arrival) {
+      return arrival;
+    }
+  }
+
+  private final SimEnvironment environment;
+  private final SimCoordinator coordinator;
+  private final Listener listener;
   private final SimMachine machine;
   private final SeededRandom random;
   private final ClientProtocol protocol;
@@ -33,28 +48,45 @@ public final class SimClient {
   private long wakeUpCount;
   private Optional<SessionId> session = Optional.empty();
 
-  SimClient(SimWorld world, SimMachine machine, int number, int incarnation) {
-    this.world = world;
+  SimClient(
+      SimEnvironment environment,
+      SimCoordinator coordinator,
+      Listener listener,
+      SimMachine machine,
+      int number,
+      int incarnation) {
+    this.environment = environment;
+    this.coordinator = coordinator;
+    this.listener = listener;
     this.machine = machine;
-    random = world.random("client " + machine + " " + incarnation);
+    random = environment.random("client " + machine + " " + incarnation);
     name = machine + "#" + incarnation;
-    transport = world.coordinator.newTransport(this, number * 1_000L + incarnation);
-    application = new SimApplication(world, this, number, incarnation);
-    actions = new SimClientActions(world, this, application);
+    transport = coordinator.newTransport(this, number * 1_000L + incarnation);
+    application = new SimApplication(environment, this, number, incarnation);
+    actions = new SimClientActions(environment, this, application);
     protocol = new ClientProtocol(settings(), random, machine.clock().read());
   }
 
   private ClientSettings settings() {
-    SimScenario.Shape shape = world.scenario.shape();
-    SessionOwner owner = new SessionOwner(SimCredentials.of(world, machine.toString()).name());
+    SimScenario.Shape shape = environment.scenario.shape();
+    SessionOwner owner =
+        new SessionOwner(environment.scenario.credential(machine.toString()).name());
     return new ClientSettings(
             shape.timings(),
             machine.toString(),
-            world.coordinator.addresses(),
+            coordinator.addresses(),
             OptionalLong.of(3 * shape.timings().ttl().toNanos()),
             OptionalLong.of(ClientSettings.defaultMaxWallGainMillis(shape.timings())),
             shape.store().isEmpty())
         .withOwner(() -> owner);
+  }
+
+  public SimCoordinator coordinator() {
+    return coordinator;
+  }
+
+  public Listener listener() {
+    return listener;
   }
 
   public SimMachine machine() {
@@ -77,7 +109,7 @@ public final class SimClient {
   void onCrash(boolean peersNotice) {
     transport.onCrash(peersNotice);
     application.onCrash();
-    world.invariants.callbacks().onCrash(this);
+    environment.invariants.callbacks().onCrash(this);
   }
 
   public void close() {
@@ -91,10 +123,10 @@ public final class SimClient {
   }
 
   private void handle(ClientEvent event) {
-    world.trace.record(machine, event.getClass().getName().hashCode(), event::toString);
+    environment.trace.record(machine, event.getClass().getName().hashCode(), event::toString);
     ClockReading now = machine.clock().read();
-    List<ClientAction> decided = world.mutation.clientActions(protocol.on(event, now));
-    world.listener.onEvent(this, event, decided);
+    List<ClientAction> decided = environment.mutation.clientActions(protocol.on(event, now));
+    listener.onEvent(this, event, decided);
     decided.forEach(action -> action.match(actions));
     scheduleWakeUp();
   }
@@ -105,7 +137,7 @@ public final class SimClient {
       return;
     }
     long realNanos =
-        Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
+        Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), environment.scheduler.now());
     if (realNanos != scheduledWakeUpNanos) {
       scheduledWakeUpNanos = realNanos;
       long wakeUp = ++wakeUpCount;
@@ -121,7 +153,7 @@ public final class SimClient {
   }
 
   public void receive(long connection, ServerMessage message) {
-    for (ServerMessage delivered : world.mutation.clientMessages(message)) {
+    for (ServerMessage delivered : environment.mutation.clientMessages(message)) {
       if (transport.isOpen(connection)) {
         handle(new ClientEvent.Received(connection, delivered));
       }
@@ -146,10 +178,6 @@ public final class SimClient {
       application.calls().onSent(request);
     }
     transport.send(action.connection(), action.message());
-  }
-
-  public List<SimStream> streams() {
-    return transport.streams();
   }
 
   @Override

@@ -3,18 +3,18 @@ package dev.incumbent.lab.simulation.client;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.Optional;
 
 /** Performs the protocol's actions, as the real client's threads do. */
 final class SimClientActions implements ClientAction.Cases<Boolean> {
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimClient client;
   private final SimApplication application;
 
-  SimClientActions(SimWorld world, SimClient client, SimApplication application) {
-    this.world = world;
+  SimClientActions(SimEnvironment environment, SimClient client, SimApplication application) {
+    this.environment = environment;
     this.client = client;
     this.application = application;
   }
@@ -50,7 +50,7 @@ final class SimClientActions implements ClientAction.Cases<Boolean> {
   @Override
   public Boolean jeopardy(ClientAction.Jeopardy action) {
     if (action.inJeopardy()) {
-      world.tally.count(Exercised.JEOPARDY);
+      environment.tally.count(Exercised.JEOPARDY);
     }
     return true;
   }
@@ -149,13 +149,13 @@ final class SimClientActions implements ClientAction.Cases<Boolean> {
 
   @Override
   public Boolean cannotLead(ClientAction.CannotLead action) {
-    world.trace.record(client.machine(), 2, action::why);
+    environment.trace.record(client.machine(), 2, action::why);
     return true;
   }
 
   @Override
   public Boolean log(ClientAction.Log action) {
-    world.trace.record(client.machine(), 2, action::message);
+    environment.trace.record(client.machine(), 2, action::message);
     return true;
   }
 

@@ -4,7 +4,7 @@ import dev.incumbent.fencing.FencingAction;
 import dev.incumbent.fencing.FencingStep;
 import dev.incumbent.fencing.FencingTarget;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,25 +18,25 @@ import java.util.List;
 final class SimFencingAction implements FencingAction {
   private static final int FAILURE_PERCENT = 10;
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SeededRandom random;
   private final boolean mandatory;
 
-  private SimFencingAction(SimWorld world, SeededRandom random, boolean mandatory) {
-    this.world = world;
+  private SimFencingAction(SimEnvironment environment, SeededRandom random, boolean mandatory) {
+    this.environment = environment;
     this.random = random;
     this.mandatory = mandatory;
   }
 
-  static List<FencingStep> steps(SimWorld world, SimClient client) {
-    if (!world.scenario.shape().fencingActions()) {
+  static List<FencingStep> steps(SimEnvironment environment, SimClient client) {
+    if (!environment.scenario.shape().fencingActions()) {
       return List.of();
     }
-    SeededRandom random = world.random("fencing " + client);
-    Duration timeout = world.scenario.shape().timings().ttl().dividedBy(2);
+    SeededRandom random = environment.random("fencing " + client);
+    Duration timeout = environment.scenario.shape().timings().ttl().dividedBy(2);
     return List.of(
-        FencingStep.must(new SimFencingAction(world, random, true), timeout),
-        FencingStep.bestEffort(new SimFencingAction(world, random, false), timeout));
+        FencingStep.must(new SimFencingAction(environment, random, true), timeout),
+        FencingStep.bestEffort(new SimFencingAction(environment, random, false), timeout));
   }
 
   @Override
@@ -46,14 +46,14 @@ final class SimFencingAction implements FencingAction {
 
   @Override
   public void fence(FencingTarget target) throws IOException {
-    if (!world.faultFree && random.chance(FAILURE_PERCENT)) {
-      world.tally.count(Exercised.FENCING_FAILED);
+    if (!environment.faultFree && random.chance(FAILURE_PERCENT)) {
+      environment.tally.count(Exercised.FENCING_FAILED);
       throw new IOException("it fails now and then");
     }
     if (mandatory) {
-      world.storage.abortTransactions(target.predecessor().grant());
-      world.invariants.promotions().onFenced(target, name());
-      world.tally.count(Exercised.PREDECESSOR_FENCED);
+      environment.storage.abortTransactions(target.predecessor().grant());
+      environment.invariants.promotions().onFenced(target, name());
+      environment.tally.count(Exercised.PREDECESSOR_FENCED);
     }
   }
 }

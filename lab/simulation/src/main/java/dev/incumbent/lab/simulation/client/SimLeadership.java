@@ -9,8 +9,7 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.election.StopSignal.Cause;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.FencingToken;
-import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.check.LeaseCheck;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.workload.KeyWriter;
 import dev.incumbent.lab.simulation.workload.LeaderWork;
 import java.util.List;
@@ -22,7 +21,15 @@ import org.jspecify.annotations.Nullable;
  * stop signal or finds that its lease has expired.
  */
 public final class SimLeadership {
-  private final SimWorld world;
+  /**
+   * A leadership as its own process sees it.
+   *
+   * @param leadsOn whether its work is running and has had no stop signal
+   */
+  public record Seen(
+      String election, long token, Revocation revocation, boolean valid, boolean leadsOn) {}
+
+  private final SimEnvironment environment;
   private final SimClient client;
   private final ClientAction.Promote promote;
   private final Revocation revocation;
@@ -34,14 +41,17 @@ public final class SimLeadership {
   private boolean workReturned;
 
   SimLeadership(
-      SimWorld world, SimClient client, ClientAction.Promote promote, SimLeases.SimLease lease) {
-    this.world = world;
+      SimEnvironment environment,
+      SimClient client,
+      ClientAction.Promote promote,
+      SimLeases.SimLease lease) {
+    this.environment = environment;
     this.client = client;
     this.promote = promote;
     this.lease = lease;
     revocation = client.application().revocation(promote.candidacy());
-    promotion = new SimPromotion(world, client, this);
-    work = new LeaderWork(world, client, this);
+    promotion = new SimPromotion(environment, client, this);
+    work = new LeaderWork(environment, client, this);
   }
 
   public ClientAction.Promote promote() {
@@ -78,9 +88,8 @@ public final class SimLeadership {
     return client.application().fences(election());
   }
 
-  public LeaseCheck.Seen seen() {
-    return new LeaseCheck.Seen(
-        election(), token().value(), revocation, isValidByClock(), isLeading());
+  public Seen seen() {
+    return new Seen(election(), token().value(), revocation, isValidByClock(), isLeading());
   }
 
   /** Whether its lease is valid by the clock alone. It has no side effect, so the checks use it. */
@@ -124,14 +133,17 @@ public final class SimLeadership {
       return;
     }
     workStarted = true;
-    world
+    environment
         .invariants
         .promotions()
         .onWorkStarted(promote.grant(), fences(), client.application().fencingSteps());
-    world.invariants.callbacks().onElected(client, candidate() + "@" + election(), token().value());
+    environment
+        .invariants
+        .callbacks()
+        .onElected(client, candidate() + "@" + election(), token().value());
     work.start();
-    if (world.scenario.shape().keys()) {
-      new KeyWriter(world, client, this).start();
+    if (environment.scenario.shape().keys()) {
+      new KeyWriter(environment, client, this).start();
     }
     if (stopCause != null) {
       work.stop();
@@ -171,7 +183,10 @@ public final class SimLeadership {
   void onEnded(EndReason reason) {
     lease = SimLeases.SimLease.lost();
     if (workStarted) {
-      world.invariants.callbacks().onEnded(client, candidate() + "@" + election(), token().value());
+      environment
+          .invariants
+          .callbacks()
+          .onEnded(client, candidate() + "@" + election(), token().value());
     }
     client.application().remove(this);
   }

@@ -3,17 +3,17 @@ package dev.incumbent.lab.simulation.client;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.election.ElectionEvent;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import java.util.List;
 
 /** One process's observer of all elections. It reports what it receives to the check of I13. */
 public final class SimObserver {
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimClient client;
   private long observerId;
 
-  SimObserver(SimWorld world, SimClient client) {
-    this.world = world;
+  SimObserver(SimEnvironment environment, SimClient client) {
+    this.environment = environment;
     this.client = client;
   }
 
@@ -33,12 +33,12 @@ public final class SimObserver {
   }
 
   void onResync(ClientAction.Resync action) {
-    world.invariants.observers().onResync(client.toString(), action.at());
+    environment.invariants.observers().onResync(client.toString(), action.at());
   }
 
   void onEvents(ClientAction.ObservedEvents action) {
     for (ElectionEvent event : action.events()) {
-      world.invariants.observers().onEvent(client.toString(), event);
+      environment.invariants.observers().onEvent(client.toString(), event);
     }
   }
 }

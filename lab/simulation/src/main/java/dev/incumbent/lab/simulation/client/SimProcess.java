@@ -1,19 +1,29 @@
 package dev.incumbent.lab.simulation.client;
 
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimCoordinator;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import org.jspecify.annotations.Nullable;
 
 /** An application process, across its crashes and restarts. Each start creates a new client. */
 public final class SimProcess {
-  private final SimWorld world;
+  private final SimEnvironment environment;
+  private final SimCoordinator coordinator;
+  private final SimClient.Listener listener;
   private final int number;
   private final SimMachine machine;
   private @Nullable SimClient client;
   private int incarnations;
 
-  public SimProcess(SimWorld world, int number, SimMachine machine) {
-    this.world = world;
+  public SimProcess(
+      SimEnvironment environment,
+      SimCoordinator coordinator,
+      SimClient.Listener listener,
+      int number,
+      SimMachine machine) {
+    this.environment = environment;
+    this.coordinator = coordinator;
+    this.listener = listener;
     this.number = number;
     this.machine = machine;
   }
@@ -33,7 +43,8 @@ public final class SimProcess {
   public void start(SimApplication.Role role) {
     machine.start();
     incarnations++;
-    SimClient started = new SimClient(world, machine, number, incarnations);
+    SimClient started =
+        new SimClient(environment, coordinator, listener, machine, number, incarnations);
     client = started;
     started.start(role);
   }

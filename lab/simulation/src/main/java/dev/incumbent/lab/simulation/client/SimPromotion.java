@@ -4,7 +4,7 @@ import dev.incumbent.core.session.PromotionProtocol;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.FencingAction;
 import dev.incumbent.fencing.FencingTarget;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.check.ViolationException;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.time.Duration;
@@ -16,13 +16,13 @@ import java.util.function.Consumer;
  * over the network to the fenced storage.
  */
 final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimClient client;
   private final SimLeadership leadership;
   private final PromotionProtocol protocol;
 
-  SimPromotion(SimWorld world, SimClient client, SimLeadership leadership) {
-    this.world = world;
+  SimPromotion(SimEnvironment environment, SimClient client, SimLeadership leadership) {
+    this.environment = environment;
     this.client = client;
     this.leadership = leadership;
     protocol =
@@ -52,7 +52,7 @@ final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
         .application()
         .sendToStorage(
             () ->
-                world.storage.claim(
+                environment.storage.claim(
                     step.fence(),
                     step.claim(),
                     refusal ->

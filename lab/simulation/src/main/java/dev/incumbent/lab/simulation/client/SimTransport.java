@@ -1,8 +1,6 @@
 package dev.incumbent.lab.simulation.client;
 
 import dev.incumbent.core.protocol.ClientMessage;
-import dev.incumbent.lab.simulation.cluster.SimStream;
-import java.util.List;
 
 /** One client's connections to its coordinator. They end with the client's process. */
 public interface SimTransport {
@@ -21,9 +19,4 @@ public interface SimTransport {
    * @param peersNotice whether the other ends notice immediately
    */
   void onCrash(boolean peersNotice);
-
-  /** Its network streams; empty for a private node, which needs none. */
-  default List<SimStream> streams() {
-    return List.of();
-  }
 }

@@ -3,10 +3,10 @@ package dev.incumbent.lab.simulation.cluster;
 import dev.incumbent.core.machine.CoordinatorState;
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimCoordinator;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.fault.CoordinatorFaults;
 import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Injects the faults of a cluster's nodes, streams and log. */
-final class ClusterFaults implements SimCoordinator.Faults {
+public final class ClusterFaults implements CoordinatorFaults {
   private final SimWorld world;
   private final RaftGroup group;
   private final FaultInjector injector;
@@ -24,9 +24,9 @@ final class ClusterFaults implements SimCoordinator.Faults {
   /** The last backup that was restored. A later restore may use it again. */
   private @Nullable CoordinatorState backup;
 
-  ClusterFaults(SimWorld world, RaftGroup group, FaultInjector injector) {
+  public ClusterFaults(SimWorld world, SimCluster cluster, FaultInjector injector) {
     this.world = world;
-    this.group = group;
+    group = cluster.group();
     this.injector = injector;
     compoundFaults = new CompoundFaults(world, group, injector);
     directoryRollback = new DirectoryRollback(world, group);
@@ -84,8 +84,8 @@ final class ClusterFaults implements SimCoordinator.Faults {
 
   private static void resetStream(SimProcess process, SimFault fault) {
     SimClient client = process.client();
-    if (client != null && !client.streams().isEmpty()) {
-      List<SimStream> streams = client.streams();
+    if (client != null && !ClusterTransport.streams(client).isEmpty()) {
+      List<SimStream> streams = ClusterTransport.streams(client);
       streams
           .get(fault.detail() % streams.size())
           .reset(fault.detail() % 3 > 0, fault.detail() % 5 > 0);

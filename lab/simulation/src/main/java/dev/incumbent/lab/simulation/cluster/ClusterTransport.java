@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.cluster;
 
 import dev.incumbent.core.protocol.ClientMessage;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimTransport;
 import java.util.List;
@@ -11,15 +11,15 @@ import java.util.TreeMap;
 final class ClusterTransport implements SimTransport {
   private static final long STREAM_IDS_PER_CLIENT = 1_000_000;
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final RaftGroup group;
   private final SimClient client;
   private final long firstStreamId;
   private final TreeMap<Long, SimStream> streams = new TreeMap<>();
   private long streamsOpened;
 
-  ClusterTransport(SimWorld world, RaftGroup group, SimClient client, long clientId) {
-    this.world = world;
+  ClusterTransport(SimEnvironment environment, RaftGroup group, SimClient client, long clientId) {
+    this.environment = environment;
     this.group = group;
     this.client = client;
     firstStreamId = clientId * STREAM_IDS_PER_CLIENT;
@@ -32,7 +32,7 @@ final class ClusterTransport implements SimTransport {
         .ifPresent(
             node -> {
               long id = firstStreamId + ++streamsOpened;
-              streams.put(connection, new SimStream(world, id, client, connection, node));
+              streams.put(connection, new SimStream(environment, id, client, connection, node));
             });
   }
 
@@ -62,8 +62,8 @@ final class ClusterTransport implements SimTransport {
     streams.values().forEach(stream -> stream.onClientCrash(peersNotice));
   }
 
-  @Override
-  public List<SimStream> streams() {
-    return List.copyOf(streams.values());
+  /** The open streams of a client of the cluster. */
+  static List<SimStream> streams(SimClient client) {
+    return List.copyOf(((ClusterTransport) client.transport()).streams.values());
   }
 }

@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.cluster;
 
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.ArrayList;
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryRollback {
   private static final long MINORITY_CRASH_NANOS = 100 * Scheduler.MILLI;
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final RaftGroup group;
   private @Nullable RaftMember rejected;
   private boolean injected;
 
-  DirectoryRollback(SimWorld world, RaftGroup group) {
-    this.world = world;
+  DirectoryRollback(SimEnvironment environment, RaftGroup group) {
+    this.environment = environment;
     this.group = group;
   }
 
@@ -43,7 +43,7 @@ final class DirectoryRollback {
       return;
     }
     injected = true;
-    world.tally.count(Exercised.COPIED_FOLDER);
+    environment.tally.count(Exercised.COPIED_FOLDER);
     long copiedLength = copied.syncedLength;
     List<RaftMember> lagging = others.subList(0, others.size() / 2);
     List<RaftMember> upToDate = others.subList(others.size() / 2, others.size());
@@ -62,10 +62,10 @@ final class DirectoryRollback {
   }
 
   private void afterUnlessHealed(long nanos, Runnable task) {
-    world.scheduler.after(
+    environment.scheduler.after(
         nanos,
         () -> {
-          if (!world.faultFree) {
+          if (!environment.faultFree) {
             task.run();
           }
         });
@@ -84,7 +84,7 @@ final class DirectoryRollback {
   }
 
   private void rollBack(RaftMember copied, long copiedLength) {
-    if (world.mutation.rejectsCopiedDirectories()) {
+    if (environment.mutation.rejectsCopiedDirectories()) {
       rejected = copied;
     } else {
       copied.syncedLength = Math.min(copied.syncedLength, copiedLength);

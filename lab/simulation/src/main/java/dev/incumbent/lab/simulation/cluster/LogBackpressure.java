@@ -3,7 +3,7 @@ package dev.incumbent.lab.simulation.cluster;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.LogEntry;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import org.jspecify.annotations.Nullable;
@@ -16,31 +16,31 @@ import org.jspecify.annotations.Nullable;
 final class LogBackpressure {
   private static final int PERCENT_AT_AN_EXPIRY = 50;
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SeededRandom random;
   private final boolean enabled;
   private @Nullable RaftMember rejecting;
   private long untilNanos;
 
-  LogBackpressure(SimWorld world) {
-    this.world = world;
-    random = world.random("refusals");
-    enabled = world.scenario.shape().logBackpressure();
+  LogBackpressure(SimEnvironment environment) {
+    this.environment = environment;
+    random = environment.random("refusals");
+    enabled = environment.scenario.shape().logBackpressure();
   }
 
   /** Whether the node's log rejects this entry now. */
   boolean rejects(RaftMember member, LogEntry entry) {
-    if (!enabled || world.faultFree) {
+    if (!enabled || environment.faultFree) {
       return false;
     }
-    if (member == rejecting && world.scheduler.now() < untilNanos) {
+    if (member == rejecting && environment.scheduler.now() < untilNanos) {
       return true;
     }
     boolean hasExpiry = entry.commands().stream().anyMatch(Command.ExpireSession.class::isInstance);
     if (hasExpiry ? random.chance(PERCENT_AT_AN_EXPIRY) : random.nextLong(500) == 0) {
-      world.tally.count(Exercised.LOG_REFUSES);
+      environment.tally.count(Exercised.LOG_REFUSES);
       rejecting = member;
-      untilNanos = world.scheduler.now() + random.between(1, 400) * Scheduler.MILLI;
+      untilNanos = environment.scheduler.now() + random.between(1, 400) * Scheduler.MILLI;
       return true;
     }
     return false;

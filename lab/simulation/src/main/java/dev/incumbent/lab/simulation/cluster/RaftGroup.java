@@ -6,9 +6,12 @@ import dev.incumbent.core.machine.StateConfig;
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.protocol.LogEntry;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
+import dev.incumbent.lab.simulation.check.LeaseCheck;
+import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,7 +52,8 @@ final class RaftGroup {
     }
   }
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
+  private final List<SimProcess> processes;
   private final SeededRandom random;
   private final List<RaftMember> members = new ArrayList<>();
   private final RaftLog log;
@@ -60,16 +64,18 @@ final class RaftGroup {
   private long term;
   private boolean electionScheduled;
 
-  RaftGroup(SimWorld world) {
-    this.world = world;
-    random = world.random("raft");
-    Duration maxTtl = Duration.ofMillis(world.scenario.shape().maxTtlMillis());
+  RaftGroup(SimEnvironment environment, List<SimProcess> processes, SimNode.Listener listener) {
+    this.environment = environment;
+    this.processes = processes;
+    random = environment.random("raft");
+    Duration maxTtl = Duration.ofMillis(environment.scenario.shape().maxTtlMillis());
     log = new RaftLog(StateConfig.defaults().withMaxTtl(maxTtl));
-    for (int i = 0; i < world.scenario.shape().nodes(); i++) {
-      members.add(new RaftMember(new SimNode(world, this, world.newMachine(i, "n" + (i + 1)))));
+    for (int i = 0; i < environment.scenario.shape().nodes(); i++) {
+      SimMachine machine = environment.newMachine(i, "n" + (i + 1));
+      members.add(new RaftMember(new SimNode(environment, this, machine, listener)));
     }
-    notifier = new RaftNotifier(world, this, random);
-    backpressure = new LogBackpressure(world);
+    notifier = new RaftNotifier(environment, this, random);
+    backpressure = new LogBackpressure(environment);
   }
 
   List<RaftMember> members() {
@@ -120,7 +126,7 @@ final class RaftGroup {
   /** Submits an entry. A stalled log appends it later, in whichever term the node leads by then. */
   void submit(SimNode node, LogEntry entry) {
     RaftMember member = member(node);
-    long stallNanos = member.stalledUntilNanos - world.scheduler.now();
+    long stallNanos = member.stalledUntilNanos - environment.scheduler.now();
     if (stallNanos > 0) {
       member.machine().after(stallNanos, () -> append(member, entry));
     } else {
@@ -136,13 +142,13 @@ final class RaftGroup {
       replicate(new PendingEntry(term, Optional.of(entry)));
     } else {
       member.unanswered.add(entry);
-      world.tally.count(Exercised.LOST_ENTRY);
+      environment.tally.count(Exercised.LOST_ENTRY);
     }
   }
 
   private void replicate(PendingEntry added) {
     pending.add(added);
-    world.scheduler.after(
+    environment.scheduler.after(
         random.between(Scheduler.MILLI, 6 * Scheduler.MILLI),
         () -> {
           added.replicated = true;
@@ -179,11 +185,15 @@ final class RaftGroup {
 
   private void commit(RaftMember current, PendingEntry committed) {
     if (committed.entry.isPresent()) {
-      LogEntry entry = world.mutation.logEntry(committed.term, committed.entry.get(), log.state());
+      LogEntry entry =
+          environment.mutation.logEntry(committed.term, committed.entry.get(), log.state());
       ApplyResult applied = log.append(committed.term, entry);
       current.unanswered.remove(entry);
-      world.invariants.onCommit(world, applied, log.state());
-      world.listener.onCommit(applied);
+      environment.invariants.onCommit(applied, log.state());
+      if (environment.scenario.shape().withinRateBound()) {
+        LeaseCheck.checkExpiries(processes, applied, log.state());
+      }
+      environment.listener.onCommit(applied);
     } else {
       log.appendNoOp();
     }
@@ -208,7 +218,7 @@ final class RaftGroup {
   }
 
   boolean areConnected(RaftMember a, RaftMember b) {
-    return world.network.areConnected(a.machine(), b.machine());
+    return environment.network.areConnected(a.machine(), b.machine());
   }
 
   /** Lets reachable followers catch up, or schedules an election if no leader has a quorum. */
@@ -224,7 +234,7 @@ final class RaftGroup {
       commitReplicated();
     } else if (!electionScheduled) {
       electionScheduled = true;
-      world.scheduler.after(
+      environment.scheduler.after(
           random.between(MIN_TIMEOUT_NANOS, MAX_TIMEOUT_NANOS), this::onElectionTimeout);
     }
     notifier.notifyMembers();
@@ -287,7 +297,7 @@ final class RaftGroup {
   private void startTerm(@Nullable RaftMember previous, RaftMember elected) {
     term += random.between(1, 2);
     if (previous != null && previous.leaderTerm > 0) {
-      world.tally.count(Exercised.FAILOVER);
+      environment.tally.count(Exercised.FAILOVER);
       notifier.depose(previous, previous.leaderTerm);
     }
     truncatePending(previous == elected);
@@ -301,7 +311,7 @@ final class RaftGroup {
     int kept = keepAll ? pending.size() : (int) random.between(0, pending.size());
     while (pending.size() > kept) {
       if (pending.removeLast().entry.isPresent()) {
-        world.tally.count(Exercised.LOST_ENTRY);
+        environment.tally.count(Exercised.LOST_ENTRY);
       }
     }
   }
@@ -311,7 +321,7 @@ final class RaftGroup {
     pending = new ArrayDeque<>();
     leader = null;
     term = 0;
-    log.restore(backup, world.scheduler.now() / Scheduler.MILLI);
+    log.restore(backup, environment.scheduler.now() / Scheduler.MILLI);
     for (RaftMember member : members) {
       member.syncedLength = 0;
     }

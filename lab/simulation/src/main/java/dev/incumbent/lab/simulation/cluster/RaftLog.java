@@ -6,7 +6,7 @@ import dev.incumbent.core.machine.CoordinatorState;
 import dev.incumbent.core.machine.CoordinatorStateMachine;
 import dev.incumbent.core.machine.StateConfig;
 import dev.incumbent.core.protocol.LogEntry;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -70,7 +70,7 @@ final class RaftLog {
   /** Starts an empty log for a new cluster, from a backup of that state. */
   void restore(CoordinatorState snapshot, long nowMillis) {
     // Every backup counts as taken at the start of the run, at wall-clock time 0.
-    Backup backup = new Backup(new Backup.Origin(SimWorld.CLUSTER_ID, 0), snapshot);
+    Backup backup = new Backup(new Backup.Origin(SimEnvironment.CLUSTER_ID, 0), snapshot);
     initial = backup.restored(Backup.offset(snapshot.lastToken(), 0, nowMillis));
     machine.restore(initial);
     baseIndex = initial.index();

@@ -2,7 +2,7 @@ package dev.incumbent.lab.simulation.cluster;
 
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.util.Optional;
@@ -13,12 +13,12 @@ final class RaftNotifier {
   private static final long QUORUM_LOST_NANOS = 450 * Scheduler.MILLI;
   private static final int SNAPSHOT_GAP = 30;
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final RaftGroup group;
   private final SeededRandom random;
 
-  RaftNotifier(SimWorld world, RaftGroup group, SeededRandom random) {
-    this.world = world;
+  RaftNotifier(SimEnvironment environment, RaftGroup group, SeededRandom random) {
+    this.environment = environment;
     this.group = group;
     this.random = random;
   }
@@ -49,13 +49,13 @@ final class RaftNotifier {
   }
 
   private void scheduleApply(RaftMember member, long lagNanos) {
-    long atNanos = world.scheduler.now() + lagNanos + member.applyLagNanos;
+    long atNanos = environment.scheduler.now() + lagNanos + member.applyLagNanos;
     member.appliedAtNanos = Math.max(member.appliedAtNanos, atNanos);
   }
 
   /** Replaces the member's state by a snapshot at that position. */
   void installSnapshot(RaftMember member, long position) {
-    world.tally.count(Exercised.SNAPSHOT);
+    environment.tally.count(Exercised.SNAPSHOT);
     member.appliedLength = position;
     scheduleApply(member, Scheduler.MILLI);
     HostEvent installed = new HostEvent.StateInstalled(group.log().stateAt(position));

@@ -5,7 +5,7 @@ import dev.incumbent.core.machine.Backup;
 import dev.incumbent.core.machine.CoordinatorState;
 import dev.incumbent.core.machine.StateConfig;
 import dev.incumbent.core.machine.StateView;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +25,7 @@ public final class SimBackups {
   static Iterator<Bytes> pieces(StateView state) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
-      state.writeBackup(new Backup.Origin(SimWorld.CLUSTER_ID, 1), out);
+      state.writeBackup(new Backup.Origin(SimEnvironment.CLUSTER_ID, 1), out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

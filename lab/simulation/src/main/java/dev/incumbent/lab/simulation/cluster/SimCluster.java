@@ -3,22 +3,25 @@ package dev.incumbent.lab.simulation.cluster;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.lab.simulation.SimCoordinator;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.client.SimTransport;
-import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.List;
 import java.util.Optional;
 
 /** The built-in cluster as a coordinator: production nodes on a model of Raft. */
 public final class SimCluster implements SimCoordinator {
-  private final SimWorld world;
+  private final SimEnvironment environment;
+  private final List<SimProcess> processes;
   private final RaftGroup group;
 
-  public SimCluster(SimWorld world) {
-    this.world = world;
-    group = new RaftGroup(world);
+  public SimCluster(
+      SimEnvironment environment, List<SimProcess> processes, SimNode.Listener listener) {
+    this.environment = environment;
+    this.processes = processes;
+    group = new RaftGroup(environment, processes, listener);
   }
 
   RaftGroup group() {
@@ -37,18 +40,13 @@ public final class SimCluster implements SimCoordinator {
 
   @Override
   public SimTransport newTransport(SimClient client, long clientId) {
-    return new ClusterTransport(world, group, client, clientId);
-  }
-
-  @Override
-  public Faults faults(FaultInjector injector) {
-    return new ClusterFaults(world, group, injector);
+    return new ClusterTransport(environment, group, client, clientId);
   }
 
   @Override
   public void start() {
     group.startAll();
-    new SimCredentials(world, group).start();
+    new SimCredentials(environment, group, processes).start();
   }
 
   @Override

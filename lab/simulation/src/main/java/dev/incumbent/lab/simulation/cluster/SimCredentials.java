@@ -12,10 +12,11 @@ import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.check.ViolationException;
 import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.session.SessionId;
@@ -27,49 +28,40 @@ import java.util.Optional;
  * name. Throughout the faults, a stranger sends the nodes requests that its credential does not
  * permit. A node must deny each in the same step, and the other invariants must hold as usual.
  */
-public final class SimCredentials {
+final class SimCredentials {
   private static final Principal STRANGER =
       new Principal("stranger", List.of(Permission.lead("other"), Permission.operate("other")));
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
+  private final List<SimProcess> processes;
   private final RaftGroup group;
   private final SeededRandom random;
 
   /** Negative, so that no client's stream has the same id. */
   private long streamId;
 
-  SimCredentials(SimWorld world, RaftGroup group) {
-    this.world = world;
+  SimCredentials(SimEnvironment environment, RaftGroup group, List<SimProcess> processes) {
+    this.environment = environment;
+    this.processes = processes;
     this.group = group;
-    random = world.random("stranger");
-  }
-
-  private static boolean areUsed(SimWorld world) {
-    return world.scenario.shape().store().isEmpty() && world.scenario.seed() % 10 == 9;
-  }
-
-  /** The credential of the process on that machine. */
-  public static Principal of(SimWorld world, String machine) {
-    return areUsed(world)
-        ? new Principal(machine, List.of(Permission.ADMIN))
-        : Principal.UNAUTHENTICATED;
+    random = environment.random("stranger");
   }
 
   void start() {
-    if (areUsed(world)) {
+    if (environment.scenario.usesCredentials()) {
       scheduleProbe();
     }
   }
 
   private void scheduleProbe() {
-    world.scheduler.after(
+    environment.scheduler.after(
         random.between(10, 500) * Scheduler.MILLI,
         () -> {
           SimNode node = group.members().get(random.index(group.members().size())).node();
           if (node.machine().isRunning()) {
             probe(node);
           }
-          if (!world.faultFree) {
+          if (!environment.faultFree) {
             scheduleProbe();
           }
         });
@@ -83,11 +75,11 @@ public final class SimCredentials {
     Operation pause =
         new Operation.Operate(SimApplication.electionName(0), new OperatorAct.Pause());
     requireDenied(node, new ClientMessage.Request(ownSession, 1, 0, pause));
-    Optional.ofNullable(world.processes.get(random.index(world.processes.size())).client())
+    Optional.ofNullable(processes.get(random.index(processes.size())).client())
         .flatMap(SimClient::session)
         .ifPresent(it -> requireDenied(node, new ClientMessage.Attach(it, Long.MAX_VALUE, 0)));
     node.deliver(new HostEvent.StreamClosed(streamId, true));
-    world.tally.count(Exercised.DENIAL);
+    environment.tally.count(Exercised.DENIAL);
   }
 
   private List<HostAction> send(SimNode node, ClientMessage message) {

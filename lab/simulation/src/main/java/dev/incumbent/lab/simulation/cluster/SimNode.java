@@ -9,7 +9,7 @@ import dev.incumbent.core.node.HostConfig.HostPorts;
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.node.SessionHost;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.check.SuspicionCheck;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
@@ -25,7 +25,14 @@ import org.jspecify.annotations.Nullable;
  * node does.
  */
 public final class SimNode {
-  private final SimWorld world;
+  /** The hook by which a scripted run observes a node. */
+  public interface Listener {
+    /** A node handled an event, and returned these actions. */
+    default void onEvent(SimNode node, HostEvent event, List<HostAction> actions) {}
+  }
+
+  private final SimEnvironment environment;
+  private final Listener listener;
   private final RaftGroup group;
   private final SimMachine machine;
   private final SeededRandom random;
@@ -36,12 +43,13 @@ public final class SimNode {
   private @Nullable SessionHost host;
   private long wakeUpCount;
 
-  SimNode(SimWorld world, RaftGroup group, SimMachine machine) {
-    this.world = world;
+  SimNode(SimEnvironment environment, RaftGroup group, SimMachine machine, Listener listener) {
+    this.environment = environment;
+    this.listener = listener;
     this.group = group;
     this.machine = machine;
-    random = world.random("node " + machine);
-    peers = new SimPeerLinks(world, this);
+    random = environment.random("node " + machine);
+    peers = new SimPeerLinks(environment, this);
   }
 
   public SimMachine machine() {
@@ -71,7 +79,8 @@ public final class SimNode {
             this::view,
             SimBackups::pieces);
     HostConfig config =
-        new HostConfig(name(), SimWorld.CLUSTER_ID, WireFormat.VERSION, HostLimits.defaults());
+        new HostConfig(
+            name(), SimEnvironment.CLUSTER_ID, WireFormat.VERSION, HostLimits.defaults());
     host = new SessionHost(config, ports, initial);
     List<HostEvent.Member> members =
         group.members().stream()
@@ -104,12 +113,13 @@ public final class SimNode {
     if (running == null) {
       return List.of();
     }
-    HostEvent event = world.mutation.nodeEvent(original);
-    world.trace.record(machine, event.getClass().getName().hashCode(), () -> describe(event));
-    long nowNanos = world.mutation.nodeNanos(event, machine.clock().nanos());
+    HostEvent event = environment.mutation.nodeEvent(original);
+    environment.trace.record(machine, event.getClass().getName().hashCode(), () -> describe(event));
+    long nowNanos = environment.mutation.nodeNanos(event, machine.clock().nanos());
     suspicionCheck.onEvent(this, original, machine.clock().nanos());
-    List<HostAction> performed = world.mutation.nodeActions(event, running.on(event, nowNanos));
-    world.listener.onEvent(this, event, performed);
+    List<HostAction> performed =
+        environment.mutation.nodeActions(event, running.on(event, nowNanos));
+    listener.onEvent(this, event, performed);
     performed.forEach(action -> action.match(actions));
     return performed;
   }
@@ -125,7 +135,8 @@ public final class SimNode {
   void onStreamOpened(SimStream stream) {
     streams.put(stream.id(), stream);
     deliver(
-        new HostEvent.StreamOpened(stream.id(), SimCredentials.of(world, stream.processName())));
+        new HostEvent.StreamOpened(
+            stream.id(), environment.scenario.credential(stream.processName())));
   }
 
   void onStreamClosed(SimStream stream, boolean byClient) {
@@ -144,7 +155,7 @@ public final class SimNode {
 
   private NodeView view() {
     return new NodeView(
-        SimWorld.CLUSTER_ID,
+        SimEnvironment.CLUSTER_ID,
         name(),
         address(),
         NodeView.Role.FOLLOWER,
@@ -173,7 +184,7 @@ public final class SimNode {
       SimStream stream = streams.get(action.stream());
       if (stream != null) {
         if (action.message() instanceof ServerMessage.Leader leader && leader.ready()) {
-          world.invariants.raftTerms().onLeaderAnnounced(name(), leader.term());
+          environment.invariants.raftTerms().onLeaderAnnounced(name(), leader.term());
         }
         stream.sendToClient(action.message());
       }
@@ -206,7 +217,7 @@ public final class SimNode {
 
     @Override
     public void log(HostAction.Log action) {
-      world.trace.record(machine, 1, action::message);
+      environment.trace.record(machine, 1, action::message);
     }
   }
 }

@@ -2,7 +2,7 @@ package dev.incumbent.lab.simulation.cluster;
 
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.protocol.PeerMessage;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SimNetwork;
 import java.util.ArrayList;
@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * streams of its followers.
  */
 final class SimPeerLinks {
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimNode self;
   private final List<Link> incoming = new ArrayList<>();
   private @Nullable Link outgoing;
   private @Nullable SimNode leader;
 
-  SimPeerLinks(SimWorld world, SimNode self) {
-    this.world = world;
+  SimPeerLinks(SimEnvironment environment, SimNode self) {
+    this.environment = environment;
     this.self = self;
   }
 
@@ -36,12 +36,12 @@ final class SimPeerLinks {
 
     Link(SimNode to) {
       this.to = to;
-      requests = world.network.pipe(self.machine(), to.machine());
-      replies = world.network.pipe(to.machine(), self.machine());
+      requests = environment.network.pipe(self.machine(), to.machine());
+      replies = environment.network.pipe(to.machine(), self.machine());
       if (to.machine().isUp()) {
         requests.send(() -> to.peers().accept(this));
       } else {
-        self.machine().after(world.network.delayNanos(), this::onLost);
+        self.machine().after(environment.network.delayNanos(), this::onLost);
       }
     }
 
@@ -146,7 +146,7 @@ final class SimPeerLinks {
 
   /** The node crashed. Its peers notice immediately, or later from their keepalive probes. */
   void onCrash(boolean peersNotice) {
-    long delayNanos = peersNotice ? world.network.delayNanos() : 8_000 * Scheduler.MILLI;
+    long delayNanos = peersNotice ? environment.network.delayNanos() : 8_000 * Scheduler.MILLI;
     for (Link link : incoming) {
       link.requests.close();
       link.from().machine().after(delayNanos, link::onLost);

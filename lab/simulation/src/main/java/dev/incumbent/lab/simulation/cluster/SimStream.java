@@ -5,7 +5,7 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SimNetwork;
@@ -19,7 +19,7 @@ public final class SimStream {
   private static final long CLIENT_PROBE_NANOS = 8_000 * Scheduler.MILLI;
   private static final long NODE_PROBE_NANOS = 10_000 * Scheduler.MILLI;
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final long id;
   private final SimClient client;
   private final long connection;
@@ -28,20 +28,20 @@ public final class SimStream {
   private final SimNetwork.Pipe downstream;
   private boolean clientOpen = true;
 
-  SimStream(SimWorld world, long id, SimClient client, long connection, SimNode node) {
-    this.world = world;
+  SimStream(SimEnvironment environment, long id, SimClient client, long connection, SimNode node) {
+    this.environment = environment;
     this.id = id;
     this.client = client;
     this.connection = connection;
     this.node = node;
-    upstream = world.network.pipe(client.machine(), node.machine());
-    downstream = world.network.pipe(node.machine(), client.machine());
+    upstream = environment.network.pipe(client.machine(), node.machine());
+    downstream = environment.network.pipe(node.machine(), client.machine());
     if (node.machine().isUp()) {
       upstream.send(() -> node.onStreamOpened(this));
-    } else if (world.network.areConnected(client.machine(), node.machine())) {
+    } else if (environment.network.areConnected(client.machine(), node.machine())) {
       client
           .machine()
-          .after(world.network.delayNanos(), () -> disconnectClient("connection refused"));
+          .after(environment.network.delayNanos(), () -> disconnectClient("connection refused"));
     }
   }
 
@@ -113,7 +113,7 @@ public final class SimStream {
 
   /** The network resets the stream. Each side notices immediately, or at its next probe. */
   void reset(boolean seenByClient, boolean seenByNode) {
-    world.tally.count(Exercised.RESET);
+    environment.tally.count(Exercised.RESET);
     node.machine()
         .after(seenByNode ? 0 : NODE_PROBE_NANOS, () -> node.onStreamClosed(this, seenByNode));
     client

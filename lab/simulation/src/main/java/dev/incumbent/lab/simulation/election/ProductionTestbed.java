@@ -93,7 +93,7 @@ final class ProductionTestbed implements Testbed {
   public void run() {
     world.start();
     while (world.scheduler.step(ElectionTrace.END_MILLIS * Scheduler.MILLI)) {
-      world.invariants.check(world);
+      world.checkInvariants();
       for (int candidate = 0; candidate < CANDIDATES; candidate++) {
         recordLeadership(candidate);
       }

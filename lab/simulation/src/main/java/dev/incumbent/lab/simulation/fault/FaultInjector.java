@@ -1,12 +1,15 @@
 package dev.incumbent.lab.simulation.fault;
 
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimCoordinator;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.cluster.ClusterFaults;
+import dev.incumbent.lab.simulation.cluster.SimCluster;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
+import dev.incumbent.lab.simulation.store.SimStore;
+import dev.incumbent.lab.simulation.store.StoreFaults;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +18,16 @@ import org.jspecify.annotations.Nullable;
 public final class FaultInjector {
   private final SimWorld world;
   private final SimOperator operators;
-  private final SimCoordinator.Faults coordinatorFaults;
+  private final CoordinatorFaults coordinatorFaults;
   private boolean healed;
 
   public FaultInjector(SimWorld world) {
     this.world = world;
     operators = new SimOperator(world);
-    coordinatorFaults = world.coordinator.faults(this);
+    coordinatorFaults =
+        world.coordinator instanceof SimStore store
+            ? new StoreFaults(world, store, this)
+            : new ClusterFaults(world, (SimCluster) world.coordinator, this);
   }
 
   public void scheduleFaults() {

@@ -1,6 +1,6 @@
 package dev.incumbent.lab.simulation.store;
 
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
@@ -23,14 +23,14 @@ final class CallFaults {
     STALE
   }
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final TreeMap<Integer, EnumMap<Outcome, Long>> untilNanos = new TreeMap<>();
   private long slowUntilNanos;
   private long maxDelayMillis;
   private long rejectUntilNanos;
 
-  CallFaults(SimWorld world) {
-    this.world = world;
+  CallFaults(SimEnvironment environment) {
+    this.environment = environment;
   }
 
   /** For that long, half of the process's calls have that outcome. */
@@ -57,7 +57,7 @@ final class CallFaults {
   }
 
   private long nanosAfter(long millis) {
-    return world.scheduler.now() + millis * Scheduler.MILLI;
+    return environment.scheduler.now() + millis * Scheduler.MILLI;
   }
 
   boolean rejectsCalls() {
@@ -65,7 +65,7 @@ final class CallFaults {
   }
 
   private boolean isBefore(long nanos) {
-    return world.scheduler.now() < nanos;
+    return environment.scheduler.now() < nanos;
   }
 
   Outcome chooseOutcome(SimMachine process, boolean isWrite, SeededRandom random) {

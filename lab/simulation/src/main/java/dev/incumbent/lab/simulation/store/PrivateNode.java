@@ -8,8 +8,8 @@ import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.SimScenario;
-import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.check.ReplyCheck;
 import dev.incumbent.lab.simulation.check.ViolationException;
 import dev.incumbent.lab.simulation.client.SimClient;
@@ -39,7 +39,7 @@ public final class PrivateNode implements SimTransport {
   /** The election that a store call is for, and the record that it writes, if any. */
   private record CallTarget(ElectionName election, Optional<StoredRecord> written) {}
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimStore store;
   private final SimClient client;
   private final SimMachine machine;
@@ -56,14 +56,14 @@ public final class PrivateNode implements SimTransport {
   private int eventsThisInstant;
   private long wakeUpCount;
 
-  PrivateNode(SimWorld world, SimStore store, SimClient client) {
-    this.world = world;
+  PrivateNode(SimEnvironment environment, SimStore store, SimClient client) {
+    this.environment = environment;
     this.store = store;
     this.client = client;
     machine = client.machine();
-    replies = new ReplyCheck(world.tally);
-    calls = new SimStoreCalls(world, store, machine, this::deliver);
-    SimScenario.StoreShape shape = world.scenario.shape().store().orElseThrow();
+    replies = new ReplyCheck(environment.tally);
+    calls = new SimStoreCalls(environment, store, machine, this::deliver);
+    SimScenario.StoreShape shape = environment.scenario.shape().store().orElseThrow();
     StoreCapabilities capabilities =
         new StoreCapabilities(
             shape.pushesChanges(),
@@ -71,8 +71,8 @@ public final class PrivateNode implements SimTransport {
             Duration.ofMillis(500),
             StoreCapabilities.DEFAULT_BODY_BYTES,
             shape.staleReads());
-    SeededRandom random = world.random("private node of " + client);
-    Duration callTimeout = world.scenario.shape().timings().ttl().dividedBy(4);
+    SeededRandom random = environment.random("private node of " + client);
+    Duration callTimeout = environment.scenario.shape().timings().ttl().dividedBy(4);
     host =
         new RecordCoordinator("records", capabilities, callTimeout, random, machine.clock().read());
   }
@@ -127,7 +127,7 @@ public final class PrivateNode implements SimTransport {
     if (message instanceof ClientMessage.Request request) {
       replies.onRequest(request);
     } else if (message instanceof ClientMessage.Read read) {
-      world.invariants.recordReads().onRead(this, read);
+      environment.invariants.recordReads().onRead(toString(), read);
     }
     deliver(new StoreEvent.Received(connection, message));
   }
@@ -148,20 +148,20 @@ public final class PrivateNode implements SimTransport {
   }
 
   private void handle(StoreEvent original) {
-    StoreEvent event = world.mutation.privateNodeEvent(original);
-    world.trace.record(machine, event.getClass().getName().hashCode(), event::toString);
+    StoreEvent event = environment.mutation.privateNodeEvent(original);
+    environment.trace.record(machine, event.getClass().getName().hashCode(), event::toString);
     checkNotSpinning();
     trackSeenRecords(event);
-    ClockReading now = world.mutation.privateNodeClock(event, machine.clock().read());
-    List<StoreAction> decided = world.mutation.privateNodeActions(event, host.on(event, now));
+    ClockReading now = environment.mutation.privateNodeClock(event, machine.clock().read());
+    List<StoreAction> decided = environment.mutation.privateNodeActions(event, host.on(event, now));
     decided.forEach(action -> action.match(actions));
     scheduleWakeUp();
   }
 
   /** I12: the host must not keep asking to be woken while no time passes. */
   private void checkNotSpinning() {
-    eventsThisInstant = lastEventNanos == world.scheduler.now() ? eventsThisInstant + 1 : 0;
-    lastEventNanos = world.scheduler.now();
+    eventsThisInstant = lastEventNanos == environment.scheduler.now() ? eventsThisInstant + 1 : 0;
+    lastEventNanos = environment.scheduler.now();
     if (eventsThisInstant > MAX_EVENTS_PER_INSTANT) {
       throw new ViolationException("I12", this + " spins");
     }
@@ -184,7 +184,7 @@ public final class PrivateNode implements SimTransport {
       return;
     }
     long realNanos =
-        Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
+        Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), environment.scheduler.now());
     if (realNanos != scheduledWakeUpNanos) {
       scheduledWakeUpNanos = realNanos;
       long wakeUp = ++wakeUpCount;
@@ -213,7 +213,7 @@ public final class PrivateNode implements SimTransport {
       } else if (message instanceof ServerMessage.RequestRefused refused) {
         replies.onRefusal(refused);
       } else if (message instanceof ServerMessage.ReadAnswer answer) {
-        world.invariants.recordReads().onAnswer(PrivateNode.this, answer);
+        environment.invariants.recordReads().onAnswer(PrivateNode.this.toString(), answer);
       }
       machine.after(0, () -> client.receive(action.connection(), message));
     }
@@ -221,7 +221,7 @@ public final class PrivateNode implements SimTransport {
     /** A real store may answer this from memory. */
     @Override
     public void identify(StoreAction.Identify action) {
-      deliver(new StoreEvent.Identified(action.call(), SimWorld.CLUSTER_ID));
+      deliver(new StoreEvent.Identified(action.call(), SimEnvironment.CLUSTER_ID));
     }
 
     @Override
@@ -280,7 +280,7 @@ public final class PrivateNode implements SimTransport {
 
     @Override
     public void log(StoreAction.Log action) {
-      world.trace.record(machine, 5, action::message);
+      environment.trace.record(machine, 5, action::message);
     }
   }
 }

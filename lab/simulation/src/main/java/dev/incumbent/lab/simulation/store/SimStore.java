@@ -5,10 +5,11 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimCoordinator;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
+import dev.incumbent.lab.simulation.check.RecordCheck;
 import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.client.SimTransport;
-import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import dev.incumbent.store.StoredRecord;
@@ -41,7 +42,7 @@ public final class SimStore implements SimCoordinator {
 
   private record Change(ElectionName election, Optional<StoredRecord> before) {}
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimMachine machine;
   private final SeededRandom random;
   private final TreeMap<ElectionName, StoredRecord> records = new TreeMap<>();
@@ -49,14 +50,20 @@ public final class SimStore implements SimCoordinator {
   private final List<SimStoreCalls> watchers = new ArrayList<>();
   private final CallFaults callFaults;
   private final SeededRandom readRandom;
+  private final RecordCheck recordCheck;
   private int server = 1;
 
-  public SimStore(SimWorld world) {
-    this.world = world;
-    machine = world.newMachine(0, LABEL);
-    random = world.random(LABEL);
-    readRandom = world.random("reads of " + LABEL);
-    callFaults = new CallFaults(world);
+  public SimStore(SimEnvironment environment, List<SimProcess> processes) {
+    this.environment = environment;
+    machine = environment.newMachine(0, LABEL);
+    random = environment.random(LABEL);
+    readRandom = environment.random("reads of " + LABEL);
+    callFaults = new CallFaults(environment);
+    recordCheck = new RecordCheck(environment, processes);
+  }
+
+  public RecordCheck recordCheck() {
+    return recordCheck;
   }
 
   SimMachine machine() {
@@ -83,12 +90,7 @@ public final class SimStore implements SimCoordinator {
 
   @Override
   public SimTransport newTransport(SimClient client, long clientId) {
-    return new PrivateNode(world, this, client);
-  }
-
-  @Override
-  public Faults faults(FaultInjector injector) {
-    return new StoreFaults(world, this, injector);
+    return new PrivateNode(environment, this, client);
   }
 
   @Override
@@ -126,11 +128,11 @@ public final class SimStore implements SimCoordinator {
 
   /** Reads a record. If the store declares stale reads, half of them return an earlier version. */
   Optional<StoredRecord> readPossiblyStale(ElectionName name) {
-    boolean stale = world.scenario.shape().store().orElseThrow().staleReads();
+    boolean stale = environment.scenario.shape().store().orElseThrow().staleReads();
     if (!stale || readRandom.chance(50)) {
       return read(name);
     }
-    world.tally.count(Exercised.RECORDS_STALE);
+    environment.tally.count(Exercised.RECORDS_STALE);
     List<Change> history = changes.stream().filter(it -> it.election().equals(name)).toList();
     int versionsBack = (int) readRandom.between(1, readRandom.chance(80) ? 4 : 1 + history.size());
     return history.size() < versionsBack
@@ -161,13 +163,13 @@ public final class SimStore implements SimCoordinator {
     Optional<StoredRecord> before = read(name);
     long version = before.map(StoredRecord::version).orElse(0L);
     boolean isSameServer = write.server().isEmpty() || write.server().equals(Optional.of(server()));
-    if (!world.mutation.compareAndSetSucceeds(isSameServer && version == write.ifVersion())) {
-      world.tally.count(Exercised.RECORD_CONFLICT);
+    if (!environment.mutation.compareAndSetSucceeds(isSameServer && version == write.ifVersion())) {
+      environment.tally.count(Exercised.RECORD_CONFLICT);
       return false;
     }
     put(name, Optional.of(write.next()));
-    world.invariants.records().onWrite(world, write, before);
-    if (!world.mutation.retainsRecord(write.next())) {
+    recordCheck.onWrite(write, before);
+    if (!environment.mutation.retainsRecord(write.next())) {
       records.remove(name);
     }
     List.copyOf(watchers).forEach(it -> it.notifyOfChange(name));
@@ -190,8 +192,8 @@ public final class SimStore implements SimCoordinator {
   /** Deletes a record from outside the protocol. */
   void delete(ElectionName name) {
     if (read(name).isPresent()) {
-      world.invariants.records().onRollback(world, name, read(name), Optional.empty(), false);
-      world.invariants.recordReads().onRollback(name);
+      recordCheck.onRollback(name, read(name), Optional.empty(), false);
+      environment.invariants.recordReads().onRollback(name);
       put(name, Optional.empty());
     }
   }
@@ -214,8 +216,8 @@ public final class SimStore implements SimCoordinator {
     }
     earlier.forEach(
         (name, record) -> {
-          world.invariants.records().onRollback(world, name, read(name), record, toAnotherServer);
-          world.invariants.recordReads().onRollback(name);
+          recordCheck.onRollback(name, read(name), record, toAnotherServer);
+          environment.invariants.recordReads().onRollback(name);
           put(name, record);
         });
   }

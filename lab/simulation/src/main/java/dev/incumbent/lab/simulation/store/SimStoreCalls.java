@@ -5,8 +5,8 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.lab.simulation.Exercised;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.SimScenario;
-import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
@@ -39,7 +39,7 @@ final class SimStoreCalls {
       Supplier<StoreEvent> execute,
       Supplier<StoreEvent> executeStale) {}
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimStore store;
   private final SimMachine process;
   private final Consumer<StoreEvent> replyHandler;
@@ -48,14 +48,17 @@ final class SimStoreCalls {
   private final TreeSet<Long> pending = new TreeSet<>();
 
   SimStoreCalls(
-      SimWorld world, SimStore store, SimMachine process, Consumer<StoreEvent> replyHandler) {
-    this.world = world;
+      SimEnvironment environment,
+      SimStore store,
+      SimMachine process,
+      Consumer<StoreEvent> replyHandler) {
+    this.environment = environment;
     this.store = store;
     this.process = process;
     this.replyHandler = replyHandler;
     for (int i = 0; i < CONNECTIONS; i++) {
-      requestPipes.add(world.network.pipe(process, store.machine()));
-      replyPipes.add(world.network.pipe(store.machine(), process));
+      requestPipes.add(environment.network.pipe(process, store.machine()));
+      replyPipes.add(environment.network.pipe(store.machine(), process));
     }
     store.watch(this);
   }
@@ -68,7 +71,7 @@ final class SimStoreCalls {
 
   /** Sends a change notification if the store supports them. One in ten is lost. */
   void notifyOfChange(ElectionName name) {
-    SimScenario.StoreShape shape = world.scenario.shape().store().orElseThrow();
+    SimScenario.StoreShape shape = environment.scenario.shape().store().orElseThrow();
     if (shape.pushesChanges() && !store.random().chance(10)) {
       replyPipes.get(0).send(() -> replyHandler.accept(new StoreEvent.Changed(name)));
     }
@@ -87,7 +90,7 @@ final class SimStoreCalls {
 
   /** The same timeout as a real client's. */
   private long timeoutNanos() {
-    long quarterTtl = world.scenario.shape().timings().ttl().toNanos() / 4;
+    long quarterTtl = environment.scenario.shape().timings().ttl().toNanos() / 4;
     return Math.max(MIN_TIMEOUT_NANOS, quarterTtl);
   }
 
@@ -111,9 +114,9 @@ final class SimStoreCalls {
     return switch (outcome) {
       case NORMAL -> Optional.of(call.execute().get());
       case STALE -> {
-        world.tally.count(Exercised.RECORD_READ_STALE);
-        if (!world.scenario.shape().store().orElseThrow().staleReads()) {
-          world.invariants.recordReads().onUndeclaredStaleRead();
+        environment.tally.count(Exercised.RECORD_READ_STALE);
+        if (!environment.scenario.shape().store().orElseThrow().staleReads()) {
+          environment.invariants.recordReads().onUndeclaredStaleRead();
         }
         yield Optional.of(call.executeStale().get());
       }
@@ -131,14 +134,14 @@ final class SimStoreCalls {
 
   private void countIfWritten(StoreEvent answer) {
     if (answer instanceof StoreEvent.WasSet set && set.done()) {
-      world.tally.count(Exercised.RECORD_REPLY_LOST);
+      environment.tally.count(Exercised.RECORD_REPLY_LOST);
     }
   }
 
   private void maybeExecuteLater(Call call) {
     SeededRandom random = store.random();
     if (random.chance(70)) {
-      long ttlMillis = world.scenario.shape().ttlMillis();
+      long ttlMillis = environment.scenario.shape().ttlMillis();
       store
           .machine()
           .after(
@@ -146,7 +149,7 @@ final class SimStoreCalls {
               () -> {
                 StoreEvent answer = call.execute().get();
                 if (answer instanceof StoreEvent.WasSet set && set.done()) {
-                  world.tally.count(Exercised.RECORD_WRITE_LATE);
+                  environment.tally.count(Exercised.RECORD_WRITE_LATE);
                 }
               });
     }

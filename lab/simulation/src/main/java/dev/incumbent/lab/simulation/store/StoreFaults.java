@@ -1,16 +1,16 @@
 package dev.incumbent.lab.simulation.store;
 
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimCoordinator;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.fault.CoordinatorFaults;
 import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.store.CallFaults.Outcome;
 
 /** Injects the faults of a compare-and-set store, and of the calls to it. */
-final class StoreFaults implements SimCoordinator.Faults {
+public final class StoreFaults implements CoordinatorFaults {
   /**
    * The limit on rollbacks in one run. Each may require a holder to raise the floor, which is
    * allowed three times an hour.
@@ -22,7 +22,7 @@ final class StoreFaults implements SimCoordinator.Faults {
   private final FaultInjector injector;
   private int rollbacks;
 
-  StoreFaults(SimWorld world, SimStore store, FaultInjector injector) {
+  public StoreFaults(SimWorld world, SimStore store, FaultInjector injector) {
     this.world = world;
     this.store = store;
     this.injector = injector;

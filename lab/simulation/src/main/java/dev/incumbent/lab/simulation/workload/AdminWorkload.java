@@ -13,7 +13,7 @@ import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimCalls;
 import dev.incumbent.lab.simulation.client.SimClient;
@@ -30,17 +30,17 @@ import java.util.Optional;
 public final class AdminWorkload {
   private static final ElectionName SPARE = new ElectionName("spare");
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimClient client;
   private final SeededRandom random;
   private final SeededRandom cleanupRandom;
   private boolean spareExisted;
 
-  public AdminWorkload(SimWorld world, SimClient client) {
-    this.world = world;
+  public AdminWorkload(SimEnvironment environment, SimClient client) {
+    this.environment = environment;
     this.client = client;
-    random = world.random("people " + client);
-    cleanupRandom = world.random("tidying " + client);
+    random = environment.random("people " + client);
+    cleanupRandom = environment.random("tidying " + client);
   }
 
   /** Whether the event is this workload's release of the unused election. */
@@ -68,12 +68,12 @@ public final class AdminWorkload {
    * which it has no candidate.
    */
   private void createOrRemoveSpare() {
-    if (world.faultFree) {
+    if (environment.faultFree) {
       return;
     }
-    boolean spareExists = world.coordinator.election(SPARE).isPresent();
+    boolean spareExists = client.coordinator().election(SPARE).isPresent();
     if (spareExisted && !spareExists) {
-      world.tally.count(Exercised.ELECTION_REMOVED);
+      environment.tally.count(Exercised.ELECTION_REMOVED);
     }
     spareExisted = spareExists;
     client
@@ -120,7 +120,7 @@ public final class AdminWorkload {
   }
 
   private void query(Query query, boolean stale) {
-    List<String> nodes = world.coordinator.addresses();
+    List<String> nodes = client.coordinator().addresses();
     Optional<String> node =
         random.chance(30) ? Optional.of(nodes.get(random.index(nodes.size()))) : Optional.empty();
     SimCalls calls = client.application().calls();
@@ -131,7 +131,7 @@ public final class AdminWorkload {
   private void updateMetadata() {
     if (!client.application().candidacies().isEmpty()) {
       long candidacy = client.application().candidacies().firstKey();
-      Bytes text = Bytes.utf8("as of " + world.scheduler.now());
+      Bytes text = Bytes.utf8("as of " + environment.scheduler.now());
       long call = client.application().calls().nextCallId();
       client.deliver(new ClientEvent.UpdateMetadata(call, candidacy, text));
     }
@@ -139,11 +139,12 @@ public final class AdminWorkload {
 
   /** Schedules a handover to a random candidate, but only while faults are still injected. */
   private void scheduleHandover() {
-    if (!world.faultFree && !client.application().candidacies().isEmpty()) {
+    if (!environment.faultFree && !client.application().candidacies().isEmpty()) {
       long candidacy = client.application().candidacies().firstKey();
-      CandidateName successor = new CandidateName("c" + random.between(1, world.processes.size()));
-      long millis = random.between(1, 2 * world.scenario.shape().ttlMillis());
-      world.tally.count(Exercised.HANDOVER_LATER);
+      CandidateName successor =
+          new CandidateName("c" + random.between(1, environment.scenario.shape().processes()));
+      long millis = random.between(1, 2 * environment.scenario.shape().ttlMillis());
+      environment.tally.count(Exercised.HANDOVER_LATER);
       long call = client.application().calls().nextCallId();
       client.deliver(
           new ClientEvent.HandOver(call, candidacy, successor, millis * Scheduler.MILLI));
@@ -156,9 +157,9 @@ public final class AdminWorkload {
    */
   private void cleanUpHistory() {
     ElectionName election =
-        SimApplication.electionName(random.index(world.scenario.shape().elections()));
+        SimApplication.electionName(random.index(environment.scenario.shape().elections()));
     List<ElectionView.Past> past =
-        world.coordinator.election(election).map(ElectionView::history).orElse(List.of());
+        client.coordinator().election(election).map(ElectionView::history).orElse(List.of());
     if (!past.isEmpty()) {
       FencingToken token = past.get(random.index(past.size())).token();
       OperatorAct act =
@@ -167,7 +168,7 @@ public final class AdminWorkload {
             case 1 -> new OperatorAct.ForgetPredecessor(token);
             default -> new OperatorAct.ConfirmDead(token);
           };
-      world.tally.count(Exercised.OPERATOR_FORGETS);
+      environment.tally.count(Exercised.OPERATOR_FORGETS);
       client.application().calls().change(client, new Operation.Operate(election, act));
     }
   }

@@ -5,8 +5,11 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FenceRule;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
+import dev.incumbent.lab.simulation.EnvironmentListener;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.Mutation;
+import dev.incumbent.lab.simulation.Tally;
+import dev.incumbent.lab.simulation.check.InvariantChecks;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.ArrayList;
@@ -45,11 +48,11 @@ public final class FencedStorage {
 
     /** Commits the write, unless it was aborted. Returns whether it took effect. */
     boolean commit() {
-      world.listener.onWrite(token, ended);
+      listener.onWrite(token, ended);
       if (ended) {
         return false;
       }
-      world.invariants.fences().onWrite(scope.fence, token.value(), grant.toString(), value);
+      invariants.fences().onWrite(scope.fence, token.value(), grant.toString(), value);
       end();
       return true;
     }
@@ -81,7 +84,7 @@ public final class FencedStorage {
     }
 
     private boolean admits(FencingToken offered, GrantId offeredGrant) {
-      return world.mutation.fenceAdmits(FenceRule.admits(token, grant, offered, offeredGrant));
+      return mutation.fenceAdmits(FenceRule.admits(token, grant, offered, offeredGrant));
     }
 
     private void claim(Claim claim, Consumer<Optional<Failure>> reply) {
@@ -113,15 +116,15 @@ public final class FencedStorage {
     private Optional<Failure> tryClaim(Claim claim) {
       boolean isRetry = claim.token().value() == token && claim.grant().toString().equals(grant);
       if (claim.token().value() <= token && !isRetry) {
-        world.tally.count(Exercised.CLAIM_REFUSED);
-        world.listener.onClaim(claim.token(), true);
+        tally.count(Exercised.CLAIM_REFUSED);
+        listener.onClaim(claim.token(), true);
         return Optional.of(staleToken(claim.token()));
       }
       token = claim.token().value();
       grant = claim.grant().toString();
-      world.invariants.fences().onClaim(fence, token, grant);
-      world.invariants.promotions().onClaimed(claim, fence);
-      world.listener.onClaim(claim.token(), false);
+      invariants.fences().onClaim(fence, token, grant);
+      invariants.promotions().onClaimed(claim, fence);
+      listener.onClaim(claim.token(), false);
       return Optional.empty();
     }
 
@@ -130,12 +133,23 @@ public final class FencedStorage {
     }
   }
 
-  private final SimWorld world;
+  private final Mutation mutation;
+  private final InvariantChecks invariants;
+  private final Tally tally;
+  private final EnvironmentListener listener;
   private final SimMachine machine;
   private final TreeMap<String, Scope> scopes = new TreeMap<>();
 
-  public FencedStorage(SimWorld world, SimMachine machine) {
-    this.world = world;
+  public FencedStorage(
+      SimMachine machine,
+      Mutation mutation,
+      InvariantChecks invariants,
+      Tally tally,
+      EnvironmentListener listener) {
+    this.mutation = mutation;
+    this.invariants = invariants;
+    this.tally = tally;
+    this.listener = listener;
     this.machine = machine;
   }
 
@@ -155,12 +169,12 @@ public final class FencedStorage {
   public Optional<Failure> write(String fence, FencingToken token, GrantId grant, long value) {
     Scope scope = scope(fence);
     if (!scope.admits(token, grant)) {
-      world.tally.count(Exercised.STALE_WRITE_REFUSED);
-      world.listener.onWrite(token, true);
+      tally.count(Exercised.STALE_WRITE_REFUSED);
+      listener.onWrite(token, true);
       return Optional.of(scope.staleToken(token));
     }
-    world.invariants.fences().onWrite(fence, token.value(), grant.toString(), value);
-    world.listener.onWrite(token, false);
+    invariants.fences().onWrite(fence, token.value(), grant.toString(), value);
+    listener.onWrite(token, false);
     return Optional.empty();
   }
 
@@ -169,8 +183,8 @@ public final class FencedStorage {
       String fence, FencingToken token, GrantId grant, long value) {
     Scope scope = scope(fence);
     if (!scope.admits(token, grant)) {
-      world.tally.count(Exercised.STALE_WRITE_REFUSED);
-      world.listener.onWrite(token, true);
+      tally.count(Exercised.STALE_WRITE_REFUSED);
+      listener.onWrite(token, true);
       return null;
     }
     Transaction transaction = new Transaction(scope, token, grant, value);

@@ -8,7 +8,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.check.ViolationException;
 import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimClient;
@@ -26,16 +26,16 @@ import java.util.TreeMap;
 public final class KeyClient {
   static final int KEYS_PER_ELECTION = 2;
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimClient client;
   private final SeededRandom random;
   private final TreeMap<String, Long> versions = new TreeMap<>();
   private long unansweredReads;
 
-  public KeyClient(SimWorld world, SimClient client) {
-    this.world = world;
+  public KeyClient(SimEnvironment environment, SimClient client) {
+    this.environment = environment;
     this.client = client;
-    random = world.random("keys " + client);
+    random = environment.random("keys " + client);
   }
 
   public void start() {
@@ -53,7 +53,7 @@ public final class KeyClient {
 
   private List<String> allKeys() {
     List<String> all = new ArrayList<>();
-    for (int i = 0; i < world.scenario.shape().elections(); i++) {
+    for (int i = 0; i < environment.scenario.shape().elections(); i++) {
       for (int k = 1; k <= KEYS_PER_ELECTION; k++) {
         all.add(key(SimApplication.electionName(i).value(), k));
       }
@@ -91,17 +91,17 @@ public final class KeyClient {
       countFailure(failed.failure().code());
     } else if (result instanceof OperationResult.Written written) {
       boolean put = operation instanceof Operation.Put;
-      world.tally.count(put ? Exercised.KEY_WRITTEN : Exercised.KEY_DELETED);
+      environment.tally.count(put ? Exercised.KEY_WRITTEN : Exercised.KEY_DELETED);
       versions.put(key, put ? written.version() : 0L);
     }
   }
 
   private void countFailure(FailureCode code) {
     switch (code) {
-      case STALE_TOKEN, LEADERSHIP_LOST -> world.tally.count(Exercised.KEY_WRITE_STALE);
-      case COMPARE_FAILED -> world.tally.count(Exercised.KEY_COMPARE_FAILED);
-      case REJECTED -> world.tally.count(Exercised.KEY_WRITE_REJECTED);
-      case OUTCOME_UNKNOWN -> world.tally.count(Exercised.KEY_WRITE_UNKNOWN);
+      case STALE_TOKEN, LEADERSHIP_LOST -> environment.tally.count(Exercised.KEY_WRITE_STALE);
+      case COMPARE_FAILED -> environment.tally.count(Exercised.KEY_COMPARE_FAILED);
+      case REJECTED -> environment.tally.count(Exercised.KEY_WRITE_REJECTED);
+      case OUTCOME_UNKNOWN -> environment.tally.count(Exercised.KEY_WRITE_UNKNOWN);
       default -> {
         // There is no leader, or no such key. The next write will find out.
       }
@@ -121,7 +121,7 @@ public final class KeyClient {
     result.ifPresent(
         answer -> {
           boolean linearizable = answer.linearizable();
-          world.tally.count(linearizable ? Exercised.KEY_READ : Exercised.KEY_READ_STALE);
+          environment.tally.count(linearizable ? Exercised.KEY_READ : Exercised.KEY_READ_STALE);
           if (linearizable && answer.answer() instanceof Answer.Value value) {
             versions.put(key, value.stored().map(Answer.Stored::version).orElse(0L));
           }

@@ -4,7 +4,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimLeadership;
@@ -20,16 +20,16 @@ import java.util.OptionalLong;
 public final class KeyWriter {
   private static final Bytes TOO_LARGE = Bytes.copyOf(new byte[64 * 1024 + 1]);
 
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimClient client;
   private final SimLeadership leadership;
   private final SeededRandom random;
 
-  public KeyWriter(SimWorld world, SimClient client, SimLeadership leadership) {
-    this.world = world;
+  public KeyWriter(SimEnvironment environment, SimClient client, SimLeadership leadership) {
+    this.environment = environment;
     this.client = client;
     this.leadership = leadership;
-    random = world.random("key work " + client + " " + leadership);
+    random = environment.random("key work " + client + " " + leadership);
   }
 
   public void start() {
@@ -43,7 +43,7 @@ public final class KeyWriter {
   private void step() {
     if (!leadership.isWorking() || leadership.isStopped()) {
       // Simulates a thread that has not noticed the end of the leadership.
-      long ttlMillis = world.scenario.shape().ttlMillis();
+      long ttlMillis = environment.scenario.shape().ttlMillis();
       client.machine().after(random.between(0, ttlMillis) * Scheduler.MILLI, this::write);
     } else {
       write();

@@ -3,7 +3,7 @@ package dev.incumbent.lab.simulation.workload;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.lab.simulation.Exercised;
-import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimLeadership;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
@@ -16,14 +16,14 @@ import java.util.List;
  * stop in time.
  */
 public final class LeaderWork {
-  private final SimWorld world;
+  private final SimEnvironment environment;
   private final SimClient client;
   private final SimLeadership leadership;
   private final SeededRandom random;
   private boolean stopping;
 
-  public LeaderWork(SimWorld world, SimClient client, SimLeadership leadership) {
-    this.world = world;
+  public LeaderWork(SimEnvironment environment, SimClient client, SimLeadership leadership) {
+    this.environment = environment;
     this.client = client;
     this.leadership = leadership;
     random = client.random();
@@ -43,13 +43,13 @@ public final class LeaderWork {
     }
     if (leadership.isStopped()) {
       stop();
-    } else if (!world.faultFree && random.nextLong(400) == 0) {
+    } else if (!environment.faultFree && random.nextLong(400) == 0) {
       leadership.onWorkReturned();
     } else if (givesUp()) {
-      world.tally.count(Exercised.GIVE_UP);
+      environment.tally.count(Exercised.GIVE_UP);
       leadership.giveUp();
     } else {
-      world.listener.onValidityCheck(client, leadership);
+      client.listener().onValidityCheck(client, leadership);
       client.machine().after(random.between(0, 10) * Scheduler.MILLI / 5, this::write);
       scheduleStep();
     }
@@ -57,7 +57,9 @@ public final class LeaderWork {
 
   /** In every tenth seed, work occasionally gives up a valid leadership. */
   private boolean givesUp() {
-    return !world.faultFree && world.scenario.seed() % 10 == 7 && random.nextLong(40) == 0;
+    return !environment.faultFree
+        && environment.scenario.seed() % 10 == 7
+        && random.nextLong(40) == 0;
   }
 
   /** Sends the write without checking again, whatever has happened since the check. */
@@ -66,27 +68,27 @@ public final class LeaderWork {
     GrantId grant = leadership.promote().grant().grant();
     List<String> fences = leadership.fences();
     String fence = fences.size() == 1 ? fences.get(0) : fences.get(random.index(fences.size()));
-    long value = world.invariants.fences().nextValue();
+    long value = environment.invariants.fences().nextValue();
     Runnable arrival =
         random.nextLong(8) == 0
             ? () -> writeInTransaction(fence, token, grant, value)
             : () -> writeAtomically(fence, token, grant, value);
-    client.application().sendToStorage(world.listener.interceptWrite(client, arrival));
+    client.application().sendToStorage(client.listener().interceptWrite(client, arrival));
   }
 
   private void writeAtomically(String fence, FencingToken token, GrantId grant, long value) {
-    boolean rejected = world.storage.write(fence, token, grant, value).isPresent();
+    boolean rejected = environment.storage.write(fence, token, grant, value).isPresent();
     client.application().replyFromStorage(() -> onReply(value, !rejected));
   }
 
   private void writeInTransaction(String fence, FencingToken token, GrantId grant, long value) {
     FencedStorage.Transaction transaction =
-        world.storage.beginTransaction(fence, token, grant, value);
+        environment.storage.beginTransaction(fence, token, grant, value);
     if (transaction == null) {
       client.application().replyFromStorage(() -> onReply(value, false));
       return;
     }
-    world.tally.count(Exercised.HALF_WRITE);
+    environment.tally.count(Exercised.HALF_WRITE);
     client
         .application()
         .replyFromStorage(
@@ -96,7 +98,7 @@ public final class LeaderWork {
                     .after(
                         random.between(0, 30) * Scheduler.MILLI, () -> commit(transaction, value)));
     // Like a database, the storage aborts the transaction of a client that has gone silent.
-    world.storage.machine().after(4_000 * Scheduler.MILLI, transaction::end);
+    environment.storage.machine().after(4_000 * Scheduler.MILLI, transaction::end);
   }
 
   private void commit(FencedStorage.Transaction transaction, long value) {
@@ -110,7 +112,7 @@ public final class LeaderWork {
   }
 
   private void onReply(long value, boolean committed) {
-    world.invariants.fences().onReply(value, committed);
+    environment.invariants.fences().onReply(value, committed);
     if (!committed && leadership.isWorking()) {
       stop();
     }
@@ -122,8 +124,8 @@ public final class LeaderWork {
       stopping = true;
       long millis = random.between(1, 40);
       if (client.application().isStuck()) {
-        millis += random.between(1, 4) * world.scenario.shape().ttlMillis() / 2;
-        world.tally.count(Exercised.DRAIN_OVERRUN);
+        millis += random.between(1, 4) * environment.scenario.shape().ttlMillis() / 2;
+        environment.tally.count(Exercised.DRAIN_OVERRUN);
       }
       client.machine().after(millis * Scheduler.MILLI, leadership::onWorkReturned);
     }

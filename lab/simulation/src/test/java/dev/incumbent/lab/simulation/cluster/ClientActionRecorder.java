@@ -76,7 +76,7 @@ final class ClientActionRecorder implements ClientAction.Cases<Boolean> {
   }
 
   private String node(long connection) {
-    return client.streams().stream()
+    return ClusterTransport.streams(client).stream()
         .filter(stream -> stream.connection() == connection)
         .map(stream -> stream.node().name())
         .findAny()

@@ -195,7 +195,7 @@ public final class ScriptedCluster {
   public void resetAtLeader(String process) {
     RaftMember leader = Objects.requireNonNull(group.leader());
     narrate("the stream between " + process + " and " + leader.node().name() + " is reset");
-    client(process).streams().stream()
+    ClusterTransport.streams(client(process)).stream()
         .filter(stream -> stream.node() == leader.node())
         .forEach(stream -> stream.reset(true, true));
   }
