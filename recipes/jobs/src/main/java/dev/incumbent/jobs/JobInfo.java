@@ -19,9 +19,8 @@ import java.util.Optional;
  *     failure
  * @param lastRun the newest entry of the history
  * @param slow whether the running attempt has taken over a minute, and over three times as long as
- *     the longest success among the newest 100 runs, apart from a single one that took longer than
- *     the job's interval; false if there is no such success. It is only a warning, and stops
- *     nothing
+ *     the second longest success among the newest 100 runs, or the only one; false if there is no
+ *     such success. It is only a warning, and stops nothing
  * @param unreadableSchedule the stored schedule if this process cannot read it, for example because
  *     its JDK does not know the time zone. {@code schedule} is then empty, and no scheduled run
  *     counts as due

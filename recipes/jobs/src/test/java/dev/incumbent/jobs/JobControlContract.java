@@ -248,7 +248,7 @@ abstract class JobControlContract extends JobsContract {
   }
 
   @Test
-  void l6_anAttemptFarLongerThanEveryRecentSuccessIsSlowAndContinues() throws Exception {
+  void l6_anAttemptFarLongerThanRecentSuccessesIsSlowAndContinues() throws Exception {
     Jobs jobs = replica("a");
     CountDownLatch ends = new CountDownLatch(1);
     jobs.schedule(
@@ -269,9 +269,7 @@ abstract class JobControlContract extends JobsContract {
     assertThat(jobs.store().get("daily").slow()).as("within two minutes").isTrue();
     execute("UPDATE incumbent_job SET started_at = finished_at - 3600000 WHERE run = 1");
     setClock(day(1).plus(Duration.ofHours(2)));
-    assertThat(jobs.store().get("daily").slow()).as("twice the longest").isFalse();
-    execute("UPDATE incumbent_job SET started_at = finished_at - 90000000 WHERE run = 1");
-    assertThat(jobs.store().get("daily").slow()).as("after one that took 25 hours").isTrue();
+    assertThat(jobs.store().get("daily").slow()).as("the longest does not count").isTrue();
     execute("UPDATE incumbent_job SET started_at = finished_at - 3600000 WHERE run = 2");
     assertThat(jobs.store().get("daily").slow()).as("twice the second longest").isFalse();
     setClock(day(1).plus(Duration.ofHours(4)));

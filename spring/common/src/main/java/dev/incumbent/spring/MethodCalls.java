@@ -3,14 +3,15 @@ package dev.incumbent.spring;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
+import dev.incumbent.internal.RecentSuccesses;
 import dev.incumbent.internal.ServiceErrors;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The running calls and the latest error of one {@link LeaderOnly} or {@link PerShard} method.
@@ -45,7 +46,7 @@ final class MethodCalls {
     running.add(call);
     try {
       T result = work.call();
-      successes.add(System.nanoTime() - call.startNanos());
+      successes.add(Duration.ofNanos(System.nanoTime() - call.startNanos()));
       return result;
     } catch (Exception | Error e) {
       if (method.isJob() && leadership.stopSignal().cause().isEmpty()) {
@@ -83,15 +84,14 @@ final class MethodCalls {
   List<WorkProblem> hungCalls(long nowNanos) {
     List<WorkProblem> problems = new ArrayList<>();
     for (RunningCall call : running) {
-      long nanos = nowNanos - call.startNanos();
+      Duration elapsed = Duration.ofNanos(nowNanos - call.startNanos());
       String text =
           "%s has been running for %s s on thread '%s'"
-              .formatted(
-                  call.name(), TimeUnit.NANOSECONDS.toSeconds(nanos), call.thread().getName());
+              .formatted(call.name(), elapsed.toSeconds(), call.thread().getName());
       if (call.isAbandoned()) {
         text += ", and its leadership has ended. If it does not return, restart this replica.";
         problems.add(new WorkProblem(Kind.ABANDONED, call.leadership().election().value(), text));
-      } else if (method.isJob() && successes.isSlow(nanos)) {
+      } else if (method.isJob() && successes.isSlow(elapsed)) {
         text += ", far longer than its recent successes. Check what that thread waits for.";
         problems.add(new WorkProblem(Kind.SLOW, method.election(), text));
       }

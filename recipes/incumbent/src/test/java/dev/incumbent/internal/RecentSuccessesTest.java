@@ -1,8 +1,8 @@
-package dev.incumbent.spring;
+package dev.incumbent.internal;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RecentSuccessesTest {
@@ -37,11 +37,11 @@ class RecentSuccessesTest {
 
   private void succeed(int times, long seconds) {
     for (int i = 0; i < times; i++) {
-      successes.add(SECONDS.toNanos(seconds));
+      successes.add(Duration.ofSeconds(seconds));
     }
   }
 
   private boolean isSlow(long seconds) {
-    return successes.isSlow(SECONDS.toNanos(seconds));
+    return successes.isSlow(Duration.ofSeconds(seconds));
   }
 }
