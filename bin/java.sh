@@ -29,10 +29,10 @@ java_major() {
   value=$(java_version "$1") && [ -n "$value" ] && printf '%s\n' "${value%%.*}"
 }
 
-# class_archive DIRECTORY: prints the path of a distribution's class data archive for the Java that was found. The
-# version is in the name, because a JVM that rejects an archive does not use its default archive either.
+# class_archive DIRECTORY [server]: prints the path of a distribution's class data archive for the Java that was found.
+# The version is in the name, because a JVM that rejects an archive does not use its default archive either.
 class_archive() {
-  printf '%s/classes-%s.jsa\n' "$1" "$(java_version "$java_home")"
+  printf '%s/classes-%s%s.jsa\n' "$1" "$(java_version "$java_home")" "${2:+-$2}"
 }
 
 # is_java HOME: succeeds for a JRE or JDK that can run the program.

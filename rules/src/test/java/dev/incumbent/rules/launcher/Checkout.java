@@ -16,8 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A small checkout with the real launcher, and a Maven and a Java that only record their calls. */
 final class Checkout {
-  private static final Path REAL_ROOT =
-      Path.of(Objects.requireNonNull(System.getProperty("project.root")));
+  static final Path REAL_ROOT = Path.of(Objects.requireNonNull(System.getProperty("project.root")));
   private static final List<String> MODULES =
       List.of(
           "api",
@@ -183,6 +182,9 @@ final class Checkout {
     Path start = home.resolve("bin/incumbent");
     script(start, Files.readString(REAL_ROOT.resolve("apps/cli/src/dist/bin/incumbent")));
     script(home.resolve("lib/java.sh"), Files.readString(REAL_ROOT.resolve("bin/java.sh")));
+    script(
+        home.resolve("lib/archive-classes"),
+        Files.readString(REAL_ROOT.resolve("apps/cli/src/dist/archive-classes")));
     Files.createFile(home.resolve("lib/incumbent.jar"));
     return start;
   }

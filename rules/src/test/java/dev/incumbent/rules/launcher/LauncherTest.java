@@ -75,6 +75,17 @@ class LauncherTest {
   }
 
   @Test
+  void onlyAServerUsesTheServersArchiveAndFallsBackToTheOther() throws Exception {
+    Path script = checkout.distribution();
+    Path lib = script.getParent().resolveSibling("lib");
+    String commands = "=" + Files.createFile(lib.resolve("classes-17.0.1.jsa")) + "]";
+    assertThat(checkout.runAs(script, "server").out()).contains(commands);
+    String servers = "=" + Files.createFile(lib.resolve("classes-17.0.1-server.jsa")) + "]";
+    assertThat(checkout.runAs(script, "--json", "server").out()).contains(servers);
+    assertThat(checkout.runAs(script, "run", "server").out()).contains(commands);
+  }
+
+  @Test
   void runsAnUpToDateJarWithoutAWord() throws Exception {
     checkout.run("status");
     checkout.settle();

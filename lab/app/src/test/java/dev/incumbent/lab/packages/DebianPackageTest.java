@@ -46,7 +46,7 @@ final class DebianPackageTest {
     assertThat(host.run("find /etc/systemd -name 'incumbent*'")).isEmpty();
     String archives = "ls /usr/share/incumbent/lib/classes-*.jsa";
     host.run("rm $(" + archives + ") && dpkg-trigger --by-package=dpkg --no-await /usr/lib/jvm");
-    assertThat(host.run("dpkg --triggers-only --pending >/dev/null; " + archives)).hasLineCount(1);
+    assertThat(host.run("dpkg --triggers-only --pending >/dev/null; " + archives)).hasLineCount(2);
     assertThat(
             host.run(
                     """

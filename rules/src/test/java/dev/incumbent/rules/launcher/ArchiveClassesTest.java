@@ -1,0 +1,101 @@
+package dev.incumbent.rules.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the distribution's {@code lib/archive-classes}. */
+@Tag("cli")
+class ArchiveClassesTest {
+  @TempDir private Path directory;
+  private Checkout checkout;
+  private Path launcher;
+  private Path lib;
+  private Path temporary;
+
+  @BeforeEach
+  void layOutDistribution() throws IOException {
+    checkout = new Checkout(directory);
+    launcher = checkout.distribution();
+    lib = launcher.getParent().resolveSibling("lib");
+    temporary = Files.createDirectory(directory.resolve("tmp"));
+    checkout.environment.put("TMPDIR", temporary.toString());
+  }
+
+  @Test
+  void archivesTheClassesOfAServerAlthoughItsFirstPortIsInUse() throws Exception {
+    Files.copy(
+        Checkout.REAL_ROOT.resolve("apps/cli/target/incumbent.jar"),
+        lib.resolve("incumbent.jar"),
+        StandardCopyOption.REPLACE_EXISTING);
+    Path settings = directory.resolve("settings");
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      checkout.javaThat(
+          """
+          case "$*" in *'--config server.yaml')
+            [ -e '%1$s' ] || set -- "$@" --listen 127.0.0.1:%2$d
+            cat server.yaml >>'%1$s'
+          esac
+          exec '%3$s/bin/java' "$@"
+          """
+              .formatted(settings, taken.getLocalPort(), System.getProperty("java.home")));
+      Checkout.Run run = archiveClasses();
+      assertThat(run.exitCode()).as(run.err()).isZero();
+    }
+    assertThat(Files.readAllLines(settings))
+        .filteredOn(line -> line.startsWith("listen: 127.0.0.1:"))
+        .hasSizeGreaterThan(1);
+    assertThat(temporary).isEmptyDirectory();
+
+    checkout.environment.put("INCUMBENT_JAVA_OPTIONS", "-Xshare:on -Xlog:class+load");
+    Checkout.Run check =
+        checkout.runAs(launcher, "server", "--check", "--listen=127.0.0.1:1", "--data=data");
+    assertThat(check.out().lines().filter(line -> line.contains(".cluster.node.Node ")))
+        .singleElement()
+        .asString()
+        .endsWith("source: shared objects file");
+  }
+
+  @Test
+  void keepsTheArchiveForCommandsIfNoNodeStartsOnAnyOfItsPorts() throws Exception {
+    Path addresses = directory.resolve("addresses");
+    Files.createFile(lib.resolve("classes-17.0.0-server.jsa"));
+    checkout.javaThat(
+        """
+        case "$*" in
+          *-Xshare:dump*) for last; do :; done; : >"${last#*=}" ;;
+          *'--config server.yaml') grep listen server.yaml >>'%s'; echo no loopback; exit 2 ;;
+        esac
+        """
+            .formatted(addresses));
+
+    Checkout.Run run = archiveClasses();
+
+    assertThat(run.exitCode()).isOne();
+    assertThat(run.err()).startsWith("no loopback\n").contains("-server.jsa. The command line");
+    List<String> tried = Files.readAllLines(addresses);
+    assertThat(tried.stream().distinct()).hasSizeGreaterThan(1);
+    assertThat(lib.resolve("classes-17.0.1.jsa")).exists();
+    assertThat(lib).isDirectoryNotContaining("glob:**-server.jsa*");
+    assertThat(temporary).isEmptyDirectory();
+  }
+
+  private Checkout.Run archiveClasses() throws IOException, InterruptedException {
+    Checkout.Started started = checkout.start(lib.resolve("archive-classes"));
+    if (!started.process().waitFor(4, TimeUnit.MINUTES)) {
+      started.process().destroy();
+    }
+    return checkout.await(started);
+  }
+}
