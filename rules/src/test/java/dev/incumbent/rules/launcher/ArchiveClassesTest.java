@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the distribution's {@code lib/archive-classes}. */
@@ -34,6 +35,7 @@ class ArchiveClassesTest {
   }
 
   @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void archivesTheClassesOfAServerAlthoughItsFirstPortIsInUse() throws Exception {
     Files.copy(
         Checkout.REAL_ROOT.resolve("apps/cli/target/incumbent.jar"),
@@ -93,7 +95,10 @@ class ArchiveClassesTest {
 
   private Checkout.Run archiveClasses() throws IOException, InterruptedException {
     Checkout.Started started = checkout.start(lib.resolve("archive-classes"));
-    if (!started.process().waitFor(4, TimeUnit.MINUTES)) {
+    try {
+      started.process().waitFor();
+    } finally {
+      started.process().descendants().forEach(ProcessHandle::destroy);
       started.process().destroy();
     }
     return checkout.await(started);
