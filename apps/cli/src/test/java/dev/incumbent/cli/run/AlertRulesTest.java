@@ -239,6 +239,19 @@ class AlertRulesTest {
   }
 
   @Test
+  @Order(2)
+  void aRunWaitsForItsRetry() throws Exception {
+    fires(
+        () -> {
+          jobs.schedule(
+              JobDefinition.onRequest("import").maxAttempts(2).backoff(Duration.ofHours(1)),
+              run -> fail());
+          jobs.runNow("import");
+        },
+        "JobRetrying election='job/import'");
+  }
+
+  @Test
   @Order(3)
   void aJobOfAnyKindIsOverdue() throws Exception {
     fires(
