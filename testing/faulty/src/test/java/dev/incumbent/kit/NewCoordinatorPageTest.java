@@ -38,18 +38,18 @@ final class NewCoordinatorPageTest {
     try (URLClassLoader page = new URLClassLoader(new URL[] {directory.toUri().toURL()}, before)) {
       Thread.currentThread().setContextClassLoader(page);
       Class<?> store = page.loadClass("example.ExampleStoreTest");
-      assertPasses(store, KitRun.checks(store));
-      assertPasses(page.loadClass("example.ExampleConformanceTest"), ELECTIONS);
+      assertPasses(store, KitRun.checks(store), 10);
+      assertPasses(page.loadClass("example.ExampleConformanceTest"), ELECTIONS, ELECTIONS.size());
     } finally {
       Thread.currentThread().setContextClassLoader(before);
     }
   }
 
-  /** The checks that need a network or credentials are skipped. */
-  private static void assertPasses(Class<?> kit, Set<String> checks) {
+  /** The checks that need a network, credentials or liveness locks are skipped. */
+  private static void assertPasses(Class<?> kit, Set<String> checks, int atLeast) {
     KitRun run = KitRun.of(kit, "", checks);
     assertThat(run.failed()).as(run.reasons().toString()).isEmpty();
-    assertThat(run.passed()).hasSizeGreaterThanOrEqualTo(run.skipped().size());
+    assertThat(run.passed()).hasSizeGreaterThanOrEqualTo(atLeast);
   }
 
   private List<Path> sources() throws IOException {
