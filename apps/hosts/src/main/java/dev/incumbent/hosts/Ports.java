@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /**
  * Finds loopback ports for processes that are about to start. They are below the ephemeral range,
@@ -29,39 +30,27 @@ public final class Ports {
 
   /** Returns distinct ports that are free now, and that no other call returns for a long time. */
   public static List<Integer> free(int count) {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        sockets.add(bindNextFreePort());
-      }
-      return sockets.stream().map(ServerSocket::getLocalPort).toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      sockets.forEach(Ports::close);
-    }
+    return IntStream.range(0, count).mapToObj(any -> nextFreePort()).toList();
   }
 
-  private static ServerSocket bindNextFreePort() throws IOException {
+  /**
+   * The probe does not listen. A child process that another thread is starting inherits it for a
+   * moment, and a listening socket would keep the caller from binding the port.
+   */
+  private static int nextFreePort() {
     while (true) {
       int port = NEXT.getAndUpdate(last -> last < MAX ? last + 1 : MIN);
-      try {
-        ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+      try (Socket probe = new Socket()) {
+        probe.setReuseAddress(true);
+        probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         if (PortClaims.claim(port)) {
-          return free;
+          return port;
         }
-        free.close();
       } catch (BindException e) {
         // The port is in use. Try the next one.
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
-    }
-  }
-
-  private static void close(ServerSocket socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }
