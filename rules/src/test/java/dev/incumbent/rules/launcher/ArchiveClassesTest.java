@@ -37,6 +37,9 @@ class ArchiveClassesTest {
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void archivesTheClassesOfAServerAlthoughItsFirstPortIsInUse() throws Exception {
+    // JDK 17 archives no class of a jar whose path contains a space.
+    lib = Files.move(lib.getParent(), directory.resolve("plain")).resolve("lib");
+    launcher = lib.resolveSibling("bin").resolve("incumbent");
     Files.copy(
         Checkout.REAL_ROOT.resolve("apps/cli/target/incumbent.jar"),
         lib.resolve("incumbent.jar"),

@@ -242,12 +242,11 @@ class AlertRulesTest {
   @Order(2)
   void aRunWaitsForItsRetry() throws Exception {
     fires(
-        () -> {
-          jobs.schedule(
-              JobDefinition.onRequest("import").maxAttempts(2).backoff(Duration.ofHours(1)),
-              run -> fail());
-          jobs.runNow("import");
-        },
+        () ->
+            jobs.schedule(
+                JobDefinition.of("import", EVERY_15_S, ZoneOffset.UTC)
+                    .backoff(Duration.ofMinutes(5)),
+                run -> fail()),
         "JobRetrying election='job/import'");
   }
 
