@@ -136,7 +136,9 @@ final class ChangeAttempt implements Callable<RowDecision> {
 
   /** Creates the row if allowed. The commit of the claim that follows makes it durable. */
   private boolean makeRow(Connection connection, FenceTable table) throws SQLException {
-    if (!change.makesRow() || !table.insertIfAllowed(connection, config.scope(), change.space())) {
+    String prefix = database.survey().changePrefix();
+    if (!change.makesRow()
+        || !table.insertIfAllowed(connection, prefix, config.scope(), change.space())) {
       return false;
     }
     LOG.log(
@@ -189,13 +191,18 @@ final class ChangeAttempt implements Callable<RowDecision> {
       Connection connection, FenceDialect dialect, String template, OptionalInt session)
       throws SQLException {
     change.requireTime(change.remaining());
-    String update = dialect.table().sql(template);
+    String prefix = database.survey().changePrefix();
+    String update = prefix + dialect.table().sql(template);
     try (PreparedStatement statement = UnnamedStatements.prepare(connection, update)) {
       change.bind(statement, config.scope());
       underWay = statement;
       raisingSession = session;
       mayHaveRaised = true;
-      boolean raised = statement.execute() ? hasRow(statement) : statement.getUpdateCount() == 1;
+      boolean hasRows = statement.execute();
+      if (!prefix.isEmpty()) {
+        hasRows = statement.getMoreResults();
+      }
+      boolean raised = hasRows ? hasRow(statement) : statement.getUpdateCount() == 1;
       if (raised) {
         dialect.requireDurable(statement);
       }

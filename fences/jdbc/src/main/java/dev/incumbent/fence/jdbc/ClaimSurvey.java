@@ -31,6 +31,7 @@ final class ClaimSurvey {
 
   private volatile boolean done;
   private volatile boolean hasSnapshotIsolation;
+  private volatile String changePrefix = "";
   private volatile @Nullable EvictionReach reach;
 
   /** The user for which {@link #reach} was determined. */
@@ -58,6 +59,7 @@ final class ClaimSurvey {
     }
     try {
       FenceDialect dialect = dialects.of(claims);
+      changePrefix = dialect.changePrefix(claims);
       if (dialect.limitsIdling()) {
         var unused = learnReach(claims);
       }
@@ -142,6 +144,11 @@ final class ClaimSurvey {
   /** Whether the server has MariaDB's {@code innodb_snapshot_isolation}, on or off. */
   boolean hasSnapshotIsolation() {
     return hasSnapshotIsolation;
+  }
+
+  /** See {@link FenceDialect#changePrefix}. */
+  String changePrefix() {
+    return changePrefix;
   }
 
   /** The writers are other processes, so this checks each ordinary role that may use the fence. */

@@ -179,6 +179,14 @@ sealed interface FenceDialect
     return Optional.empty();
   }
 
+  /**
+   * A statement and a semicolon to send ahead of a write to the fence table, in the same request
+   * and transaction. Empty if connections like this one need none.
+   */
+  default String changePrefix(Connection claims) throws SQLException {
+    return "";
+  }
+
   /** See {@link dev.incumbent.fencing.internal.SqlFence#findLockQuery}. */
   default Optional<String> findLockQuery() {
     return Optional.empty();

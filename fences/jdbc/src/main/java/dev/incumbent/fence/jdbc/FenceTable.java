@@ -107,7 +107,12 @@ final class FenceTable {
   }
 
   void insert(Connection connection, String scope, TokenSpace space) throws SQLException {
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql(INSERT))) {
+    insert(connection, sql(INSERT), scope, space);
+  }
+
+  private static void insert(Connection connection, String sql, String scope, TokenSpace space)
+      throws SQLException {
+    try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql)) {
       statement.setString(1, scope);
       statement.setString(2, space.cluster());
       statement.setString(3, space.election().value());
@@ -118,15 +123,16 @@ final class FenceTable {
   /**
    * Creates an unclaimed row if the table allows it. A concurrent insert has the same effect.
    *
+   * @param prefix the {@link FenceDialect#changePrefix}
    * @return whether the row exists
    */
-  boolean insertIfAllowed(Connection connection, String scope, TokenSpace space)
+  boolean insertIfAllowed(Connection connection, String prefix, String scope, TokenSpace space)
       throws SQLException {
     if (read(connection, ANY_SCOPE).isEmpty()) {
       return false;
     }
     try {
-      insert(connection, scope, space);
+      insert(connection, prefix + sql(INSERT), scope, space);
     } catch (SQLException e) {
       if (!SqlStates.isDuplicate(e)) {
         throw e;

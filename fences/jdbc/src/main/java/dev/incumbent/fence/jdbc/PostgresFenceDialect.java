@@ -445,6 +445,18 @@ final class PostgresFenceDialect implements FenceDialect {
     return Optional.of(RAISE_IF_FREE);
   }
 
+  /**
+   * Each fenced transaction reads the fence table, so a serializable claim would conflict with
+   * those of other scopes. {@code SET TRANSACTION} has the same effect, but adds a warning.
+   */
+  @Override
+  public String changePrefix(Connection claims) throws SQLException {
+    String query = "SELECT current_setting('transaction_isolation') = 'serializable'";
+    return UnnamedStatements.isTrue(claims, query)
+        ? "SET transaction_isolation = 'read committed'; "
+        : "";
+  }
+
   @Override
   public void requireDurable(Statement committed) throws SQLException {
     Optional<SQLWarning> warning = warning(committed);
