@@ -329,7 +329,13 @@ record JdbcAddress(
 
   /** Borrows a connection and enables autocommit, whatever the application's defaults are. */
   private Connection borrow(DataSource from, StoreTimeouts timeouts) throws SQLException {
-    Connection connection = from.getConnection();
+    Connection connection;
+    try {
+      connection = from.getConnection();
+    } catch (RuntimeException e) {
+      // As from a routing data source without a target, or a failed lookup of the password.
+      throw new SQLException(unavailable(e).failure().message(), "08001", e);
+    }
     try {
       // First, because the next calls can wait for a server that has vanished.
       connection.setNetworkTimeout(Runnable::run, timeouts.networkMillis());

@@ -15,10 +15,12 @@ import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +61,37 @@ final class PostgresDataSourceTest extends DataSourceContract {
 
     try (Coordinator coordinator = JdbcProvider.connect(source, ClientConfig.of("a"))) {
       Leading.within(Leading.lead(coordinator, "own")).requireValid();
+    }
+  }
+
+  @Test
+  void treatsAnUncheckedExceptionOfTheDataSourceAsAnOutage() throws Exception {
+    AtomicBoolean fails = new AtomicBoolean();
+    try (HikariDataSource pool =
+        new HikariDataSource() {
+          @Override
+          public Connection getConnection() throws SQLException {
+            if (fails.get()) {
+              throw new IllegalStateException("no target for password=hunter2");
+            }
+            return super.getConnection();
+          }
+        }) {
+      pool.setJdbcUrl(server.url());
+      JdbcAddress address = JdbcAddress.of(pool, Optional.empty());
+      fails.set(true);
+      try (JdbcLeaseStore store =
+          new JdbcLeaseStore(address, Stores.PATIENT, address.dialect().capabilities())) {
+        ElectionName election = new ElectionName("unchecked");
+
+        assertThatThrownBy(() -> store.compareAndSet(election, 0, Stores.record(1, "first")))
+            .isInstanceOf(UnavailableException.class)
+            .hasMessageContaining("no target")
+            .hasMessageNotContaining("hunter2");
+
+        fails.set(false);
+        assertThat(store.compareAndSet(election, 0, Stores.record(1, "first"))).isTrue();
+      }
     }
   }
 
