@@ -49,8 +49,8 @@ import java.util.function.Consumer;
  */
 final class KubernetesLeaseStore implements LeaseStore {
   /**
-   * Kubernetes' latency SLO for writes is 1 s at the 99th percentile; a call may take a quarter of
-   * the lease.
+   * A call may take a quarter of the lease. The smallest lease therefore suits only an API server
+   * that stays well within Kubernetes' latency SLO for writes, 1 s at the 99th percentile.
    */
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(
