@@ -171,16 +171,17 @@ class VerifyAllTest {
     shell(
         "git init -q && git add . && git -c user.name=a -c user.email=a@example.org commit -qm a");
     checkout.write("core/src/test/java/b/BTest.java");
+    Path excluded = checkout.root.toRealPath().resolve("target/verify/excluded");
 
     assertThat(verify("--changed", "HEAD").exitCode()).isZero();
+    assertThat(Files.readAllLines(excluded)).containsExactly("**/*$*", "a/ATest.java");
     assertThat(verify("--changed", "HEAD", "sqlite").exitCode()).isZero();
+    assertThat(Files.readAllLines(excluded)).containsExactly("**/*$*");
 
-    Path excluded = checkout.root.toRealPath().resolve("target/verify/unaffected");
     assertThat(checkout.builds()).hasSize(4);
     assertThat(checkout.builds().get(1))
         .contains("-pl core ", "only=sqlite ", "-Dsurefire.excludesFile=" + excluded);
-    assertThat(Files.readAllLines(excluded)).containsExactly("**/*$*", "a/ATest.java");
-    assertThat(checkout.builds().get(3)).contains("-pl api,core ").doesNotContain("excludesFile");
+    assertThat(checkout.builds().get(3)).contains("-pl api,core ");
   }
 
   @Test
