@@ -334,7 +334,8 @@ record JdbcAddress(
       connection = from.getConnection();
     } catch (RuntimeException e) {
       // As from a routing data source without a target, or a failed lookup of the password.
-      throw new SQLException(unavailable(e).failure().message(), "08001", e);
+      // It is not kept as the cause, because its text is not masked.
+      throw new SQLException(unavailable(e).failure().message(), "08001");
     }
     try {
       // First, because the next calls can wait for a server that has vanished.

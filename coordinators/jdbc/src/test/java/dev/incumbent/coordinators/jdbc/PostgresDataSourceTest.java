@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -87,7 +89,8 @@ final class PostgresDataSourceTest extends DataSourceContract {
         assertThatThrownBy(() -> store.compareAndSet(election, 0, Stores.record(1, "first")))
             .isInstanceOf(UnavailableException.class)
             .hasMessageContaining("no target")
-            .hasMessageNotContaining("hunter2");
+            .extracting(Throwables::getStackTrace, STRING)
+            .doesNotContain("hunter2");
 
         fails.set(false);
         assertThat(store.compareAndSet(election, 0, Stores.record(1, "first"))).isTrue();

@@ -106,13 +106,11 @@ final class FenceTable {
     }
   }
 
-  void insert(Connection connection, String scope, TokenSpace space) throws SQLException {
-    insert(connection, sql(INSERT), scope, space);
-  }
-
-  private static void insert(Connection connection, String sql, String scope, TokenSpace space)
+  /** Inserts an unclaimed row, after the {@link FenceDialect#changePrefix}. */
+  void insert(Connection connection, String prefix, String scope, TokenSpace space)
       throws SQLException {
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql)) {
+    try (PreparedStatement statement =
+        UnnamedStatements.prepare(connection, prefix + sql(INSERT))) {
       statement.setString(1, scope);
       statement.setString(2, space.cluster());
       statement.setString(3, space.election().value());
@@ -123,7 +121,6 @@ final class FenceTable {
   /**
    * Creates an unclaimed row if the table allows it. A concurrent insert has the same effect.
    *
-   * @param prefix the {@link FenceDialect#changePrefix}
    * @return whether the row exists
    */
   boolean insertIfAllowed(Connection connection, String prefix, String scope, TokenSpace space)
@@ -132,7 +129,7 @@ final class FenceTable {
       return false;
     }
     try {
-      insert(connection, prefix + sql(INSERT), scope, space);
+      insert(connection, prefix, scope, space);
     } catch (SQLException e) {
       if (!SqlStates.isDuplicate(e)) {
         throw e;

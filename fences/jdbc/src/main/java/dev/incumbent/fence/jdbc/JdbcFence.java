@@ -176,7 +176,8 @@ public final class JdbcFence implements Fence {
   private boolean insert(Connection connection, TokenSpace space) throws SQLException {
     FenceTable table = dialects.table(connection);
     try {
-      table.insert(connection, config.scope(), space);
+      table.insert(
+          connection, dialects.of(connection).changePrefix(connection), config.scope(), space);
       return true;
     } catch (SQLException e) {
       if (!SqlStates.isDuplicate(e)) {
