@@ -8,7 +8,9 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobMetrics;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.locks.Locks;
 import dev.incumbent.micrometer.IncumbentMetrics;
+import dev.incumbent.micrometer.LockMetrics;
 import dev.incumbent.micrometer.RefusedWrites;
 import dev.incumbent.shards.ShardMetrics;
 import dev.incumbent.shards.Shards;
@@ -17,6 +19,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -51,6 +54,10 @@ class MicrometerApiTest {
       Shards shards = Shards.of(incumbent, "accounts").count(1).build();
       new ShardMetrics(shards).bindTo(registry);
       shards.close();
+      LockMetrics locks = new LockMetrics();
+      locks.bindTo(registry);
+      Locks orders = Locks.builder(incumbent, "orders").listener(locks).build();
+      var unused = orders.call(1, Duration.ofMinutes(1), lock -> true);
     }
     registerJobMeters(registry);
     promises(registry).check("micrometer.txt");
