@@ -261,10 +261,13 @@ final class ConnectionPool {
 
   /** Returns a healthy connection that has no open transaction. */
   void giveBack(PooledConnection session) {
-    if (!makeIdle(session)) {
-      retire(session);
+    try {
+      if (!makeIdle(session)) {
+        retire(session);
+      }
+    } finally {
+      free.release();
     }
-    free.release();
     takeSpare().ifPresent(this::retire);
   }
 
@@ -309,9 +312,12 @@ final class ConnectionPool {
       idle.clear();
       notifyAll();
     }
-    end(session);
-    old.forEach(ConnectionPool::end);
-    free.release();
+    try {
+      end(session);
+      old.forEach(ConnectionPool::end);
+    } finally {
+      free.release();
+    }
   }
 
   /** Closes all connections, including those in use. Idempotent. */

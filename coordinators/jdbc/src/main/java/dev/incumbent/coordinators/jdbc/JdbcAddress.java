@@ -180,7 +180,7 @@ record JdbcAddress(
     }
   }
 
-  private static UnavailableException unavailable(Exception e) {
+  private static UnavailableException unavailable(Throwable e) {
     Throwable first = e;
     for (int depth = 0; first.getCause() != null && depth < MAX_CAUSES; depth++) {
       first = first.getCause();
@@ -332,8 +332,8 @@ record JdbcAddress(
     Connection connection;
     try {
       connection = from.getConnection();
-    } catch (RuntimeException e) {
-      // As from a routing data source without a target, or a failed lookup of the password.
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // As from a routing data source without a target, or a pool that cannot start a thread.
       // It is not kept as the cause, because its text is not masked.
       throw new SQLException(unavailable(e).failure().message(), "08001");
     }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
 import dev.incumbent.testing.Await;
+import dev.incumbent.threads.internal.ThreadStarts;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -86,6 +89,33 @@ final class ConnectionPoolTest {
     assertThat(second.get(2, TimeUnit.MINUTES)).isSameAs(only);
     kept.close();
     Await.until("closing ends the wait for the pool", () -> !available.hasQueuedThreads());
+  }
+
+  /** HikariCP 6 starts a thread to close an evicted connection. */
+  @Test
+  void replacesAConnectionWhoseCloseCannotStartAThread() throws Exception {
+    ConnectionPool.Opening borrowing =
+        () -> {
+          Connection real = open().connection();
+          InvocationHandler lent =
+              (proxy, method, args) -> {
+                if (method.getName().equals("close")) {
+                  throw new OutOfMemoryError("unable to create native thread");
+                }
+                return method.invoke(real, args);
+              };
+          Object connection =
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(), new Class<?>[] {Connection.class}, lent);
+          return new PooledConnection((Connection) connection, DatabasePlace.UNKNOWN);
+        };
+    ConnectionPool kept = new ConnectionPool(borrowing, 1, true, Stores.PATIENT, nanos::get);
+    PooledConnection failed = kept.take(false);
+
+    assertThat(ThreadStarts.tries(() -> kept.discard(failed))).as("returns").isTrue();
+
+    assertThat(kept.take(false).connection().isValid(0)).isTrue();
+    kept.close();
   }
 
   @Test

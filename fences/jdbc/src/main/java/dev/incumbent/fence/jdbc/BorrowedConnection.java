@@ -166,7 +166,7 @@ final class BorrowedConnection implements AutoCloseable {
       } else {
         DriverConnections.discard(connection);
       }
-    } catch (SQLException e) {
+    } catch (SQLException | OutOfMemoryError e) {
       LOG.log(Level.DEBUG, "A connection could not be closed", e);
     } finally {
       if (watched != null) {

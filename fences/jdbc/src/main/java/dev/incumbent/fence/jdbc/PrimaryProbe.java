@@ -73,7 +73,7 @@ final class PrimaryProbe {
     Connection connection;
     try {
       connection = source.getConnection();
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
       return Optional.empty();
     }

@@ -110,7 +110,7 @@ final class ReservedConnection {
   private void fetch(@Nullable CompletableFuture<Connection> waiter) {
     try {
       offer(takeLive());
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       LOG.log(Level.DEBUG, "The pool did not provide a connection for claims", e);
       if (waiter != null && dequeue(waiter)) {
         waiter.completeExceptionally(e);
@@ -207,7 +207,7 @@ final class ReservedConnection {
       if (connection != null) {
         connection.close();
       }
-    } catch (SQLException e) {
+    } catch (SQLException | OutOfMemoryError e) {
       LOG.log(Level.DEBUG, "A reserved connection could not be closed", e);
     }
   }

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +64,31 @@ final class ReservedConnectionTest {
       reopen.run();
       reserved.borrow().close();
     }
+    closeAndAwaitRelease(reserved);
+  }
+
+  /** HikariCP starts a thread to open a connection. */
+  @Test
+  void reportsAPoolThatCannotStartAThreadAndKeepsRenewing() throws Exception {
+    AtomicInteger calls = new AtomicInteger();
+    ReservedConnection reserved =
+        ReservedConnection.take(
+            () -> {
+              if (calls.incrementAndGet() > 1) {
+                throw new OutOfMemoryError("unable to create native thread");
+              }
+              return pool.getConnection();
+            },
+            threads,
+            Duration.ofMillis(10));
+    opened.get(0).close();
+
+    Future<Connection> claim = threads.submit(reserved::borrow);
+
+    assertThatThrownBy(() -> claim.get(30, TimeUnit.SECONDS))
+        .hasCauseInstanceOf(SQLException.class)
+        .hasMessageContaining("native thread");
+    Await.until("it renews again", () -> calls.get() > 5);
     closeAndAwaitRelease(reserved);
   }
 

@@ -235,11 +235,12 @@ public final class DriverConnections {
     void run() throws Exception;
   }
 
+  /** A pool may fail to start the thread that closes its connections. */
   private static boolean quietly(Step step) {
     try {
       step.run();
       return true;
-    } catch (Exception e) {
+    } catch (Exception | OutOfMemoryError e) {
       LOG.log(Level.TRACE, "A step of ending a connection failed", e);
       return false;
     }
