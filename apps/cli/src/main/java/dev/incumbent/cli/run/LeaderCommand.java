@@ -362,7 +362,7 @@ final class LeaderCommand implements LeaderTask {
               + config.election()
               + "' ended: "
               + Output.word(reason));
-      giveUpIfAlwaysLost(last, reason);
+      giveUpIfAlwaysLost(last, isLeaseLoss(reason, leadership.stopSignal().cause()));
     }
     announced = false;
     boolean passedOn = reason == EndReason.HANDED_OVER || reason == EndReason.UNHEALTHY;
@@ -382,15 +382,20 @@ final class LeaderCommand implements LeaderTask {
     last.filter(Outcome::bySignal).ifPresent(it -> over.complete(it.exitCode()));
   }
 
+  /** On a slow host, a lost leadership is abandoned before its command has been stopped. */
+  static boolean isLeaseLoss(EndReason reason, Optional<StopSignal.Cause> cause) {
+    return reason == EndReason.LOST
+        || reason == EndReason.EXPIRED
+        || (reason == EndReason.ABANDONED && cause.equals(Optional.of(StopSignal.Cause.LOST)));
+  }
+
   /**
    * Ends the retries of a job that breaks its own lease, such as a dump that locks the election
    * table.
    */
-  private void giveUpIfAlwaysLost(Optional<Outcome> last, EndReason reason) {
+  private void giveUpIfAlwaysLost(Optional<Outcome> last, boolean isLeaseLoss) {
     boolean leaseLost =
-        last.filter(Outcome::lost).isPresent()
-            && unrecorded.isEmpty()
-            && (reason == EndReason.LOST || reason == EndReason.EXPIRED);
+        isLeaseLoss && last.filter(Outcome::lost).isPresent() && unrecorded.isEmpty();
     lostRuns = leaseLost ? lostRuns + 1 : 0;
     if (config.repetition().isLimited() && lostRuns >= MAX_LOST_RUNS) {
       output.warn(
