@@ -184,7 +184,11 @@ final class LockCall {
                     .map(WorkProblem::cause)
                     .findFirst())
         .map(cause -> "The last attempt failed: " + cause)
-        .orElse("Election '" + election + "' may have another holder. Try again later.");
+        .orElse(
+            "Election '%s' may have another holder%s. Try again later."
+                .formatted(
+                    election,
+                    config.fences().isEmpty() ? "" : ", or its fence may not be responding"));
   }
 
   private <T extends @Nullable Object, E extends Exception> T runBody(LockBody<T, E> body)

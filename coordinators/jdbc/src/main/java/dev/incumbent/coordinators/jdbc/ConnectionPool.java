@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The store's dedicated connections, which other work cannot occupy. One is open per concurrent
@@ -45,6 +46,7 @@ final class ConnectionPool {
   }
 
   private final Opening opening;
+  private final Supplier<Optional<String>> poolFailure;
   private final Semaphore free;
   private final boolean borrowed;
   private final StoreTimeouts timeouts;
@@ -60,14 +62,21 @@ final class ConnectionPool {
   /**
    * Creates an empty pool.
    *
+   * @param poolFailure why the application's pool cannot open connections, if that is known
    * @param most the maximum number of open connections
    * @param borrowed whether they come from the application's pool
    */
   ConnectionPool(
-      Opening opening, int most, boolean borrowed, StoreTimeouts timeouts, LongSupplier nanos) {
+      Opening opening,
+      Supplier<Optional<String>> poolFailure,
+      int most,
+      boolean borrowed,
+      StoreTimeouts timeouts,
+      LongSupplier nanos) {
     this.most = most;
     this.nanos = nanos;
     this.opening = opening;
+    this.poolFailure = poolFailure;
     this.borrowed = borrowed;
     this.free = new Semaphore(most, true);
     this.timeouts = timeouts;
@@ -86,8 +95,14 @@ final class ConnectionPool {
     }
   }
 
-  static SQLException exhausted() {
-    return new SQLException("all of the coordinator's connections are in use", "08001");
+  SQLException exhausted() {
+    return new SQLException(
+        findFailure().orElse("all of the coordinator's connections are in use"), "08001");
+  }
+
+  /** Empty while a connection is in use, because it may be returned. */
+  private synchronized Optional<String> findFailure() {
+    return taken.isEmpty() && idle.isEmpty() ? poolFailure.get() : Optional.empty();
   }
 
   /** Serves callers in order of arrival, so that a stream of reads cannot starve a write. */
@@ -108,10 +123,14 @@ final class ConnectionPool {
           attempt = Optional.of(startBorrowing());
         }
         Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
-        if (took.compareTo(timeouts.call()) > 0) {
-          throw tooSlow(took);
+        // A known failure is reported before the host's own timeout, which would hide it.
+        Optional<String> failure = findFailure();
+        Duration limit =
+            failure.isPresent() ? Duration.ofMillis(timeouts.lockMillis()) : timeouts.call();
+        if (took.compareTo(limit) > 0) {
+          throw failure.map(it -> new SQLException(it, "08001")).orElseGet(() -> tooSlow(took));
         }
-        TimeUnit.NANOSECONDS.timedWait(this, timeouts.call().minus(took).toNanos());
+        TimeUnit.NANOSECONDS.timedWait(this, limit.minus(took).toNanos());
       }
       throw new SQLException("the store is closed", "08003");
     } catch (InterruptedException e) {

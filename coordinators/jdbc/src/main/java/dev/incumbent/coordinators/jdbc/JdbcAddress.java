@@ -180,18 +180,24 @@ record JdbcAddress(
     }
   }
 
+  /** Describes why the application's pool cannot open connections, if it is known to fail. */
+  Optional<String> findPoolFailure() {
+    return pool.flatMap(it -> ApplicationPool.of(it).findConnectFailure())
+        .map(JdbcAddress::describe);
+  }
+
   private static UnavailableException unavailable(Throwable e) {
+    return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, describe(e)), e);
+  }
+
+  private static String describe(Throwable e) {
     Throwable first = e;
     for (int depth = 0; first.getCause() != null && depth < MAX_CAUSES; depth++) {
       first = first.getCause();
     }
     String why = Secrets.mask(Objects.requireNonNullElse(first.getMessage(), ""));
-    return new UnavailableException(
-        Failure.of(
-            FailureCode.UNAVAILABLE,
-            "cannot get a connection from the application's data source: "
-                + why.lines().findFirst().orElse(first.getClass().getName())),
-        e);
+    return "cannot get a connection from the application's data source: "
+        + why.lines().findFirst().orElse(first.getClass().getName());
   }
 
   /**
@@ -335,7 +341,7 @@ record JdbcAddress(
     } catch (RuntimeException | OutOfMemoryError e) {
       // As from a routing data source without a target, or a pool that cannot start a thread.
       // It is not kept as the cause, because its text is not masked.
-      throw new SQLException(unavailable(e).failure().message(), "08001");
+      throw new SQLException(describe(e), "08001");
     }
     try {
       // First, because the next calls can wait for a server that has vanished.

@@ -106,6 +106,7 @@ final class JdbcLeaseStore implements LeaseStore {
     this.sessions =
         new ConnectionPool(
             this::open,
+            address::findPoolFailure,
             borrowed ? MOST_OF_POOL : Integer.MAX_VALUE,
             borrowed,
             timeouts,
@@ -383,11 +384,11 @@ final class JdbcLeaseStore implements LeaseStore {
   private <T> T sharing(Supplier<T> call, String what) {
     try {
       if (!shared.tryAcquire(timeouts.call().toNanos(), TimeUnit.NANOSECONDS)) {
-        throw unreadable(what, ConnectionPool.exhausted());
+        throw unreadable(what, sessions.exhausted());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw unreadable(what, ConnectionPool.exhausted());
+      throw unreadable(what, sessions.exhausted());
     }
     try {
       return call.get();

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,8 @@ final class ConnectionPoolTest {
   private final AtomicLong nanos = new AtomicLong();
   private final List<Connection> opened = new ArrayList<>();
   private final ConnectionPool pool =
-      new ConnectionPool(this::open, Integer.MAX_VALUE, false, Stores.PATIENT, nanos::get);
+      new ConnectionPool(
+          this::open, Optional::empty, Integer.MAX_VALUE, false, Stores.PATIENT, nanos::get);
 
   private PooledConnection open() throws SQLException {
     Connection connection = DriverManager.getConnection("jdbc:h2:mem:");
@@ -78,7 +80,12 @@ final class ConnectionPoolTest {
         };
     ConnectionPool kept =
         new ConnectionPool(
-            borrowing, 2, true, new StoreTimeouts(Duration.ofMinutes(5)), nanos::get);
+            borrowing,
+            Optional::empty,
+            2,
+            true,
+            new StoreTimeouts(Duration.ofMinutes(5)),
+            nanos::get);
     PooledConnection only = kept.take(false);
     FutureTask<PooledConnection> second = new FutureTask<>(() -> kept.take(false));
     new Thread(second).start();
@@ -109,7 +116,8 @@ final class ConnectionPoolTest {
                   getClass().getClassLoader(), new Class<?>[] {Connection.class}, lent);
           return new PooledConnection((Connection) connection, DatabasePlace.UNKNOWN);
         };
-    ConnectionPool kept = new ConnectionPool(borrowing, 1, true, Stores.PATIENT, nanos::get);
+    ConnectionPool kept =
+        new ConnectionPool(borrowing, Optional::empty, 1, true, Stores.PATIENT, nanos::get);
     PooledConnection failed = kept.take(false);
 
     assertThat(ThreadStarts.tries(() -> kept.discard(failed))).as("returns").isTrue();
@@ -165,7 +173,8 @@ final class ConnectionPoolTest {
           throw new SQLException("refused", thenState);
         };
     StoreTimeouts timeouts = new StoreTimeouts(Duration.ofMinutes(5));
-    return new ConnectionPool(opening, Integer.MAX_VALUE, false, timeouts, nanos::get);
+    return new ConnectionPool(
+        opening, Optional::empty, Integer.MAX_VALUE, false, timeouts, nanos::get);
   }
 
   private static FutureTask<PooledConnection> waitingFor(ConnectionPool pool, boolean renews) {

@@ -98,6 +98,32 @@ final class PostgresDataSourceTest extends DataSourceContract {
     }
   }
 
+  @Test
+  void namesTheErrorThatKeepsHikariFromConnecting() throws Exception {
+    Stores.execute(
+        server.url(), "CREATE USER limited; CREATE SCHEMA limited AUTHORIZATION limited");
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(server.url() + "&currentSchema=limited");
+    source.setUser("limited");
+    try (HikariDataSource pool = new HikariDataSource()) {
+      pool.setDataSource(source);
+      pool.setConnectionTimeout(600_000);
+      try (Coordinator coordinator = connect(pool, "a")) {
+        Leading.within(Leading.lead(coordinator, "limited")).requireValid();
+        // A login that is in progress would escape both the limit and the termination.
+        Await.until(() -> pool.getHikariPoolMXBean().getTotalConnections() == 10);
+
+        Stores.execute(
+            server.url(),
+            "ALTER ROLE limited CONNECTION LIMIT 0; COMMIT; "
+                + END_ALL_OTHERS
+                + " AND usename = 'limited'");
+
+        Await.until(() -> coordinator.health().why().contains("too many connections"));
+      }
+    }
+  }
+
   /** During a switchover the database's name leads to the standby for a while. */
   @Test
   void dropsAConnectionThatReachedAStandby() throws Exception {

@@ -167,6 +167,18 @@ public final class ApplicationPool {
     return Optional.ofNullable(RENEWALS.get(pool));
   }
 
+  /** Why HikariCP last failed to open a connection. It tells a borrower only at its own timeout. */
+  public Optional<Throwable> findConnectFailure() {
+    try {
+      return product == Product.HIKARI
+              && call(pool, "getHikariPoolMXBean.getLastConnectionFailure") instanceof Throwable it
+          ? Optional.of(it)
+          : Optional.empty();
+    } catch (SQLException | RuntimeException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Names the settings without which the pool can wait forever for a vanished primary. */
   public Optional<String> findMissingTimeout() {
     try {
