@@ -28,7 +28,12 @@ final class JobConnection implements AutoCloseable {
    */
   static JobConnection open(DataSource source, boolean autoCommit, int timeoutMillis)
       throws SQLException {
-    Connection connection = source.getConnection();
+    Connection connection;
+    try {
+      connection = source.getConnection();
+    } catch (OutOfMemoryError e) {
+      throw new SQLException("The pool could not provide a connection: " + e, "08001", e);
+    }
     try {
       JobConnection borrowed = new JobConnection(connection);
       if (borrowed.wasTimeoutMillis == 0 && timeoutMillis > 0) {
@@ -37,7 +42,7 @@ final class JobConnection implements AutoCloseable {
       connection.setAutoCommit(autoCommit);
       borrowed.needsRollback = !autoCommit;
       return borrowed;
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | Error e) {
       try (connection) {
         throw e;
       }
@@ -74,7 +79,7 @@ final class JobConnection implements AutoCloseable {
       if (connection.getNetworkTimeout() != wasTimeoutMillis) {
         connection.setNetworkTimeout(Runnable::run, wasTimeoutMillis);
       }
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       LOG.log(Level.DEBUG, "A connection could not be reset", e);
     }
   }

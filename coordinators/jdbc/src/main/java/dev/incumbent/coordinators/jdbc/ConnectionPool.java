@@ -88,7 +88,7 @@ final class ConnectionPool {
       throw exhausted();
     }
     try {
-      return borrowed ? takeBorrowed() : takeFree(renews);
+      return borrowed ? takeBorrowed(renews ? Optional.empty() : findFailure()) : takeFree(renews);
     } catch (SQLException | RuntimeException | Error e) {
       free.release();
       throw e;
@@ -100,13 +100,23 @@ final class ConnectionPool {
         findFailure().orElse("all of the coordinator's connections are in use"), "08001");
   }
 
-  /** Empty while a connection is in use, because it may be returned. */
-  private synchronized Optional<String> findFailure() {
-    return taken.isEmpty() && idle.isEmpty() ? poolFailure.get() : Optional.empty();
+  /** Empty while there is a connection. Asks outside the lock, because a proxy can block. */
+  private Optional<String> findFailure() {
+    return isEmpty() ? poolFailure.get() : Optional.empty();
   }
 
-  /** Serves callers in order of arrival, so that a stream of reads cannot starve a write. */
-  private synchronized PooledConnection takeBorrowed() throws SQLException {
+  private synchronized boolean isEmpty() {
+    return taken.isEmpty() && idle.isEmpty();
+  }
+
+  /**
+   * Serves callers in order of arrival, so that a stream of reads cannot starve a write.
+   *
+   * @param failure reported before the host's own timeout, which would hide it
+   */
+  private synchronized PooledConnection takeBorrowed(Optional<String> failure) throws SQLException {
+    Duration limit =
+        failure.isPresent() ? Duration.ofMillis(timeouts.lockMillis()) : timeouts.call();
     long begunNanos = System.nanoTime();
     Optional<CompletableFuture<Void>> attempt = Optional.empty();
     waiters.add(Thread.currentThread());
@@ -123,10 +133,6 @@ final class ConnectionPool {
           attempt = Optional.of(startBorrowing());
         }
         Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
-        // A known failure is reported before the host's own timeout, which would hide it.
-        Optional<String> failure = findFailure();
-        Duration limit =
-            failure.isPresent() ? Duration.ofMillis(timeouts.lockMillis()) : timeouts.call();
         if (took.compareTo(limit) > 0) {
           throw failure.map(it -> new SQLException(it, "08001")).orElseGet(() -> tooSlow(took));
         }

@@ -350,7 +350,7 @@ record JdbcAddress(
       connection.setReadOnly(false);
       dialect.prepareBorrowed(connection, timeouts);
       return ApplicationPool.withoutErrorLog(connection);
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | Error e) {
       DriverConnections.discard(connection);
       PoolCheck.start(this, timeouts);
       throw e;

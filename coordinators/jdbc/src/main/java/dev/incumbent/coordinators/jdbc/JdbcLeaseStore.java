@@ -438,7 +438,7 @@ final class JdbcLeaseStore implements LeaseStore {
   private static boolean isUsable(Connection connection, SQLException failure) {
     try {
       return SqlCodes.isRefused(failure) && connection.isValid(PROOF_SECONDS);
-    } catch (SQLException e) {
+    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       return false;
     }
   }
@@ -513,7 +513,7 @@ final class JdbcLeaseStore implements LeaseStore {
       }
       oldSnapshot.opened(connection);
       return new PooledConnection(connection, place);
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | Error e) {
       DriverConnections.discard(connection);
       throw e;
     }

@@ -53,14 +53,14 @@ final class BorrowedConnection implements AutoCloseable {
       if (!borrowed.autocommitBefore) {
         requireNothingWritten(connection, dialects.of(connection));
       }
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | Error e) {
       connection.close();
       throw e;
     }
     try {
       borrowed.begin(autocommit);
       return borrowed;
-    } catch (SQLException e) {
+    } catch (SQLException | RuntimeException | Error e) {
       borrowed.close();
       throw e;
     }
@@ -78,7 +78,7 @@ final class BorrowedConnection implements AutoCloseable {
       FenceDialect unused = dialects.of(borrowed.connection);
       watched.identify();
       return borrowed;
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | Error e) {
       release.run();
       throw e;
     }

@@ -26,7 +26,7 @@ public final class ClaimReservation implements AutoCloseable {
     ReservedConnection change = ReservedConnection.take(pool, threads, RENEWAL);
     try {
       return new ClaimReservation(change, ReservedConnection.take(pool, threads, RENEWAL));
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException | RuntimeException | Error e) {
       change.close();
       throw e;
     }

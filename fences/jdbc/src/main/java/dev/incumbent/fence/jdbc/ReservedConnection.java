@@ -197,7 +197,7 @@ final class ReservedConnection {
   private static boolean isValid(Connection connection) {
     try {
       return connection.isValid(VALIDATION_SECONDS);
-    } catch (SQLException e) {
+    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       return false;
     }
   }
