@@ -23,6 +23,11 @@ class ClientStyleTest {
     run(directory, ServerProgram.RUFF.path().toString(), "check");
     run(directory, ServerProgram.MYPY.path().toString(), "--strict", "src", "tests", "bundle.py");
     run(directory, ServerProgram.MYPY.path().toString(), "--strict", "incumbent.py");
+  }
+
+  @Test
+  void pythonUnitTests() throws Exception {
+    ClientPrograms.copy(ClientPrograms.CLIENTS.resolve("python"), directory);
     // The working directory selects the generated file or the package.
     String tests = directory.resolve("tests").toString();
     for (Path library : List.of(directory, directory.resolve("src"))) {
