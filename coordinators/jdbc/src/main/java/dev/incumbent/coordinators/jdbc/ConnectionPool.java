@@ -57,6 +57,7 @@ final class ConnectionPool {
   private final List<Thread> borrowers = new ArrayList<>();
   private final int most;
   private Optional<PooledConnection> lastRenewing = Optional.empty();
+  private long replacedNanos;
   private boolean closed;
 
   /**
@@ -75,6 +76,7 @@ final class ConnectionPool {
       LongSupplier nanos) {
     this.most = most;
     this.nanos = nanos;
+    this.replacedNanos = nanos.getAsLong();
     this.opening = opening;
     this.poolFailure = poolFailure;
     this.borrowed = borrowed;
@@ -303,6 +305,22 @@ final class ConnectionPool {
             && idle.size() > 1
             && nanos.getAsLong() - idle.getFirst().sinceNanos() > SPARE_NANOS;
     return spare ? Optional.of(idle.removeFirst().session()) : Optional.empty();
+  }
+
+  /**
+   * Closes the pool's own connections once a minute, at a moment when none is in use. The next
+   * caller then reaches the server that the URL leads to now.
+   */
+  void replaceIfOld() {
+    List<PooledConnection> old = new ArrayList<>();
+    synchronized (this) {
+      if (!borrowed && taken.isEmpty() && nanos.getAsLong() - replacedNanos > SPARE_NANOS) {
+        replacedNanos = nanos.getAsLong();
+        idle.forEach(it -> old.add(it.session()));
+        idle.clear();
+      }
+    }
+    old.forEach(this::retire);
   }
 
   /** Closes a healthy connection cleanly, so that the server logs no aborted connection. */

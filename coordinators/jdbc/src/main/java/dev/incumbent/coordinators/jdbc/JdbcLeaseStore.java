@@ -83,6 +83,8 @@ final class JdbcLeaseStore implements LeaseStore {
   /** Permits for all connections but the one that is reserved for batches of updates. */
   private final Semaphore shared;
 
+  private volatile boolean hasWritten;
+
   private final LockoutNotice lockedOut;
   private final OldSnapshot oldSnapshot;
   private final Runnable leave;
@@ -254,6 +256,7 @@ final class JdbcLeaseStore implements LeaseStore {
   }
 
   private <T> T write(Work<T> work, String what, boolean reserved) {
+    hasWritten = true;
     PooledConnection session = take(what, reserved);
     long begunNanos = System.nanoTime();
     T result;
@@ -402,6 +405,10 @@ final class JdbcLeaseStore implements LeaseStore {
   }
 
   private <T> T query(Work<T> work, String what) {
+    if (!createsTables && !hasWritten && dialect instanceof PostgresStoreDialect) {
+      // Only a write reveals a primary that was demoted in place, and a monitor makes none.
+      sessions.replaceIfOld();
+    }
     PooledConnection session = take(what, false);
     T result;
     try {

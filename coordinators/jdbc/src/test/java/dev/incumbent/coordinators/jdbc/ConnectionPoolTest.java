@@ -127,6 +127,24 @@ final class ConnectionPoolTest {
   }
 
   @Test
+  void replacesItsConnectionsOnceAMinuteWhileNoneIsInUse() throws Exception {
+    callAtOnce(2);
+    pool.replaceIfOld();
+    PooledConnection used = pool.take(false);
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(61));
+    pool.replaceIfOld();
+    assertThat(opened).hasSize(2).allMatch(ConnectionPoolTest::isOpen);
+
+    pool.giveBack(used);
+    pool.replaceIfOld();
+    assertThat(opened).noneMatch(ConnectionPoolTest::isOpen);
+
+    callAtOnce(1);
+    pool.replaceIfOld();
+    assertThat(opened).filteredOn(ConnectionPoolTest::isOpen).hasSize(1);
+  }
+
+  @Test
   void leavesTheLastIdleConnectionToRenewals() throws Exception {
     pool.giveBack(pool.take(true));
     callAtOnce(2);
