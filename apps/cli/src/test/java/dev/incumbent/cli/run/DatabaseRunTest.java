@@ -174,7 +174,10 @@ final class DatabaseRunTest {
             Statement statement = connection.createStatement()) {
           statement.execute("BEGIN IMMEDIATE");
           int stopped = count;
-          Await.until(() -> process.text().split("the command was killed", -1).length > stopped);
+          // If the watchdog is starved, run stops the command itself, and reports that instead.
+          Await.until(
+              () -> "command " + stopped + " is stopped: " + process.text(),
+              () -> process.text().split("; stopped because", -1).length > stopped);
         }
       }
       assertThat(process.exitCode()).isEqualTo(ExitCode.LEADERSHIP_LOST);

@@ -45,8 +45,8 @@ record RunProcess(Process process, Path said) implements AutoCloseable {
     return process.exitValue();
   }
 
-  String text() throws IOException {
-    return Files.readString(said);
+  String text() {
+    return read(said);
   }
 
   void awaitSaid(String words) {
