@@ -20,6 +20,7 @@ import dev.incumbent.session.SessionId;
  * OPENING  new main node                              OPENING  attach there, resend the same Open
  * OPENING  Opened                                     OPEN     the lease counts from the first send of the Open
  * OPENING  OpenRefused                                OPENING  fail users' waiting changes; retry after a backoff
+ * OPENING  OpenRefused, not the leader                OPENING  keep waiting changes; retry after a backoff
  * OPENING  OpenRefused, TTL above minimum             OPENING  Open again, with a shorter TTL
  * OPENING  OpenRefused, permission denied             DENIED   fail waiting changes
  * DENIED   another campaign or change                 OPENING  the same id; Open at the main node
@@ -311,7 +312,7 @@ final class SessionProtocol {
 
   private void atMain() {
     switch (state) {
-      case OPENING -> links.forChanges().ifPresent(this::open);
+      case OPENING -> links.forChanges().ifPresentOrElse(this::open, this::awaitNamedLeader);
       case OPEN -> {
         if (links.main().isPresent()) {
           renew();
@@ -320,6 +321,16 @@ final class SessionProtocol {
       }
       case CLOSING -> links.main().ifPresent(main -> step.send(main, new ClientMessage.Close(id)));
       case NONE, DENIED, CLOSED -> {}
+    }
+  }
+
+  /**
+   * A leader that other nodes name may never confirm it. Once they name none, one of them must be
+   * asked, so that waiting changes fail (S-10).
+   */
+  private void awaitNamedLeader() {
+    if (links.anyUp()) {
+      step.after(RENEW, REOPEN_BASE_NANOS, this::atMain);
     }
   }
 

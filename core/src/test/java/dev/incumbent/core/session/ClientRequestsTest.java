@@ -195,6 +195,39 @@ class ClientRequestsTest {
   }
 
   @Test
+  void keepsAChangeIfTheRaftLeaderChangesWhileTheSessionOpens() {
+    ClientRig rig = ClientRig.led();
+    change(rig, 1);
+
+    Failure moved = Failure.of(FailureCode.NOT_LEADER, "n2 leads");
+    rig.receive(A, new ServerMessage.OpenRefused(rig.session(), moved));
+    rig.leads(B, 2);
+    rig.open(B);
+
+    assertThat(rig.acted(ClientAction.Fail.class)).isEmpty();
+    assertThat(rig.sentTo(B, ClientMessage.Request.class)).hasSize(1);
+  }
+
+  @Test
+  void s10_failsAKeptChangeOnceTheNamedLeaderIsGone() {
+    ClientRig rig = new ClientRig();
+    rig.welcome(B);
+    change(rig, 1);
+    Failure moved = Failure.of(FailureCode.NOT_LEADER, "n1 leads");
+    rig.receive(B, new ServerMessage.OpenRefused(rig.session(), moved));
+    rig.receive(B, new ServerMessage.Leader(1, false, Optional.of(A)));
+    rig.advance(500);
+    assertThat(rig.sentTo(B, ClientMessage.Open.class)).hasSize(1);
+
+    rig.receive(B, new ServerMessage.Leader(2, false, Optional.empty()));
+    rig.advance(50);
+
+    assertThat(rig.sentTo(B, ClientMessage.Open.class)).hasSize(2);
+    rig.receive(B, new ServerMessage.OpenRefused(rig.session(), NO_QUORUM));
+    assertThat(failure(rig, 1)).isEqualTo(FailureCode.NO_QUORUM);
+  }
+
+  @Test
   void triesAgainWhereTheLeaderIsAfterNotLeader() {
     ClientRig rig = open();
     refuse(rig, A, Failure.of(FailureCode.NOT_LEADER, "n2 leads"));
