@@ -125,14 +125,8 @@ final class ClientRequests {
     sendAgain(request -> true);
   }
 
-  /**
-   * Fails users' unsent changes immediately, because no session can be opened (S-10). If only the
-   * Raft leader has changed, they wait for a session at the new one.
-   */
+  /** Fails users' unsent changes immediately, because no session can be opened (S-10). */
   void openRefused(Failure failure) {
-    if (failure.code() == FailureCode.NOT_LEADER) {
-      return;
-    }
     for (PendingRequest request : new ArrayList<>(pending.values())) {
       if (!request.isOwn() && !request.mayBeApplied()) {
         fail(request, failure);

@@ -160,14 +160,32 @@ final class SessionProtocol {
       atMain();
       return true;
     }
-    long cap = Math.min(REOPEN_CAP_NANOS, step.settings().ttlNanos() / 4);
-    step.after(RENEW, reopening.nextNanos(cap), this::atMain);
+    if (message.failure().code() == FailureCode.NOT_LEADER) {
+      openElsewhere();
+      return true;
+    }
+    step.after(RENEW, reopenDelayNanos(), this::atMain);
     if (message.failure().isPermissionDenied()) {
       state = State.DENIED;
       openNumber = 0;
     }
     listener.openRefused(message.failure());
     return true;
+  }
+
+  /**
+   * Retries until there is a node to ask. The new leader may never confirm, and users' changes must
+   * then be rejected by another node (S-10).
+   */
+  private void openElsewhere() {
+    step.after(
+        RENEW,
+        reopenDelayNanos(),
+        () -> links.forChanges().ifPresentOrElse(link -> atMain(), this::openElsewhere));
+  }
+
+  private long reopenDelayNanos() {
+    return reopening.nextNanos(Math.min(REOPEN_CAP_NANOS, step.settings().ttlNanos() / 4));
   }
 
   /**
@@ -312,7 +330,7 @@ final class SessionProtocol {
 
   private void atMain() {
     switch (state) {
-      case OPENING -> links.forChanges().ifPresentOrElse(this::open, this::awaitNamedLeader);
+      case OPENING -> links.forChanges().ifPresent(this::open);
       case OPEN -> {
         if (links.main().isPresent()) {
           renew();
@@ -321,16 +339,6 @@ final class SessionProtocol {
       }
       case CLOSING -> links.main().ifPresent(main -> step.send(main, new ClientMessage.Close(id)));
       case NONE, DENIED, CLOSED -> {}
-    }
-  }
-
-  /**
-   * A leader that other nodes name may never confirm it. Once they name none, one of them must be
-   * asked, so that waiting changes fail (S-10).
-   */
-  private void awaitNamedLeader() {
-    if (links.anyUp()) {
-      step.after(RENEW, REOPEN_BASE_NANOS, this::atMain);
     }
   }
 

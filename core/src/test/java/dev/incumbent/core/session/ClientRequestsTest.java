@@ -220,7 +220,7 @@ class ClientRequestsTest {
     assertThat(rig.sentTo(B, ClientMessage.Open.class)).hasSize(1);
 
     rig.receive(B, new ServerMessage.Leader(2, false, Optional.empty()));
-    rig.advance(50);
+    rig.advance(1_000);
 
     assertThat(rig.sentTo(B, ClientMessage.Open.class)).hasSize(2);
     rig.receive(B, new ServerMessage.OpenRefused(rig.session(), NO_QUORUM));
