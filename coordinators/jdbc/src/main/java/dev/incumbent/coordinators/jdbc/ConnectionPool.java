@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.threads.internal.Daemon;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -308,17 +309,47 @@ final class ConnectionPool {
   }
 
   /**
-   * Closes the pool's own connections once a minute, at a moment when none is in use. The next
-   * caller then reaches the server that the URL leads to now.
+   * Replaces the pool's own connections once a minute, so that callers reach the server that the
+   * URL leads to now. They are kept if the attempt fails because PostgreSQL is full or denies the
+   * login.
    */
-  void replaceIfOld() {
+  void replaceIfOld() throws SQLException {
+    if (!isDueForReplacement()) {
+      return;
+    }
+    PooledConnection made;
+    try {
+      made = opening.open();
+    } catch (SQLException | RuntimeException e) {
+      if (e instanceof SQLException it
+          && (SqlCodes.isServerFull(it) || SqlErrorKind.ofPostgres(it) == SqlErrorKind.DENIED)) {
+        return;
+      }
+      retireAll();
+      throw e;
+    }
+    retireAll();
+    if (!keep(made, false) || !makeIdle(made)) {
+      retire(made);
+    }
+  }
+
+  private synchronized boolean isDueForReplacement() {
+    boolean quiet = taken.isEmpty() && !idle.isEmpty();
+    boolean due = !borrowed && quiet && nanos.getAsLong() - replacedNanos > SPARE_NANOS;
+    if (due) {
+      replacedNanos = nanos.getAsLong();
+    }
+    return due;
+  }
+
+  /** A connection that is in use is retired when it is given back. */
+  private void retireAll() {
     List<PooledConnection> old = new ArrayList<>();
     synchronized (this) {
-      if (!borrowed && taken.isEmpty() && nanos.getAsLong() - replacedNanos > SPARE_NANOS) {
-        replacedNanos = nanos.getAsLong();
-        idle.forEach(it -> old.add(it.session()));
-        idle.clear();
-      }
+      idle.forEach(it -> old.add(it.session()));
+      idle.clear();
+      taken.clear();
     }
     old.forEach(this::retire);
   }

@@ -407,7 +407,11 @@ final class JdbcLeaseStore implements LeaseStore {
   private <T> T query(Work<T> work, String what) {
     if (!createsTables && !hasWritten && dialect instanceof PostgresStoreDialect) {
       // Only a write reveals a primary that was demoted in place, and a monitor makes none.
-      sessions.replaceIfOld();
+      try {
+        sessions.replaceIfOld();
+      } catch (SQLException e) {
+        throw unreadable(what, e);
+      }
     }
     PooledConnection session = take(what, false);
     T result;

@@ -1,7 +1,9 @@
 package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
 import dev.incumbent.testing.Await;
@@ -19,8 +21,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ConnectionPoolTest {
   private final AtomicLong nanos = new AtomicLong();
@@ -29,7 +34,10 @@ final class ConnectionPoolTest {
       new ConnectionPool(
           this::open, Optional::empty, Integer.MAX_VALUE, false, Stores.PATIENT, nanos::get);
 
+  private ThrowingCallable whileOpening = () -> {};
+
   private PooledConnection open() throws SQLException {
+    assertThatCode(whileOpening).doesNotThrowAnyException();
     Connection connection = DriverManager.getConnection("jdbc:h2:mem:");
     opened.add(connection);
     return new PooledConnection(connection, DatabasePlace.UNKNOWN);
@@ -137,11 +145,37 @@ final class ConnectionPoolTest {
 
     pool.giveBack(used);
     pool.replaceIfOld();
-    assertThat(opened).noneMatch(ConnectionPoolTest::isOpen);
-
     callAtOnce(1);
     pool.replaceIfOld();
-    assertThat(opened).filteredOn(ConnectionPoolTest::isOpen).hasSize(1);
+    assertThat(opened).map(ConnectionPoolTest::isOpen).containsExactly(false, false, true);
+  }
+
+  @Test
+  void retiresAnOldConnectionThatWasTakenDuringItsReplacement() throws Exception {
+    callAtOnce(1);
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(61));
+    List<PooledConnection> used = new ArrayList<>();
+    whileOpening = () -> used.add(pool.take(true));
+
+    pool.replaceIfOld();
+    used.forEach(pool::giveBack);
+
+    assertThat(opened).map(ConnectionPoolTest::isOpen).containsExactly(false, true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"53300, true", "28P01, true", "08001, false"})
+  void keepsAnOldConnectionOnlyIfTheServerRejectsNewLogins(String state, boolean kept)
+      throws Exception {
+    ConnectionPool rejected = withOneConnection(state);
+    rejected.giveBack(rejected.take(false));
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(61));
+
+    Throwable thrown = catchThrowable(rejected::replaceIfOld);
+
+    assertThat(thrown == null).as("succeeded").isEqualTo(kept);
+    assertThat(opened).map(ConnectionPoolTest::isOpen).containsExactly(kept);
+    rejected.close();
   }
 
   @Test
