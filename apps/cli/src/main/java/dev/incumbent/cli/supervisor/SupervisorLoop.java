@@ -166,10 +166,15 @@ final class SupervisorLoop implements Runnable {
     return words.get(1).equals("exit") ? new Exited(number, how) : new Signalled(number, how);
   }
 
-  /** Kills the watchdog, handles its remaining reports, and then kills the group if necessary. */
+  /**
+   * Kills the watchdog and the group, and handles the remaining reports. A known group is killed
+   * first, because the wait for the watchdog's exit can outlast the margin.
+   */
   private void takeOver() {
+    watchdog.process().destroyForcibly();
+    Optional<Boolean> emptied = group.map(known -> known.kill(perl));
     try {
-      watchdog.process().destroyForcibly().waitFor(1, TimeUnit.SECONDS);
+      watchdog.process().waitFor(1, TimeUnit.SECONDS);
       watchdog.channel().read().forEach(this::handleReport);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -177,7 +182,7 @@ final class SupervisorLoop implements Runnable {
       failure += ", and its remaining reports could not be read: " + e;
     }
     if (!done) {
-      boolean empty = group.map(known -> known.kill(perl)).orElse(true);
+      boolean empty = emptied.or(() -> group.map(known -> known.kill(perl))).orElse(true);
       end(new Unsupervised(failure, empty));
     }
   }
