@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.Order;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Taking a replica out of service, and back. */
 @Tag("spring")
@@ -242,21 +244,21 @@ class CampaignSwitchTest {
 
   @Test
   void aCallWhileTheSwitchIsStillStartingOtherWorkIsCaughtUp() {
-    try (Replica only = start("a", OFF)) {
-      Daily daily = only.bean(Daily.class);
+    try (Replica only = start(List.of(Tomorrow.class), "a", OFF)) {
+      Tomorrow tomorrow = only.bean(Tomorrow.class);
       CampaignSwitch campaign = only.bean(CampaignSwitch.class);
       campaign.add(
           new Failing() {
             @Override
             public void switchOn() {
-              daily.run();
+              tomorrow.run();
             }
           });
 
       campaign.switchOn();
 
       assertThat(log.text()).doesNotContain("before the application had started");
-      Await.until("the call is caught up", () -> daily.runs() == 1);
+      Await.until("the call is caught up", () -> tomorrow.runs() == 1);
     }
   }
 
@@ -297,6 +299,15 @@ class CampaignSwitchTest {
     @EventListener
     void on(CampaignSwitched event) {
       events.add(event.on());
+    }
+  }
+
+  /** The scheduler does not call it during a test, so it cannot add a run or supply a lost one. */
+  static class Tomorrow extends CampaignTest.Counting {
+    @Scheduled(initialDelay = 24, fixedDelay = 24, timeUnit = TimeUnit.HOURS)
+    @LeaderOnly("job")
+    public void run() {
+      runs.incrementAndGet();
     }
   }
 
