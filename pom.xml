@@ -75,10 +75,6 @@
     <!-- Every archive entry carries this time, so that one source gives one jar. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The format gate runs last, so that it keeps no test from running. The profiles `jar` and `fix` turn it off. -->
-    <format.check.phase>verify</format.check.phase>
-    <lint.sources>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR</lint.sources>
-    <lint.tests>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.* -XepDisableAllWarnings</lint.tests>
     <!-- Off, because javac cannot exempt our own deprecated internals; DeprecationRules checks the other libraries. The
          examples, and the modules whose libraries that rule cannot see, turn it on. -->
     <lint.deprecation>-deprecation</lint.deprecation>
@@ -613,6 +609,7 @@
           <version>${maven-compiler-plugin.version}</version>
           <configuration>
             <showWarnings>true</showWarnings>
+            <proc>none</proc>
             <compilerArgs>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
@@ -620,39 +617,7 @@
               <!-- A list, not `all`: `this-escape` fails on newer JDKs what is clean on 17. -->
               <arg>-Xlint:auxiliaryclass,cast,${lint.deprecation},dep-ann,divzero,empty,fallthrough,finally,options,overrides,path,rawtypes,removal,serial,static,synchronization,text-blocks,try,unchecked,varargs,preview</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${lint.sources}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <!-- In tests only the checks for sure faults, such as an assertion that asserts nothing: all of them take
-                 longer than the compiler itself. -->
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${lint.tests}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -743,21 +708,6 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>check-format</id>
-            <phase>${format.check.phase}</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
@@ -788,12 +738,98 @@
       </modules>
     </profile>
 
+    <!-- mvn -Plint verify: also checks the format, and compiles with Error Prone and NullAway. -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <proc combine.self="override" />
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${error-prone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <!-- In tests only the checks for sure faults, such as an assertion that asserts nothing: all of them take
+                     longer than the compiler itself. -->
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.* -XepDisableAllWarnings</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <!-- The compiler skips classes that are up to date, even if they were compiled without the linters. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>delete-unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Runs last, so that it keeps no test from running. -->
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>check-format</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- mvn -Pfix process-sources: formats in place instead of complaining. -->
     <profile>
       <id>fix</id>
-      <properties>
-        <format.check.phase>none</format.check.phase>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -813,13 +849,9 @@
       </build>
     </profile>
 
-    <!-- mvn -Pjar package: the launcher's build. It compiles as strictly as any other and leaves
-         formatting and tests to ./verify. -->
+    <!-- mvn -Pjar package: the launcher's build, which neither compiles nor runs the tests. -->
     <profile>
       <id>jar</id>
-      <properties>
-        <format.check.phase>none</format.check.phase>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -853,35 +885,7 @@
       </build>
     </profile>
 
-    <!-- mvn -Pjar -Dincumbent.demo package: only what the demo needs, without the linters. It has its own directory, so
-         that no other build takes these classes for checked. -->
-    <profile>
-      <id>demo</id>
-      <activation>
-        <property>
-          <name>incumbent.demo</name>
-        </property>
-      </activation>
-      <properties>
-        <lint.sources>-proc:none</lint.sources>
-      </properties>
-      <build>
-        <directory>${project.basedir}/target/demo</directory>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <annotationProcessorPaths combine.self="override" />
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-
-    <!-- mvn -Pjar,release -Dquick install: the README's installation, without the linters and Javadoc. Like `demo`, it
-         has its own directory. -->
+    <!-- mvn -Pjar,release -Dquick install: the libraries and the packages, without the lab and Javadoc. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -890,22 +894,8 @@
         </property>
       </activation>
       <properties>
-        <lint.sources>-proc:none</lint.sources>
         <javadoc.phase>none</javadoc.phase>
       </properties>
-      <build>
-        <directory>${project.basedir}/target/quick</directory>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <annotationProcessorPaths combine.self="override" />
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
 
     <!-- mvn -Pjar,release install: what is installed comes with its sources and its Javadoc. The profile of the

@@ -169,6 +169,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
+              <proc combine.self="override" />
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>org.openjdk.jmh</groupId>

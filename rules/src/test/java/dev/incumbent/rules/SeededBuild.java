@@ -50,7 +50,7 @@ final class SeededBuild {
     layOut(seeds);
     Path log = WORK.resolve("build.log");
     Process maven =
-        command("verify", "--fail-at-end", "-Dnewest.jvm=" + secondJvm)
+        command("verify", "-Plint", "--fail-at-end", "-Dnewest.jvm=" + secondJvm)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
