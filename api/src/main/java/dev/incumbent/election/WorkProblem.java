@@ -34,7 +34,9 @@ public record WorkProblem(Kind kind, String name, String cause) {
     /** A job's row has gone back, after a restore or a failover, or its pause was deleted. */
     ROLLED_BACK,
     /** A job has run at an instant that its schedule lacks by this process's time zone data. */
-    ZONE_MISMATCH;
+    ZONE_MISMATCH,
+    /** The application's code or configuration loses work, or leaves a write unfenced. */
+    MISUSE;
 
     /** Returns the name in health details and metrics, such as {@code cannot-claim}. */
     public String label() {

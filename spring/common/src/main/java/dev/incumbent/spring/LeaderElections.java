@@ -120,7 +120,14 @@ final class LeaderElections
     return watch;
   }
 
-  /** Does nothing before the start, or without a method to watch. */
+  /** Logs a warning once, and lists it in {@code problems()} until the application stops. */
+  void reportMisuse(String name, String cause) {
+    if (watch.addMisuse(name, cause)) {
+      startWatch();
+    }
+  }
+
+  /** Does nothing before the start, or with nothing to watch. */
   void startWatch() {
     if (running && !watch.isEmpty()) {
       incumbent.ifUnique(it -> watch.start(it.coordinator(), timer));

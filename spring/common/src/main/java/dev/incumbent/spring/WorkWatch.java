@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,7 @@ final class WorkWatch {
   private static final int LATE_CHECKS = 5;
   private static final int SUSPEND_CHECKS = 10;
   private static final int REPORT_CHECKS = 60;
+  private static final int MAX_MISUSES = 100;
 
   /** An error's text can differ in every call, and publishing it is a write. */
   private static final int REPUBLISH_CHECKS = 30;
@@ -69,6 +72,7 @@ final class WorkWatch {
   private final BooleanSupplier isSwitchedOff;
   private final Map<Duty, DutyState> duties = new ConcurrentHashMap<>();
   private final Map<String, SchedulerHeartbeat> heartbeats = new ConcurrentHashMap<>();
+  private final Set<WorkProblem> misuses = new CopyOnWriteArraySet<>();
   private final List<Runnable> onStop = new ArrayList<>();
   private @Nullable Coordinator coordinator;
 
@@ -86,7 +90,17 @@ final class WorkWatch {
   }
 
   boolean isEmpty() {
-    return duties.isEmpty();
+    return duties.isEmpty() && misuses.isEmpty();
+  }
+
+  /** Returns whether it is new. The cause must not differ from call to call. */
+  boolean addMisuse(String name, String cause) {
+    WorkProblem misuse = new WorkProblem(Kind.MISUSE, name, cause);
+    boolean isNew = misuses.size() < MAX_MISUSES && misuses.add(misuse);
+    if (isNew) {
+      LOG.log(Level.WARNING, misuse.cause());
+    }
+    return isNew;
   }
 
   synchronized void start(Coordinator coordinator, ScheduledExecutorService timer) {
@@ -108,7 +122,7 @@ final class WorkWatch {
   }
 
   List<WorkProblem> problems(long nowNanos) {
-    List<WorkProblem> problems = new ArrayList<>();
+    List<WorkProblem> problems = new ArrayList<>(misuses);
     duties.values().forEach(it -> it.addProblems(problems, nowNanos));
     return problems;
   }
