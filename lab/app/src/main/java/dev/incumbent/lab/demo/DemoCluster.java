@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -179,6 +180,11 @@ final class DemoCluster implements AutoCloseable {
         children.java("c" + number, LocalCluster.VM_OPTIONS, mainAndArgs, candidate::addLine));
     candidates.put(number, candidate);
     return candidate;
+  }
+
+  ChildProcess startJobReplica(String name, String job, Consumer<String> lines) {
+    List<String> call = List.of(DemoJobReplica.class.getName(), cluster.uri(), database.url(), job);
+    return children.java(name, LocalCluster.VM_OPTIONS, call, lines);
   }
 
   private int nextIncarnation(int number) {

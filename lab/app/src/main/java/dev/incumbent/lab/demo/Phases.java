@@ -16,6 +16,7 @@ final class Phases {
         new CoordinatorCrashPhase(),
         new NoQuorumPhase(random),
         new HandoverPhase(random),
-        new RestartPhase());
+        new RestartPhase(),
+        new JobPhase());
   }
 }
