@@ -31,7 +31,8 @@ public enum Released {
   SECOND("7e80856c"),
   THIRD("d789940a"),
   FOURTH("65062365"),
-  FIFTH("2f0aa298");
+  FIFTH("2f0aa298"),
+  SIXTH("1c662c70");
 
   private final String commit;
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** S-1, S-8: data folders and backups of an earlier version come back whole. */
 @Timeout(180)
+@Tag("cluster")
+@Tag("ci")
 final class ReleasedClusterTest {
 
   @TempDir Path directory;
@@ -99,6 +102,7 @@ final class ReleasedClusterTest {
           case FIRST, SECOND, THIRD -> 1L << 32;
           case FOURTH -> 7_787_126_322_994L;
           case FIFTH -> 7_825_738_888_244L;
+          case SIXTH -> 7_842_134_583_994L;
         };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());

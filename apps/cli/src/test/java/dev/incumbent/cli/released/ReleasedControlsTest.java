@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -111,7 +112,34 @@ final class ReleasedControlsTest {
           });
       assertThatThrownBy(() -> update(other, insert)).hasMessageContaining("has no grant");
       assertThat(CommandLineRun.at(server.url(), "doctor").out())
-          .contains("protected tables: public.invoice, public.shipment");
+          .contains(
+              "protected tables: public.invoice, "
+                  + (hasLockGroup() ? "public.payment, " : "")
+                  + "public.shipment");
+    }
+  }
+
+  private boolean hasLockGroup() {
+    return release.compareTo(Released.SIXTH) >= 0;
+  }
+
+  @Test
+  @EnabledIf("hasLockGroup")
+  void onlyAHolderOfAKeyWritesTheTableOfTheStoredLockGroup() throws Exception {
+    FencedDataSource database = FencedDataSource.of(ReleaseWriter.source(server.url()));
+    String insert = "INSERT INTO payment VALUES (9)";
+    try (Coordinator coordinator = Released.connect(server.url());
+        Connection other = DriverManager.getConnection(server.url())) {
+      Leadership key = Released.lead(coordinator, "orders/lock/136", database.fence());
+
+      assertThat(key.token().value()).isGreaterThan(3);
+      key.call(
+          () -> {
+            try (Connection connection = database.getConnection()) {
+              return assertThat(update(connection, insert)).isOne();
+            }
+          });
+      assertThatThrownBy(() -> update(other, insert)).hasMessageContaining("has no grant");
     }
   }
 

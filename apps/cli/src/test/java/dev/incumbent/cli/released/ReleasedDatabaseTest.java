@@ -56,12 +56,16 @@ final class ReleasedDatabaseTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("sqlite")
+  @Tag("ci")
   void opensElectionsAndFencesInSqlite(Released release) throws Exception {
     assertComesBack(release, "sqlite", "jdbc:sqlite:" + release.copy("sqlite.db", directory));
   }
 
   @ParameterizedTest
   @EnumSource
+  @Tag("h2")
+  @Tag("ci")
   void opensElectionsAndFencesInH2(Released release) throws Exception {
     String uri = "jdbc:h2:" + directory.resolve("h2") + ";USER=sa";
     execute(uri, "RUNSCRIPT FROM '" + release.copy("h2.sql", directory) + "'");

@@ -55,10 +55,14 @@ final class CounterProcesses implements AutoCloseable {
   }
 
   ChildProcess start(String name) {
+    return start(name, System.getProperty("java.class.path"));
+  }
+
+  ChildProcess start(String name, String classPath) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of("-cp", classPath));
     command.addAll(List.of(CounterProgram.class.getName(), coordinator, url, name));
     ChildProcess process =
         ChildProcess.start(

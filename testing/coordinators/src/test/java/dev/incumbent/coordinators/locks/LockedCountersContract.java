@@ -37,6 +37,10 @@ abstract class LockedCountersContract {
   /** Called before the failover, so that the replica can miss the next few acquisitions. */
   void delayReplication() {}
 
+  String classPath(String process) {
+    return System.getProperty("java.class.path");
+  }
+
   final void closeLater(AutoCloseable resource) {
     resources.add(0, resource);
   }
@@ -63,7 +67,7 @@ abstract class LockedCountersContract {
     ChildProcess first = startLoop("first");
     ChildProcess second = startLoop("second");
     ChildProcess third = startLoop("third");
-    ChildProcess fourth = processes.start("fourth");
+    ChildProcess fourth = processes.start("fourth", classPath("fourth"));
     awaitProgress(first, second, third);
 
     pauseHolder(first, Stall.BEFORE_WRITE, () -> {});
@@ -84,7 +88,7 @@ abstract class LockedCountersContract {
   }
 
   private ChildProcess startLoop(String name) {
-    ChildProcess process = processes.start(name);
+    ChildProcess process = processes.start(name, classPath(name));
     process.say("loop");
     return process;
   }

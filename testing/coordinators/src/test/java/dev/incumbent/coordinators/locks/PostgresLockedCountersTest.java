@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The elections, the fence and the counters all fail over to a synchronous standby. */
 @Tag("postgresql")
-final class PostgresLockedCountersTest extends LockedCountersContract {
+class PostgresLockedCountersTest extends LockedCountersContract {
   @Override
   Servers start(Path directory) throws Exception {
     PostgresServer primary =

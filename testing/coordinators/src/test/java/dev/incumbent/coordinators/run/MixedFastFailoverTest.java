@@ -26,8 +26,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** L-1 on MariaDB beside a release: 0.5.0 has the same liveness lock, and 0.4 has none. */
+/**
+ * L-1 on MariaDB beside a release: 0.5.0 and later have the same liveness lock, and 0.4 has none.
+ */
 @Tag("mariadb")
 final class MixedFastFailoverTest {
   private static final String REPLICA =
@@ -58,6 +62,7 @@ final class MixedFastFailoverTest {
   static void buildReleasedJars() throws Exception {
     ReleasedJar.FOURTH.path();
     ReleasedJar.FIFTH.path();
+    ReleasedJar.SIXTH.path();
   }
 
   @BeforeEach
@@ -88,15 +93,16 @@ final class MixedFastFailoverTest {
     assertThat(record().holderHint("lock")).as("of the old version's leader").isEmpty();
   }
 
-  @Test
-  void l1_thisVersionAndTheLastReplaceEachOtherEarly() throws Exception {
-    start(ReleasedJar.FIFTH.path());
+  @ParameterizedTest
+  @EnumSource(from = "FIFTH")
+  void l1_thisVersionAndAReleaseReplaceEachOtherEarly(ReleasedJar release) throws Exception {
+    start(release.path());
     awaitLeader(1);
     Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
     assertThat(killForSuccessor(1, RunnableJar.JAR)).contains(EndReason.CRASHED);
 
     Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
-    assertThat(killForSuccessor(2, ReleasedJar.FIFTH.path())).contains(EndReason.CRASHED);
+    assertThat(killForSuccessor(2, release.path())).contains(EndReason.CRASHED);
   }
 
   /** Returns why the leadership with that token has ended. */

@@ -105,7 +105,7 @@ final class MixedJobTableTest {
   }
 
   @Test
-  void j7_theLastReleaseReadsWhatHResolvesTo() throws Exception {
+  void j7_aReleaseWithoutHReadsWhatHResolvesTo() throws Exception {
     String source =
         REPLICA
             .formatted("", "")

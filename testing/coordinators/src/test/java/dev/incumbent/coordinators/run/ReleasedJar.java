@@ -10,13 +10,15 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The runnable jar of a released commit, built from the git history and cached under {@code
- * target/}. A variable such as {@code INCUMBENT_JAR_d789940a} names a ready jar instead.
+ * target/}. A variable such as {@code INCUMBENT_JAR_d789940a} names a ready jar instead. From 0.6.0
+ * on, it also contains the classes of {@code incumbent-locks}.
  */
-enum ReleasedJar {
+public enum ReleasedJar {
   SECOND("7e80856c"),
   THIRD("d789940a"),
   FOURTH("65062365"),
-  FIFTH("2f0aa298");
+  FIFTH("2f0aa298"),
+  SIXTH("1c662c70");
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final long BUILD_MINUTES = 15;
@@ -47,7 +49,7 @@ enum ReleasedJar {
     return Path.of("target", "released-" + commit).toAbsolutePath();
   }
 
-  synchronized Path path() throws IOException, InterruptedException {
+  public synchronized Path path() throws IOException, InterruptedException {
     String ready = System.getenv().getOrDefault(variable(), "");
     if (!ready.isEmpty()) {
       Path given = ROOT.resolve(ready);
@@ -60,6 +62,7 @@ enum ReleasedJar {
       String archive = cache().resolve("source.tar").toString();
       run(ROOT, "git", "archive", "--output", archive, commit);
       run(source, "tar", "-xf", archive);
+      boolean hasLocks = Files.exists(source.resolve("recipes/locks"));
       run(
           source,
           "mvn",
@@ -68,9 +71,20 @@ enum ReleasedJar {
           "-Pjar",
           "-Dlint.sources=-proc:none",
           "-pl",
-          "apps/cli",
+          hasLocks ? "apps/cli,recipes/locks" : "apps/cli",
           "-am",
           "package");
+      if (hasLocks) {
+        String tool = Path.of(System.getProperty("java.home"), "bin", "jar").toString();
+        run(
+            source,
+            tool,
+            "-uf",
+            "apps/cli/target/incumbent.jar",
+            "-C",
+            "recipes/locks/target/classes",
+            "dev");
+      }
       Files.move(
           source.resolve("apps/cli/target/incumbent.jar"), jar, StandardCopyOption.ATOMIC_MOVE);
       // The gates must not take the old sources for the project's.
