@@ -50,6 +50,22 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates curl bzip2 procps
       - uses: actions/checkout@v5
+        with:
+          # The mixed-version tests build the released commits.
+          fetch-depth: 0
+      # Maven takes its home from the account, and a container job changes only $HOME.
+      - run: echo "MAVEN_CACHE=$(getent passwd "$(id -u)" | cut -d ':' -f 6)/.m2/repository" >>"$GITHUB_ENV"
+      - uses: actions/cache@v4
+        with:
+          path: ${{ env.MAVEN_CACHE }}
+          key: maven-${{ matrix.command }}-${{ hashFiles('**/pom.xml') }}
+          restore-keys: |
+            maven-${{ matrix.command }}-
+            maven-
+      - uses: actions/cache@v4
+        with:
+          path: testing/coordinators/target/released-*/incumbent.jar
+          key: released-${{ matrix.command }}-${{ hashFiles('testing/coordinators/src/**/ReleasedJar.java') }}
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -76,6 +92,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+          cache: maven
       - run: env -u JAVA_HOME ./incumbent demo
       - run: env -u JAVA_HOME ./verify
 
@@ -88,6 +105,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+          cache: maven
       - shell: cmd
         run: mvnw.cmd -B -Pjar -pl apps/cli -am package
       - name: Elections in SQLite and H2, through the distribution's launcher
