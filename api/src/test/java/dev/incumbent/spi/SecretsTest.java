@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,8 @@ final class SecretsTest {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void masksLongTextInLinearTimeAndConstantStack() {
     List<String> starts = List.of("", "\"token\":\"", "pwd\"", "://a:", "Authorization: Basic ");
     for (String part : List.of("://:", "\\", " ", "a", "pwd='", "bearer ")) {

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Tag("client")
 @Execution(ExecutionMode.CONCURRENT)
 class LockNestingTest extends LockFixture {
   private FencedDataSource database;
@@ -54,6 +53,8 @@ class LockNestingTest extends LockFixture {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void k1_theFenceRejectsAPausedHolder() {
     LockBody<Integer, SQLException> body =
         lock -> {
@@ -155,6 +156,8 @@ class LockNestingTest extends LockFixture {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void k8_checksAnEnteredOrPropagatedOuterLeadership() throws Exception {
     for (boolean propagates : List.of(false, true)) {
       String name = "service-" + propagates;
@@ -181,6 +184,8 @@ class LockNestingTest extends LockFixture {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void k8_checksThePropagatedLeadershipOfATaskThatReentersOnTheHoldersThread() throws Exception {
     LeadOptions options = LeadOptions.defaults().fencedBy(database.fence());
     coordinator.connect().lead("service", options, it -> it.stopSignal().await());

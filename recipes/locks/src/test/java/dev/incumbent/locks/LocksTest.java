@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Tag("client")
 @Execution(ExecutionMode.CONCURRENT)
 class LocksTest extends LockFixture {
   private final Locks orders = orders(replica);
@@ -117,6 +116,8 @@ class LocksTest extends LockFixture {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void k3_keepsNothingPerKey() throws Exception {
     for (int key = 0; key < 2_000; key++) {
       orders.call(key, LONG, lock -> lock);
@@ -222,6 +223,8 @@ class LocksTest extends LockFixture {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void k6_stopsWatchingALiveHolder() throws Exception {
     Incumbent client = connect(Duration.ofSeconds(5));
     Holder holder = hold(orders(client), 1);

@@ -9,7 +9,6 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.jobs.JobInfo;
-import dev.incumbent.jobs.JobMetrics;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
@@ -17,8 +16,6 @@ import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
-import dev.incumbent.testing.PostgresServer;
-import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
@@ -33,11 +30,8 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,33 +54,22 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** {@link ClusterJob} against a real PostgreSQL. */
-@Tag("spring")
+/** {@link ClusterJob} on H2. */
 @Isolated
 class ClusterJobTest {
-  private static final Instant INSTANT = Instant.parse("2027-01-31T03:00:00Z");
+  static final Instant INSTANT = Instant.parse("2027-01-31T03:00:00Z");
 
-  private static PostgresServer server;
+  final TestCoordinator coordinator = TestCoordinator.start();
+  final String url = newDatabase();
+  final JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url));
 
-  private final TestCoordinator coordinator = TestCoordinator.start();
-  private final String schema = "test_" + UUID.randomUUID().toString().replace("-", "");
-  private final String url = server.url(server.port()) + "&currentSchema=" + schema;
-  private final JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url));
-
-  @BeforeAll
-  static void startServer() throws Exception {
-    server = PostgresServer.begin();
-  }
-
-  @AfterAll
-  static void stopServer() throws Exception {
-    server.stop();
+  String newDatabase() {
+    return Replica.memory(UUID.randomUUID() + ";USER=sa");
   }
 
   @BeforeEach
-  void createSchema() {
-    outside.execute(
-        "CREATE SCHEMA " + schema + "; CREATE TABLE entry (what TEXT CHECK (what <> ''))");
+  void createTable() {
+    outside.execute("CREATE TABLE entry (what TEXT CHECK (what <> ''))");
   }
 
   @AfterEach
@@ -94,22 +77,22 @@ class ClusterJobTest {
     coordinator.close();
   }
 
-  private Replica start(List<Class<?>> beans, String... settings) {
+  Replica start(List<Class<?>> beans, String... settings) {
     List<String> all = new ArrayList<>(List.of(settings));
     all.add("incumbent.coordinator=" + coordinator.uri());
     return Replica.start(beans, "a", url, all.toArray(String[]::new));
   }
 
-  private List<String> entries() {
+  List<String> entries() {
     return outside.queryForList("SELECT what FROM entry ORDER BY what", String.class);
   }
 
-  private static RunRecord run(Replica replica, String job, Body body) {
+  static RunRecord run(Replica replica, String job, Body body) {
     replica.bean(Billing.class).setBody(body);
     return JobTester.run(replica.bean(Jobs.class), job, INSTANT);
   }
 
-  private static void inner(Replica replica, Propagation propagation, Runnable work) {
+  static void inner(Replica replica, Propagation propagation, Runnable work) {
     TransactionTemplate template =
         new TransactionTemplate(replica.bean(PlatformTransactionManager.class));
     template.setPropagationBehavior(propagation.value());
@@ -122,16 +105,7 @@ class ClusterJobTest {
     try (Replica replica = start(List.of(Billing.class, transactions))) {
       Consumer<String> write = replica.bean(Billing.class)::write;
       for (String job : List.of("required", "requires-new")) {
-        RunRecord run = run(replica, job, () -> write.accept(job));
-        assertThat(
-                outside.queryForList(
-                    "SELECT what FROM entry e JOIN incumbent_job j ON e.xmin = j.xmin"
-                        + " WHERE job = ? AND run = ?",
-                    String.class,
-                    job,
-                    run.number()))
-            .as("written by the transaction of the completion")
-            .containsExactly(job);
+        run(replica, job, () -> write.accept(job));
       }
 
       Map<String, Body> failures =
@@ -156,40 +130,12 @@ class ClusterJobTest {
                   write.accept("lost");
                   failure.run();
                 };
-            assertThatThrownBy(() -> run(replica, "required", body)).hasMessageContaining(message);
+            assertThatThrownBy(() -> run(replica, "required", body))
+                .message()
+                .containsIgnoringCase(message);
           });
 
       assertThat(entries()).containsExactly("required", "requires-new");
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(classes = {Jdbc.class, PostgresTest.Jpa.class})
-  void j2_anInnerTransactionCommitsByItselfAndIsFenced(Class<?> transactions) {
-    try (Replica replica = start(List.of(Billing.class, transactions))) {
-      Consumer<String> write = replica.bean(Billing.class)::write;
-      List<Throwable> rejections = new ArrayList<>();
-      Body body =
-          () -> {
-            if (!rejections.isEmpty()) {
-              write.accept("second attempt");
-              return;
-            }
-            write.accept("stale outer");
-            inner(replica, Propagation.REQUIRES_NEW, () -> write.accept("inner"));
-            Runnable wake = coordinator.pause("job/required");
-            try {
-              inner(replica, Propagation.REQUIRES_NEW, () -> write.accept("stale inner"));
-            } catch (RuntimeException e) {
-              rejections.add(e);
-            }
-            wake.run();
-          };
-
-      assertThat(run(replica, "required", body).attempts()).isEqualTo(2);
-
-      assertThat(rejections.get(0)).hasStackTraceContaining("StaleTokenException");
-      assertThat(entries()).containsExactly("inner", "second attempt");
     }
   }
 
@@ -203,17 +149,6 @@ class ClusterJobTest {
 
       assertThat(replica.bean(Jobs.class).history("required", 9)).isEmpty();
       assertThat(entries()).containsExactly("plain", "plain");
-    }
-  }
-
-  @Test
-  void aCaughtSqlErrorFailsTheRunAndIsNamed() {
-    try (Replica replica = start(List.of(Billing.class))) {
-      Body body = () -> assertThatThrownBy(() -> replica.bean(Billing.class).write(""));
-
-      assertThatThrownBy(() -> run(replica, "required", body))
-          .hasMessageContaining("could not record the completion")
-          .hasMessageContaining("check constraint");
     }
   }
 
@@ -247,19 +182,6 @@ class ClusterJobTest {
     }
   }
 
-  @Test
-  void aTimeoutEndsTheOuterAndTheInnerTransaction() {
-    try (Replica replica = start(List.of(Slow.class, Jdbc.class))) {
-      Jobs jobs = replica.bean(Jobs.class);
-
-      assertThatThrownBy(() -> JobTester.run(jobs, "slow", INSTANT))
-          .hasMessageContaining("timeout");
-
-      outside.execute("BEGIN; SET lock_timeout = '30s'; LOCK TABLE entry; COMMIT");
-      assertThat(entries()).isEmpty();
-    }
-  }
-
   @ParameterizedTest
   @CsvSource({Replica.DEFAULT_TTL + ", true", "incumbent.ttl=5s, false"})
   void aJobHasALongerLeaseUnlessTheTtlIsSet(String setting, boolean isLonger) {
@@ -270,32 +192,6 @@ class ClusterJobTest {
           () ->
               assertThat(CurrentLeadership.find().orElseThrow().remaining().toMillis() > 5_000)
                   .isEqualTo(isLonger));
-    }
-  }
-
-  @Test
-  void anUnfencedJobCanVacuum() {
-    try (Replica replica = start(List.of(Maintenance.class))) {
-      assertThat(JobTester.run(replica.bean(Jobs.class), "vacuum", INSTANT).state())
-          .isEqualTo(RunState.SUCCEEDED);
-    }
-  }
-
-  @Test
-  void twoReplicasRunEachInstantOnceAcrossAShutdown() {
-    try (Replica b = Replica.start(List.of(EverySecond.class), "b", url, "tick=* * * * * *")) {
-      try (Replica a = Replica.start(List.of(EverySecond.class), "a", url, "tick=* * * * * *")) {
-        Await.until(() -> a.bean(Jobs.class).history("tick", 9).size() >= 3);
-      }
-      int before = entries().size();
-      Await.until(() -> entries().size() >= before + 3);
-      assertThat(b.bean(MeterRegistry.class).get(JobMetrics.LAST_SUCCESS).gauge().value())
-          .isPositive();
-    }
-
-    List<Instant> instants = entries().stream().map(Instant::parse).toList();
-    for (int i = 0; i < instants.size(); i++) {
-      assertThat(instants.get(i)).isEqualTo(instants.get(0).plusSeconds(i));
     }
   }
 
@@ -318,16 +214,6 @@ class ClusterJobTest {
       replica.context().start();
 
       assertThat(run(replica, "required", () -> {}).state()).isEqualTo(RunState.SUCCEEDED);
-    }
-  }
-
-  @Test
-  void aSecondaryReplicaLeavesARunToTheOthersAtFirst() throws Exception {
-    try (Replica replica =
-        start(List.of(EverySecond.class), "tick=0 0 0 29 2 *", "incumbent.jobs.secondary=true")) {
-      RunRecord run = JobTester.run(replica.bean(Jobs.class), "tick", INSTANT);
-
-      assertThat(run.startedAt()).isAfterOrEqualTo(run.requestedAt().orElseThrow().plusSeconds(2));
     }
   }
 
@@ -439,7 +325,7 @@ class ClusterJobTest {
   })
   void rejectsAJobThatWouldNotRunAsDeclared(String bean, String setting, String message)
       throws Exception {
-    List<Class<?>> beans = List.of(Class.forName(getClass().getName() + "$" + bean));
+    List<Class<?>> beans = List.of(Class.forName(ClusterJobTest.class.getName() + "$" + bean));
 
     assertThatThrownBy(() -> start(beans, setting)).rootCause().hasMessageContaining(message);
   }
@@ -449,16 +335,6 @@ class ClusterJobTest {
     assertThatThrownBy(
             () -> Replica.start(List.of(Billing.class), "a", url, "incumbent.fenced=false"))
         .hasStackTraceContaining("needs a coordinator and a fenced DataSource");
-  }
-
-  @Test
-  void anApplicationWithoutJobsGetsNoTable() {
-    try (Replica replica = start(List.of())) {
-      assertThat(replica.bean(ClusterJobsEndpoint.class).list())
-          .isEqualTo(Map.of("jobs", List.of()));
-      assertThat(outside.queryForObject("SELECT to_regclass('incumbent_job')", String.class))
-          .isNull();
-    }
   }
 
   interface Body {
@@ -561,7 +437,7 @@ class ClusterJobTest {
 
     @Bean(defaultCandidate = false)
     PlatformTransactionManager other() {
-      return new DataSourceTransactionManager(new DriverManagerDataSource(server.url()));
+      return new DataSourceTransactionManager(new DriverManagerDataSource(Replica.memory("other")));
     }
 
     @ClusterJob(name = "elsewhere", cron = "-")

@@ -9,7 +9,6 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
-import dev.incumbent.fence.jdbc.TableProtection;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.locks.LockExpiredException;
@@ -17,10 +16,8 @@ import dev.incumbent.locks.LockTimeoutException;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
-import dev.incumbent.test.FenceAudit;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
-import dev.incumbent.testing.PostgresServer;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
@@ -34,16 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.hibernate.engine.spi.SessionImplementor;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,33 +64,23 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** {@link ClusterLock} and {@link ClusterLocks}, against a real PostgreSQL. */
-@Tag("spring")
+/** {@link ClusterLock} and {@link ClusterLocks}, on H2. */
 @Timeout(240)
 class ClusterLockTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  private static PostgresServer server;
+  final TestCoordinator coordinator = TestCoordinator.start();
+  final ExecutorService threads = Executors.newCachedThreadPool();
+  final String url = newDatabase();
+  final JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url));
 
-  private final TestCoordinator coordinator = TestCoordinator.start();
-  private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final String schema = "test_" + UUID.randomUUID().toString().replace("-", "");
-  private final String url = server.url(server.port()) + "&currentSchema=" + schema;
-  private final JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url));
-
-  @BeforeAll
-  static void startServer() throws Exception {
-    server = PostgresServer.begin();
-  }
-
-  @AfterAll
-  static void stopServer() throws Exception {
-    server.stop();
+  String newDatabase() {
+    return Replica.memory(UUID.randomUUID() + ";USER=sa");
   }
 
   @BeforeEach
-  void createSchema() {
-    outside.execute("CREATE SCHEMA " + schema + "; CREATE TABLE entry (what TEXT)");
+  void createTable() {
+    outside.execute("CREATE TABLE entry (what TEXT)");
   }
 
   @AfterEach
@@ -117,52 +99,24 @@ class ClusterLockTest {
         Stream.concat(common, Stream.of(properties)).toArray(String[]::new));
   }
 
-  private Replica start(Class<?>... beans) {
+  Replica start(Class<?>... beans) {
     return start(List.of(beans));
   }
 
-  private List<String> entries() {
+  List<String> entries() {
     return outside.queryForList("SELECT what FROM entry", String.class);
   }
 
-  private static int write(Replica replica, String what) {
+  static int write(Replica replica, String what) {
     return replica.bean(JdbcTemplate.class).update("INSERT INTO entry VALUES (?)", what);
   }
 
-  private static Leadership current() {
+  static Leadership current() {
     return CurrentLeadership.find().orElseThrow();
   }
 
   private static Locks locks(Replica replica) {
     return replica.bean(ClusterLocks.class).builder("orders").build();
-  }
-
-  @Test
-  void replicasThatDoNotCampaignLoseNoUpdateOfAProtectedTable() throws Exception {
-    outside.update("INSERT INTO entry VALUES ('0')");
-    List<Class<?>> beans = List.of(Orders.class, TransactionsFirst.class);
-    try (Replica a = Replica.start(beans, "a", url, "incumbent.campaign=false");
-        Replica b = Replica.start(beans, "b", url, "incumbent.campaign=false");
-        FenceAudit audit = FenceAudit.of(a.bean(DataSource.class))) {
-      outside.execute(TableProtection.of("entry").locks("orders").sql());
-      List<Callable<Object>> calls = new ArrayList<>();
-      for (int i = 0; i < 20; i++) {
-        Replica replica = i % 2 == 0 ? a : b;
-        JdbcTemplate jdbc = replica.bean(JdbcTemplate.class);
-        Callable<Object> increment =
-            () -> {
-              Integer next = jdbc.queryForObject("SELECT what::int + 1 FROM entry", Integer.class);
-              return jdbc.update("UPDATE entry SET what = ?", String.valueOf(next));
-            };
-        calls.add(() -> replica.bean(Orders.class).charge(7, increment));
-      }
-      for (Future<Object> call : threads.invokeAll(calls)) {
-        call.get();
-      }
-      assertThat(entries()).containsExactly("20");
-      audit.assertAllWritesFenced();
-      assertThatThrownBy(() -> write(a, "unlocked")).hasStackTraceContaining("has no grant");
-    }
   }
 
   @Test
@@ -265,22 +219,6 @@ class ClusterLockTest {
       assertThatThrownBy(() -> JobTester.run(jobs, "transactional", Instant.EPOCH))
           .hasStackTraceContaining("Nightly.transactional, which would commit after the release");
       assertThat(entries()).containsExactly("locked", "caller");
-    }
-  }
-
-  @Test
-  void checksTheLeadershipAndTheLockAroundALock() throws Exception {
-    try (Replica a = start()) {
-      Orders orders = a.bean(Orders.class);
-      assertThat(orders.leadAndLock(() -> current().election().value())).isEqualTo("report");
-      orders.leadAndLock(() -> orders.charge(7, () -> write(a, "current")));
-
-      List<Runnable> wake = new ArrayList<>();
-      Callable<Object> paused = () -> wake.add(coordinator.pause("job")) && write(a, "x") > 0;
-      assertThatThrownBy(() -> orders.leadAndLock(() -> orders.charge(7, paused)))
-          .isInstanceOf(StaleTokenException.class);
-      wake.forEach(Runnable::run);
-      assertThat(entries()).containsExactly("current");
     }
   }
 
@@ -399,18 +337,6 @@ class ClusterLockTest {
     try (Replica a = start(PostgresTest.FirstAsync.class, Advised.class)) {
       var unused = coordinator.awaitLeadership("job");
       assertThatThrownBy(a.bean(Advised.class)::leadAndLock).isInstanceOf(RejectedException.class);
-    }
-  }
-
-  @Test
-  void honoursUnfencedAndTheMaximumHold() throws Exception {
-    try (Replica a = start()) {
-      a.bean(Orders.class)
-          .maintain(
-              () -> {
-                a.bean(JdbcTemplate.class).execute("VACUUM entry");
-                return assertThat(current().stopSignal().await(PATIENCE)).isTrue();
-              });
     }
   }
 

@@ -71,8 +71,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The fence, the pool and the schema, against a real PostgreSQL. */
-@Tag("spring")
 @Isolated
+@Tag("spring")
+@Tag("ci")
 class PostgresTest {
   private static final String POOL = "spring.datasource.hikari.maximum-pool-size=";
 

@@ -3,10 +3,8 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("h2")
 final class H2ConnectionUseTest extends ConnectionUseContract {
   @Override
   Database database() {

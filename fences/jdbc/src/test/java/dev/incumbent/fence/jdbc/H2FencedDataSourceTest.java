@@ -7,10 +7,8 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("h2")
 final class H2FencedDataSourceTest extends FencedSessionsContract {
   @Override
   Database database() {

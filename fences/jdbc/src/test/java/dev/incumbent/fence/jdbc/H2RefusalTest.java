@@ -1,8 +1,5 @@
 package dev.incumbent.fence.jdbc;
 
-import org.junit.jupiter.api.Tag;
-
-@Tag("h2")
 final class H2RefusalTest extends RefusalContract {
   @Override
   Database database() {

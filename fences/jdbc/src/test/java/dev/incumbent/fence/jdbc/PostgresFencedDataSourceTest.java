@@ -9,6 +9,7 @@ import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 @Tag("postgresql")
+@Tag("ci")
 final class PostgresFencedDataSourceTest extends FencedSessionsContract {
   @Override
   Database database() {

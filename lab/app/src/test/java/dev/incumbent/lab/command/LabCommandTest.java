@@ -9,9 +9,12 @@ import dev.incumbent.cli.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("lab")
+@Tag("ci")
 class LabCommandTest {
   @TempDir Path directory;
 

@@ -72,6 +72,8 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void aSeedGivesTheSameTraceInAnotherJvm() throws Exception {
     Process other =
         new ProcessBuilder(

@@ -16,11 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The outcomes that the lab exists to show, over many seeds. */
+@Tag("simulation")
+@Tag("ci")
 class LabRunTest {
   private static final long FROM = Long.getLong("seeds.from", 0);
   private static final int MODEL_SEEDS = Integer.getInteger("seeds.count", 30);
