@@ -97,6 +97,8 @@
     <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms1g -Xmn128m</test.jvm.quick>
     <!-- How many test classes run at once in a module's JVM. ./verify raises it for suites, which mostly wait. -->
     <tests.at.once>2</tests.at.once>
+    <!-- What tests log goes to target/surefire-reports. ./verify prints it if they fail. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Ends a test that hangs, unless it has a timeout of its own. -->
     <tests.timeout>5m</tests.timeout>
     <!-- JUnit tag expressions. A test without a tag needs no server and no real timer; CONTRIBUTING.md has the tags. -->

@@ -21,6 +21,8 @@
     <module.name>dev.incumbent.rules</module.name>
     <!-- These tests read class files and run Maven: a second JVM would tell nothing new. -->
     <newest.jvm.skip>true</newest.jvm.skip>
+    <!-- Excluded without the profile `lint`, which downloads what their offline build needs. -->
+    <tests.needing.linters>**/GatesTest.java</tests.needing.linters>
   </properties>
 
   <dependencies>
@@ -313,6 +315,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <excludes>
+            <exclude>**/*$*</exclude>
+            <exclude>${tests.needing.linters}</exclude>
+          </excludes>
           <systemPropertyVariables>
             <project.root>${maven.multiModuleProjectDirectory}</project.root>
             <maven.home>${maven.home}</maven.home>
@@ -322,4 +328,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <tests.needing.linters />
+      </properties>
+    </profile>
+  </profiles>
 </project>

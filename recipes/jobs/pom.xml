@@ -19,7 +19,6 @@
     <module.name>dev.incumbent.jobs</module.name>
     <!-- Its tests wait for real databases: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The reference for cron expressions, in tests only. -->
     <spring.version>6.2.19</spring.version>
   </properties>

@@ -22,8 +22,6 @@
     <newest.jvm.skip>true</newest.jvm.skip>
     <!-- The tests' lock keys name parameters. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <!-- What the applications log goes to target/surefire-reports: it would bury the build's own words. -->
-    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencyManagement>

@@ -55,6 +55,7 @@ import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -65,6 +66,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What scripts and probes read from a real node and a real {@code run}: JSON, routes, metrics. */
 @Timeout(300)
 @EnabledOnOs(OS.LINUX)
+@Tag("cli")
+@Tag("ci")
 class JsonApiTest {
   private static final List<String> SMALL = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
 

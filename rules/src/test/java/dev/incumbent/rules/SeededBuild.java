@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs the real build, once, over all seeded projects: each has the root pom as its parent and
- * depends on no other, so that one's failure leaves the others to be judged. Without network, on
- * the repository of the running build.
+ * Runs the real build with its linters over all seeded projects: each has the root pom as its
+ * parent and depends on no other, so that one's failure leaves the others to be judged. Without
+ * network, on the repository of the running build.
  */
 final class SeededBuild {
   private static final long TIMEOUT_MINUTES = 10;
@@ -48,12 +48,18 @@ final class SeededBuild {
 
   static Result run(List<String> seeds, Path secondJvm) throws IOException, InterruptedException {
     layOut(seeds);
+    // Leaves classes that are up to date, but that no linter has seen.
+    Result plain = build("test-compile", "--projects", "nullaway,error-prone-test");
+    if (plain.exitCode() != 0) {
+      throw new AssertionError("the build without linters failed:\n" + plain.output());
+    }
+    return build("verify", "-Plint", "--fail-at-end", "-Dnewest.jvm=" + secondJvm);
+  }
+
+  private static Result build(String... arguments) throws IOException, InterruptedException {
     Path log = WORK.resolve("build.log");
     Process maven =
-        command("verify", "-Plint", "--fail-at-end", "-Dnewest.jvm=" + secondJvm)
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+        command(arguments).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     if (!maven.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
       maven.descendants().forEach(ProcessHandle::destroyForcibly);
       maven.destroyForcibly();

@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cli")
+@Tag("ci")
 class ShippedJarTest {
   private static final Path SHIPPED = ProjectFiles.ROOT.resolve("apps/cli/target/incumbent.jar");
   private static final Path BREAKS =

@@ -119,7 +119,6 @@ final class Checkout {
         "#!/bin/sh\n[ \"$1\" != --version ] || { echo Apache Maven 3.8.7; exit; }\n"
             + "mkdir -p apps/cli/target lab/app/target testing/breaks/target lab/peers/target\n"
             + "for module in apps/cli lab/app testing/breaks; do\n"
-            + "  ln -sfn . $module/target/demo\n"
             + "done\n"
             + "echo \"$@\" >> \""
             + machine

@@ -38,6 +38,40 @@ class VerifyAllTest {
   }
 
   @Test
+  void lintsOnlyOnRequestAndInAll() throws Exception {
+    verify("--offline");
+    verify("--lint");
+    verify("h2", "--lint", "--offline");
+    all("fast");
+
+    assertThat(checkout.builds())
+        .map(it -> it.contains("-Plint"))
+        .containsExactly(false, true, true, true);
+    assertThat(checkout.builds()).noneMatch(it -> it.contains("--lint"));
+  }
+
+  @Test
+  void printsOnlyTheLogsOfFailedTests() throws Exception {
+    checkout.mavenThat(
+        """
+        mkdir -p api/target/surefire-reports; echo '[INFO] routine'; echo '[ERROR] the cause'
+        echo '<testsuite name="A" tests="2" errors="0" skipped="0" failures="1">
+          <testcase name="fails" classname="A" time="0">
+            <failure message="no"/>
+            <system-err><![CDATA[first
+        last]]></system-err>
+          </testcase>
+          <testcase name="passes" classname="A" time="0">
+            <system-out><![CDATA[routine]]></system-out>
+          </testcase>' >api/target/surefire-reports/TEST-A.xml
+        """);
+
+    assertThat(verify("--offline").out())
+        .contains("[ERROR] the cause\n", "== log of A.fails\nfirst\nlast\n")
+        .doesNotContain("routine");
+  }
+
+  @Test
   void runsEveryStepOnceAndEndsWithTheTable() throws Exception {
     Checkout.Run first = all();
     List<String> builds = checkout.builds();
