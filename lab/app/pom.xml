@@ -166,6 +166,12 @@
                     <exclude>META-INF/LICENSE</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <artifact>dev.incumbent:incumbent</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
               </filters>
             </configuration>
           </execution>

@@ -118,8 +118,6 @@ final class Checkout {
         machine.resolve("path/mvn"),
         "#!/bin/sh\n[ \"$1\" != --version ] || { echo Apache Maven 3.8.7; exit; }\n"
             + "mkdir -p apps/cli/target lab/app/target testing/breaks/target lab/peers/target\n"
-            + "for module in apps/cli lab/app testing/breaks; do\n"
-            + "done\n"
             + "echo \"$@\" >> \""
             + machine
             + "/builds\"\n"
