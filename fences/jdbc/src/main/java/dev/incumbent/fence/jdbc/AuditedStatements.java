@@ -4,6 +4,7 @@ import dev.incumbent.fencing.internal.StatementObservers;
 import dev.incumbent.fencing.internal.StatementObservers.CommitObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The statements of a connection's open transaction, until their commit is reported to audits.
@@ -11,8 +12,15 @@ import java.util.List;
  * <p>Threads: not thread-safe.
  */
 final class AuditedStatements {
+  /** After such a word, {@code END} closes a block and not the transaction. */
+  private static final Pattern BLOCK =
+      Pattern.compile("(?is)\\bBEGIN\\s++\\w.*;\\s*+END\\b[^;]*+;?\\z");
+
   private final StatementObservers observers;
   private final List<CommitObserver> pending = new ArrayList<>();
+
+  /** The transaction has ended unknown to the fence, which released the lock. */
+  private boolean hasEnded;
 
   AuditedStatements(StatementObservers observers) {
     this.observers = observers;
@@ -22,14 +30,46 @@ final class AuditedStatements {
     return !observers.open().isEmpty();
   }
 
-  void add(String sql) {
-    if (isOn() && !FenceOptOut.coversThread()) {
+  /** Adds a statement, or a script that may commit in the middle. */
+  void add(String script, boolean isLocked) {
+    if (!isOn()) {
+      return;
+    }
+    StringBuilder part = new StringBuilder();
+    for (String sql : SqlCommands.split(script)) {
+      part.append(sql);
+      if (SqlCommands.endsTransaction(sql) && !BLOCK.matcher(part).find()) {
+        observe(part.toString());
+        part.setLength(0);
+        if (SqlCommands.commits(sql)) {
+          committed(isLocked);
+        }
+        hasEnded = true;
+      }
+    }
+    observe(part.toString());
+  }
+
+  void locked() {
+    hasEnded = false;
+  }
+
+  void endedOnDriver(boolean commits, boolean isLocked) {
+    if (commits) {
+      committed(isLocked);
+    }
+    rolledBack();
+    hasEnded = true;
+  }
+
+  private void observe(String sql) {
+    if (!sql.isEmpty() && !FenceOptOut.coversThread()) {
       observers.open().forEach(observer -> observer.observe(sql).ifPresent(pending::add));
     }
   }
 
   void committed(boolean isFenced) {
-    pending.forEach(statement -> statement.committed(isFenced));
+    pending.forEach(statement -> statement.committed(isFenced && !hasEnded));
     pending.clear();
   }
 

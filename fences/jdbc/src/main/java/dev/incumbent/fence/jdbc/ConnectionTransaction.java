@@ -1,21 +1,18 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: not thread-safe.
  */
 final class ConnectionTransaction {
-  private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
-
   /** The transaction's state with respect to the fence. */
   private enum State {
     /** No transaction is open, or it has not locked the fence rows yet. */
@@ -63,10 +58,18 @@ final class ConnectionTransaction {
     ONE_STATEMENT
   }
 
+  /** A statement's execution. */
+  interface DriverCall {
+    @Nullable Object run() throws Throwable;
+  }
+
   private final WatchedConnection watched;
   private final Connection target;
   private final ElectionRows rows;
   private final AuditedStatements audit;
+  private final DriverSession session;
+  private final TransactionPrelude prelude;
+  private final JtaEnlistment enlistment;
 
   private State state = State.UNLOCKED;
   private Demarcation demarcation = Demarcation.JDBC;
@@ -92,16 +95,36 @@ final class ConnectionTransaction {
   /** Why the transaction was rolled back; present in the two {@code REFUSED} states. */
   private @Nullable Exception refusal;
 
-  /** The session has ended, and the connection was closed. */
-  private boolean gone;
+  /** SQL text has turned autocommit off, and the driver, as MySQL's, has not noticed. */
+  private boolean isManualByCommand;
 
   private volatile boolean closed;
 
-  ConnectionTransaction(WatchedConnection watched, ElectionRows rows, AuditedStatements audit) {
+  ConnectionTransaction(
+      WatchedConnection watched,
+      ElectionRows rows,
+      AuditedStatements audit,
+      JtaEnlistment enlistment) {
     this.watched = watched;
     this.target = watched.connection();
     this.rows = rows;
     this.audit = audit;
+    this.session = new DriverSession(target, rows);
+    this.prelude = new TransactionPrelude(target);
+    this.enlistment = enlistment;
+  }
+
+  DriverSession session() {
+    return session;
+  }
+
+  /** Starts over if the JTA transaction has changed. A refusal outlasts that. */
+  void followManager() throws SQLException {
+    if (writer != null && refusal == null && enlistment.hasChanged()) {
+      audit.committed(held != null);
+      forget();
+      watched.forgetDriver();
+    }
   }
 
   /** The leadership that the open transaction belongs to; null if there is none. */
@@ -128,20 +151,28 @@ final class ConnectionTransaction {
     }
   }
 
+  /** Records a statement that has succeeded without the fence. */
+  void noteExecutedUnfenced(String sql) throws SQLException {
+    if (SqlCommands.setsAutocommit(sql)) {
+      isManualByCommand = !SqlCommands.enablesAutocommit(sql) && target.getAutoCommit();
+    }
+  }
+
+  boolean isAudited() {
+    return audit.isOn();
+  }
+
+  void auditEndOnDriver(boolean commits) {
+    audit.endedOnDriver(commits, held != null);
+  }
+
   /** Reports executed statements to the open audits, if there are any. */
   void audit(List<String> commands) {
-    if (!audit.isOn()) {
-      return;
-    }
-    commands.forEach(audit::add);
-    try {
-      if (writer == null
-          && ((target.getAutoCommit() && !isBegunByCommand())
-              || commands.stream().anyMatch(rows.dialect(target)::commitsImplicitly))) {
+    if (audit.isOn()) {
+      commands.forEach(sql -> audit.add(sql, held != null));
+      if (session.hasCommitted(commands, isBegunByCommand())) {
         audit.committed(false);
       }
-    } catch (SQLException e) {
-      LOG.log(Level.DEBUG, "The audit judges these statements when their connection closes", e);
     }
   }
 
@@ -150,33 +181,93 @@ final class ConnectionTransaction {
    *
    * @param worker null for work that is not fenced
    */
-  void enter(@Nullable NestedWriters worker) throws Exception {
+  void enter(@Nullable NestedWriters worker) throws SQLException {
     if (worker == null) {
       noteUnfenced("");
       return;
     }
+    NestedWriters owner = admit(worker);
+    if (state == State.LOCKED && !PostgresDriver.findIsInTransaction(target).orElse(true)) {
+      // Whatever has ended the transaction may commit the next one too. Our commit still fails.
+      try {
+        LockedFence unused = holdAll(false);
+      } catch (SQLException | IncumbentException e) {
+        throw checked(failed(e));
+      }
+    }
+    LockedFence unused = lock(owner);
+  }
+
+  /**
+   * Like {@link #enter(NestedWriters)}, but lets a {@link TransactionPrelude} precede the check.
+   *
+   * @param mayDefer false for a batch, and in autocommit mode
+   */
+  void enter(NestedWriters worker, List<String> commands, boolean mayDefer) throws SQLException {
+    List<String> leading =
+        rows.dialect(target) instanceof PostgresFenceDialect ? prelude.add(commands) : List.of();
+    if (leading.isEmpty()) {
+      enter(worker);
+    } else if (held == null && mayDefer && SqlCommands.mayPrecedeCheck(commands.get(0))) {
+      if (!defersCheck(admit(worker), commands.get(0))) {
+        enter(worker);
+      }
+    } else {
+      enter(worker);
+      try {
+        if (leading.stream().anyMatch(SqlCommands::isLock)) {
+          prelude.warnOfLateLock(rows.hasWarnedOfLateLock());
+        }
+      } catch (SQLException e) {
+        throw checked(afterError(e, true));
+      }
+    }
+  }
+
+  private boolean defersCheck(NestedWriters worker, String sql) throws SQLException {
+    try {
+      begin(worker);
+      long leaseMillis = worker.combined().identity().requireMillisLeft("nothing was written");
+      if (SqlCommands.isLock(sql)) {
+        if (!prelude.keepsSnapshot()) {
+          return false;
+        }
+        prelude.limitIdling(leaseMillis);
+      }
+      watched.identifyBefore(sql);
+      mayBeReadOnly |= sql.toLowerCase(Locale.ROOT).contains("transaction_read_only");
+      return true;
+    } catch (SQLException | IncumbentException e) {
+      throw checked(failed(e));
+    }
+  }
+
+  /** Returns the leadership that the transaction belongs to, if {@code worker} may use it. */
+  private NestedWriters admit(NestedWriters worker) throws SQLException {
     requireWhole();
     if (writer != null) {
       writer.requireCovers(worker);
     }
-    LockedFence unused = lock(writer == null ? worker : writer);
+    return writer == null ? worker : writer;
   }
 
-  private LockedFence lock(NestedWriters worker) throws Exception {
+  private void begin(NestedWriters worker) throws SQLException {
+    writer = worker;
+    watched.beginTransaction(worker.combined());
+    enlistment.remember();
+    while (taken.size() < worker.all().size()) {
+      taken.add(rows.take(target, worker.all().get(taken.size())));
+    }
+  }
+
+  private LockedFence lock(NestedWriters worker) throws SQLException {
     if (held != null && state == State.LOCKED) {
       return held;
     }
-    writer = worker;
-    watched.beginTransaction(worker.combined());
-    boolean adopts = taken.isEmpty() && hasUnfencedWork;
+    boolean adopts = held == null && hasUnfencedWork;
     try {
-      while (taken.size() < worker.all().size()) {
-        taken.add(rows.take(target, worker.all().get(taken.size())));
-      }
-      for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
-        LockedFence unused = hold(outer.fence(), adopts);
-      }
-      LockedFence lock = hold(innermost(), adopts);
+      begin(worker);
+      LockedFence lock = holdAll(adopts);
       if (held != null && !held.transaction().equals(lock.transaction())) {
         throw innermost().endedEarly();
       }
@@ -190,7 +281,24 @@ final class ConnectionTransaction {
         reason = FenceRefusals.snapshotBeforeClaim(worker.innermost()).toException();
         refusal = reason;
       }
-      throw reason;
+      throw checked(reason);
+    }
+  }
+
+  private LockedFence holdAll(boolean adopts) throws SQLException {
+    for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
+      LockedFence unused = hold(outer.fence(), adopts);
+    }
+    LockedFence lock = hold(innermost(), adopts);
+    prelude.restoreIdling(innermost());
+    audit.locked();
+    return lock;
+  }
+
+  /** Driver objects, such as a {@code Blob}, can start a transaction without any statement. */
+  private void findUnseenWork(@Nullable NestedWriters worker) throws SQLException {
+    if (worker != null && writer == null && !hasUnfencedWork) {
+      hasUnfencedWork = session.hasOpenTransaction();
     }
   }
 
@@ -236,7 +344,7 @@ final class ConnectionTransaction {
 
   /** Records a fenced statement that has succeeded. */
   void noteExecuted(String sql) {
-    audit.add(sql);
+    audit.add(sql, held != null);
     if (hasUnfencedWork) {
       SqlCommands.findSavepointSet(sql).ifPresent(this::noteSavepoint);
       SqlCommands.findSavepointReleased(sql).ifPresent(name -> noteSavepointEnd(name, true));
@@ -245,15 +353,26 @@ final class ConnectionTransaction {
   }
 
   /** On some databases this change commits, which must not release the lock or skip the check. */
-  void beforeIsolationChange(@Nullable NestedWriters worker) throws Exception {
-    boolean isOpen = refusal == null && (held != null || hasUnfencedWork);
-    if (worker == null || !isOpen || !rows.dialect(target).commitsAtIsolationChange()) {
+  void beforeIsolationChange(@Nullable NestedWriters worker) throws SQLException {
+    boolean mayBeOpen =
+        session.mayBeExposed() || (refusal == null && (held != null || hasUnfencedWork));
+    if (worker == null || !mayBeOpen || !rows.dialect(target).commitsAtIsolationChange()) {
       return;
     }
     if (held != null) {
       throw FenceRefusals.isolationChange().toException();
     }
-    commit(worker);
+    beforeImplicitCommit(worker);
+  }
+
+  /** Commits with a check what the driver is about to commit without one. */
+  private void beforeImplicitCommit(@Nullable NestedWriters committer) throws SQLException {
+    findUnseenWork(committer);
+    boolean hasWork =
+        refusal == null ? writer != null || hasUnfencedWork : session.rollBackUnseenWork();
+    if (committer != null && hasWork) {
+      commit(committer);
+    }
   }
 
   /**
@@ -300,9 +419,8 @@ final class ConnectionTransaction {
       NestedWriters writer,
       List<String> commands,
       Statement statement,
-      Method method,
-      @Nullable Object @Nullable [] args,
-      boolean isDataStatement)
+      boolean isDataStatement,
+      DriverCall call)
       throws Throwable {
     if (isBegunByCommand()) {
       throw FenceRefusals.begunByCommand(writer.innermost()).toException();
@@ -314,10 +432,10 @@ final class ConnectionTransaction {
     target.setAutoCommit(false);
     try {
       demarcation = isDataStatement ? Demarcation.ONE_STATEMENT : Demarcation.JDBC;
-      enter(writer);
-      Object result = DriverProxy.pass(statement, method, args);
-      commands.forEach(audit::add);
-      commit(writer);
+      enter(writer, commands, false);
+      Object result = call.run();
+      commands.forEach(sql -> audit.add(sql, true));
+      commitFenced(writer, statement);
       return result;
     } catch (SQLException e) {
       if (refusal != null) {
@@ -325,38 +443,24 @@ final class ConnectionTransaction {
       }
       // On SQLite, survives() also repairs the driver's state, so that the rollback works.
       boolean unused = SqlStates.isConnectionLost(e) || survives(e);
-      throw failed(e);
+      throw checked(failed(e));
     } finally {
       // Returning to autocommit mode commits whatever is open.
       if (!taken.isEmpty()) {
-        rollBackTarget();
+        session.rollBack();
       }
       reset();
-      restore(statement, fetchSize);
-    }
-  }
-
-  private void restore(Statement statement, int fetchSize) {
-    if (gone) {
-      return;
-    }
-    try {
-      target.setAutoCommit(true);
-      if (fetchSize != 0 && !statement.isClosed()) {
-        statement.setFetchSize(fetchSize);
-      }
-    } catch (SQLException e) {
-      LOG.log(Level.DEBUG, "Could not restore a connection's autocommit mode", e);
-      closeTarget();
+      session.restore(statement, fetchSize);
     }
   }
 
   /**
    * @param committer null if the commit itself belongs to no leadership
    */
-  void commit(@Nullable NestedWriters committer) throws Exception {
+  void commit(@Nullable NestedWriters committer) throws SQLException {
     try {
       requireWhole();
+      findUnseenWork(committer);
       NestedWriters worker = writer == null && hasUnfencedWork ? committer : writer;
       if (worker == null) {
         try {
@@ -366,7 +470,7 @@ final class ConnectionTransaction {
           reset();
         }
       } else {
-        commitFenced(worker);
+        commitFenced(worker, target);
       }
     } finally {
       if (state == State.REFUSED_WITH_LOST_WORK) {
@@ -375,12 +479,12 @@ final class ConnectionTransaction {
     }
   }
 
-  private void commitFenced(NestedWriters worker) throws Exception {
+  private void commitFenced(NestedWriters worker, Wrapper caller) throws SQLException {
     if (hasUnfencedWork && held != null && state == State.LOCKED) {
       try {
         innermost().requireStillHeld(target, held);
       } catch (SQLException | IncumbentException e) {
-        throw failed(e);
+        throw checked(failed(e));
       }
       // A script may have ended an older savepoint, which the transaction id does not reveal.
       state = State.MUST_RECHECK;
@@ -390,11 +494,11 @@ final class ConnectionTransaction {
       for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
         outer.fence().requireTimeLeft("the transaction was rolled back");
       }
-      innermost().commit(watched, lock);
+      innermost().commit(watched, lock, caller);
       audit.committed(true);
       reset();
     } catch (SQLException | IncumbentException e) {
-      throw failed(e);
+      throw checked(failed(e));
     }
   }
 
@@ -405,6 +509,7 @@ final class ConnectionTransaction {
     boolean done = refusal != null;
     reset();
     if (done) {
+      boolean unused = session.rollBackUnseenWork();
       return;
     }
     try {
@@ -414,20 +519,33 @@ final class ConnectionTransaction {
         throw e;
       }
       // The server has rolled back the transaction of the lost session.
-      closeTarget();
+      session.discard();
     }
   }
 
   /** As JDBC specifies, enabling autocommit commits the open transaction. */
-  void setAutoCommit(boolean wanted, @Nullable NestedWriters committer) throws Exception {
+  void setAutoCommit(boolean wanted, @Nullable NestedWriters committer) throws SQLException {
     if (wanted && state == State.REFUSED_WITH_LOST_WORK) {
       commit(committer);
     }
-    if (gone || wanted == target.getAutoCommit()) {
+    if (session.isGone()) {
       return;
     }
-    if (wanted && refusal == null && committer != null && (!taken.isEmpty() || hasUnfencedWork)) {
-      commit(committer);
+    if (isManualByCommand) {
+      target.setAutoCommit(false);
+      isManualByCommand = false;
+      hasUnfencedWork = true;
+    }
+    if (wanted == target.getAutoCommit()) {
+      // The server's mode can differ from the driver's.
+      target.setAutoCommit(wanted);
+      return;
+    }
+    if (wanted) {
+      beforeImplicitCommit(committer);
+    } else if (committer != null) {
+      // The first detection is a query, which must not precede the transaction's prelude.
+      FenceDialect unused = rows.dialect(target);
     }
     boolean staysOpen = isBegunByCommand();
     forget();
@@ -438,13 +556,23 @@ final class ConnectionTransaction {
     }
   }
 
+  /** A pool or a transaction manager can commit what driver objects have left open. */
+  void beforeClose(@Nullable NestedWriters closer) throws SQLException {
+    if (refusal != null) {
+      boolean unused = session.rollBackUnseenWork();
+    } else if (closer != null && held == null && session.hasOpenTransaction()) {
+      hasUnfencedWork = true;
+      LockedFence unused = lock(writer == null ? closer : writer);
+    }
+  }
+
   /** Returns whether the driver's connection still has to be closed. */
   boolean close() {
     closed = true;
     // A transaction manager can still commit what is open.
     audit.committed(held != null);
     release();
-    return !gone;
+    return !session.isGone();
   }
 
   boolean isClosed() {
@@ -475,13 +603,14 @@ final class ConnectionTransaction {
   }
 
   private boolean isBegunByCommand() {
-    return demarcation == Demarcation.BEGIN_COMMAND;
+    return demarcation == Demarcation.BEGIN_COMMAND || isManualByCommand;
   }
 
   private void release() {
     taken.forEach(rows::giveBack);
     taken.clear();
     watched.endTransaction();
+    prelude.reset();
     if (held != null) {
       held = null;
       state = State.UNLOCKED;
@@ -511,68 +640,23 @@ final class ConnectionTransaction {
     release();
     state = losesWork ? State.REFUSED_WITH_LOST_WORK : State.REFUSED;
     if (reason instanceof SQLException e && SqlStates.isConnectionLost(e)) {
-      closeTarget();
+      session.discard();
     } else {
-      rollBackTarget();
+      session.rollBack();
     }
     Exception told = reason;
     for (ElectionRow row : checked) {
-      told = explained(row.fence(), told);
+      told = session.explained(row.fence(), told);
     }
     refusal = told;
     return told;
   }
 
-  /** Returns the failure, or a more specific one from the fence row, such as a stale token. */
-  private Exception explained(FencedTransaction fence, Exception reason) {
-    boolean tellsEnough =
-        reason instanceof IncumbentException e
-            ? e.code() != FailureCode.LEADERSHIP_LOST
-            : !SqlStates.isRetryable((SQLException) reason) && !gone;
-    if (tellsEnough) {
-      return reason;
-    }
-    try {
-      if (!gone) {
-        fence.requireOwn(target, reason);
-        rollBackTarget();
-        return reason;
-      }
-    } catch (SQLException e) {
-      closeTarget();
-      reason.addSuppressed(e);
-    } catch (IncumbentException e) {
-      rollBackTarget();
+  /** Returns a driver's error, and throws a rejection. */
+  private static SQLException checked(Exception failure) {
+    if (failure instanceof SQLException e) {
       return e;
     }
-    return askedAnew(fence, reason);
-  }
-
-  /** Reads the fence row on another connection, because this one has been discarded. */
-  private static Exception askedAnew(FencedTransaction fence, Exception reason) {
-    try {
-      if (reason instanceof SQLException e) {
-        return fence.explained(e);
-      }
-      fence.requireOwn(reason);
-      return reason;
-    } catch (IncumbentException e) {
-      return e;
-    }
-  }
-
-  private void rollBackTarget() {
-    try {
-      target.rollback();
-    } catch (SQLException e) {
-      LOG.log(Level.DEBUG, "Could not roll back a rejected transaction", e);
-      closeTarget();
-    }
-  }
-
-  /** An abort is not enough: a pool's wrapper may ignore it, and JTA would then commit. */
-  private void closeTarget() {
-    gone = true;
-    DriverConnections.discard(target);
+    throw (RuntimeException) failure;
   }
 }

@@ -8,7 +8,9 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A proxy that forwards calls to a driver's object. */
 final class DriverProxy {
+  static final String HIKARI = "com.zaxxer.hikari.";
+
   private static final List<Class<?>> KINDS =
       List.of(Connection.class, Statement.class, ResultSet.class, DatabaseMetaData.class);
 
@@ -49,6 +53,27 @@ final class DriverProxy {
                 method.getName().equals("equals")
                     ? proxy == args[0]
                     : calls.invoke(proxy, method, args)));
+  }
+
+  /** Whether the object, or its handler if it is a proxy, comes from that package. */
+  static boolean isOf(String prefix, Object object) {
+    Object own =
+        Proxy.isProxyClass(object.getClass()) ? Proxy.getInvocationHandler(object) : object;
+    return own.getClass().getName().startsWith(prefix);
+  }
+
+  /** Null if the wrapper has no such object, or is closed. */
+  static <T> @Nullable T unwrap(Wrapper wrapper, Class<T> type) {
+    try {
+      return wrapper.isWrapperFor(type) ? type.cast(wrapper.unwrap(type)) : null;
+    } catch (SQLException | RuntimeException e) {
+      return null;
+    }
+  }
+
+  /** Whether the method belongs to the driver's own API. */
+  static boolean isBeyondJdbc(Method method) {
+    return !method.getDeclaringClass().getName().startsWith("java.");
   }
 
   /** Like {@link #pass}, but unwraps to a pool's connection itself, so that it can be evicted. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,6 +29,7 @@ final class ElectionRows {
   private final JdbcFence table;
   private final Set<String> locked = ConcurrentHashMap.newKeySet();
   private final ThreadTransactions transactions = new ThreadTransactions();
+  private final AtomicBoolean hasWarnedOfLateLock = new AtomicBoolean();
 
   /**
    * The highest token claimed through this object, with at most one entry per fence row. An entry
@@ -41,6 +43,10 @@ final class ElectionRows {
 
   ThreadTransactions transactions() {
     return transactions;
+  }
+
+  AtomicBoolean hasWarnedOfLateLock() {
+    return hasWarnedOfLateLock;
   }
 
   /** Claims the election's rows in a fixed order, so that rival claims conflict on the first. */

@@ -5,6 +5,7 @@ import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -134,12 +135,13 @@ sealed interface FenceDialect
   /**
    * Commits, and returns true once the commit is confirmed, with the configured durability.
    *
+   * @param caller the connection or statement that gets the warnings of a commit sent as SQL
    * @return false, without committing, if the current transaction is not that of {@code held}
    * @throws CommitInDoubt if the outcome is unknown, but {@link #wasRolledBack} may resolve it
    */
-  boolean commit(Connection connection, LockedFence held) throws SQLException;
+  boolean commit(Connection connection, LockedFence held, Wrapper caller) throws SQLException;
 
-  /** Whether the transaction of a {@link CommitInDoubt} is known to have been rolled back. */
+  /** Whether the transaction of a failed commit is known to have been rolled back. */
   default boolean wasRolledBack(Connection other, String transaction) throws SQLException {
     return false;
   }

@@ -90,7 +90,8 @@ final class FenceRefusals {
   }
 
   static Failure begunByCommand(FencedWriter writer) {
-    return unfenceable(writer, "it was opened by a BEGIN command, not by setAutoCommit(false)");
+    return unfenceable(
+        writer, "it was opened by a BEGIN command or SET autocommit, not by setAutoCommit(false)");
   }
 
   static Failure isolationChange() {

@@ -2,20 +2,29 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Array;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.jdbc.PgArray;
 
 /**
  * A connection of a {@link FencedDataSource}. For each statement it decides which leadership, if
@@ -24,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: like the driver's connection, for one thread at a time.
  */
 final class FencedConnection {
-  private static final Set<String> WRITES_ROW = Set.of("insertRow", "updateRow", "deleteRow");
+  private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
+
+  static final Set<String> WRITES_ROW = Set.of("insertRow", "updateRow", "deleteRow");
   private static final Set<String> FETCHES = Set.of("next", "getMoreResults");
 
   private final WatchedConnection watched;
@@ -32,15 +43,20 @@ final class FencedConnection {
   private final ElectionRows rows;
   private final ConnectionTransaction transaction;
   private final Connection fenced;
+  private final KeptWarnings warnings = new KeptWarnings();
 
   /** The leadership under which the connection was borrowed. */
   private final @Nullable NestedWriters owner;
 
-  private FencedConnection(WatchedConnection watched, ElectionRows rows, AuditedStatements audit) {
+  private FencedConnection(
+      WatchedConnection watched,
+      ElectionRows rows,
+      AuditedStatements audit,
+      JtaEnlistment enlistment) {
     this.watched = watched;
     this.target = watched.connection();
     this.rows = rows;
-    this.transaction = new ConnectionTransaction(watched, rows, audit);
+    this.transaction = new ConnectionTransaction(watched, rows, audit, enlistment);
     rows.transactions().add(transaction);
     this.owner = threadsWriter(null);
     InvocationHandler calls = watching((proxy, method, args) -> callConnection(method, args));
@@ -55,8 +71,12 @@ final class FencedConnection {
                     calls);
   }
 
-  static Connection around(WatchedConnection target, ElectionRows rows, AuditedStatements audit) {
-    return new FencedConnection(target, rows, audit).fenced;
+  static Connection around(
+      WatchedConnection target,
+      ElectionRows rows,
+      AuditedStatements audit,
+      JtaEnlistment enlistment) {
+    return new FencedConnection(target, rows, audit, enlistment).fenced;
   }
 
   /** Whether the calling thread runs under a leadership, or has opted out of fencing. */
@@ -91,11 +111,16 @@ final class FencedConnection {
   }
 
   /** The leadership that a call belongs to; null if the call is not fenced. */
-  private @Nullable NestedWriters writer() {
+  private @Nullable NestedWriters writer() throws SQLException {
     return writer(owner);
   }
 
-  private @Nullable NestedWriters writer(@Nullable NestedWriters fallback) {
+  private @Nullable NestedWriters writer(@Nullable NestedWriters fallback) throws SQLException {
+    transaction.followManager();
+    return lastWriter(fallback);
+  }
+
+  private @Nullable NestedWriters lastWriter(@Nullable NestedWriters fallback) {
     NestedWriters open = transaction.writer();
     NestedWriters own = threadsWriter(open == null ? fallback : open);
     return own == null ? open : own;
@@ -104,17 +129,17 @@ final class FencedConnection {
   private @Nullable Object callConnection(Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
     Object first = args == null ? null : args[0];
-    if (!method.getDeclaringClass().getName().startsWith("java.")) {
+    if (DriverProxy.isBeyondJdbc(method)) {
       requireLockForDriver(method.getName() + "()");
       return pass(target, method, args);
     }
     return switch (method.getName()) {
       case "equals" -> first == fenced;
       case "hashCode" -> System.identityHashCode(fenced);
-      case "toString" -> (writer() == null ? "" : "fenced ") + target;
+      case "toString" -> (lastWriter(owner) == null ? "" : "fenced ") + target;
       case "unwrap" -> unwrap((Class<?>) Objects.requireNonNull(first));
       case "isWrapperFor" -> isWrapperFor((Class<?>) Objects.requireNonNull(first));
-      case "close", "abort" -> transaction.close() ? DriverProxy.pass(target, method, args) : null;
+      case "close", "abort" -> close(method, args);
       case "commit" -> {
         transaction.commit(writer());
         yield null;
@@ -139,8 +164,23 @@ final class FencedConnection {
       default ->
           Statement.class.isAssignableFrom(method.getReturnType())
               ? statement(first instanceof String sql ? sql : "", method, args)
-              : fence(method, pass(target, method, args));
+              : fence(pass(target, method, args));
     };
+  }
+
+  private @Nullable Object close(Method method, @Nullable Object @Nullable [] args)
+      throws Throwable {
+    try {
+      if (args == null && transaction.session().mayBeExposed() && !transaction.isClosed()) {
+        transaction.beforeClose(writer());
+      }
+    } catch (IncumbentException e) {
+      LOG.log(Level.WARNING, "Rolled back the open transaction of a closed connection", e);
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Rolling back a transaction that could not be checked", e);
+      boolean unused = transaction.session().rollBackUnseenWork();
+    }
+    return transaction.close() ? DriverProxy.pass(target, method, args) : null;
   }
 
   private Object setSavepoint(Method method, @Nullable Object @Nullable [] args) throws Throwable {
@@ -182,8 +222,11 @@ final class FencedConnection {
   }
 
   /** Wraps a result, so that every path back to the connection leads to the fenced one. */
-  private @Nullable Object fence(Method asked, @Nullable Object answer) {
-    if (asked.getName().equals("unwrap")) {
+  @Nullable Object fence(@Nullable Object answer) throws SQLException {
+    if (answer == null
+        || answer instanceof String
+        || answer instanceof Number
+        || answer instanceof Boolean) {
       return answer;
     }
     if (answer instanceof Connection) {
@@ -199,9 +242,36 @@ final class FencedConnection {
       return DriverProxy.before(
           DatabaseMetaData.class,
           database,
-          (proxy, method, args) -> fence(method, pass(database, method, args)));
+          (proxy, method, args) ->
+              method.getName().equals("unwrap")
+                  ? unwrap(database, (Class<?>) args[0], "", this::fence)
+                  : fence(pass(database, method, args)));
     }
-    return answer;
+    return answer instanceof Blob || answer instanceof Clob || answer instanceof Array
+        ? fenceValue(answer)
+        : answer;
+  }
+
+  /** Most values stay the driver's own: they are copies, or the commit checks their writes. */
+  private Object fenceValue(Object value) throws SQLException {
+    if (value.getClass().getName().equals("com.mysql.cj.jdbc.BlobFromLocator")) {
+      return DriverProxy.before(
+          Object.class,
+          value,
+          (proxy, method, args) -> {
+            if (method.getName().startsWith("set") || method.getName().equals("truncate")) {
+              requireLockForDriver("Blob." + method.getName() + "()");
+            }
+            return pass(value, method, args);
+          });
+    }
+    if (UnnamedStatements.IS_DRIVER_THERE
+        && value instanceof PgArray
+        && lastWriter(owner) != null) {
+      return PostgresObjects.array((Array) value, this);
+    }
+    transaction.session().exposeLargeObject();
+    return value;
   }
 
   /**
@@ -209,32 +279,38 @@ final class FencedConnection {
    *
    * @param source its statement, if the caller has one
    */
-  private ResultSet fence(ResultSet rows, @Nullable Statement source) {
+  ResultSet fence(ResultSet rows, @Nullable Statement source) {
     return DriverProxy.before(
-        ResultSet.class,
-        rows,
-        (proxy, method, args) -> {
-          if (WRITES_ROW.contains(method.getName())
-              && rows.getConcurrency() == ResultSet.CONCUR_UPDATABLE) {
-            NestedWriters writer = writer();
-            if (writer != null && target.getAutoCommit()) {
-              throw updatableInAutocommit();
-            }
-            transaction.enter(writer);
-            Object answer = pass(rows, method, args);
-            transaction.audit(List.of("ResultSet." + method.getName() + "()"));
-            return answer;
-          }
-          Object answer = pass(rows, method, args);
-          return answer instanceof Statement && source != null ? source : fence(method, answer);
-        });
+        ResultSet.class, rows, (proxy, method, args) -> callRows(rows, source, method, args));
+  }
+
+  private @Nullable Object callRows(
+      ResultSet rows, @Nullable Statement source, Method method, @Nullable Object @Nullable [] args)
+      throws Throwable {
+    String name = method.getName();
+    if (WRITES_ROW.contains(name) && rows.getConcurrency() == ResultSet.CONCUR_UPDATABLE) {
+      NestedWriters writer = writer();
+      if (writer != null && target.getAutoCommit()) {
+        throw updatableInAutocommit();
+      }
+      transaction.enter(writer);
+      Object answer = pass(rows, method, args);
+      transaction.audit(List.of("ResultSet." + name + "()"));
+      return answer;
+    }
+    if (name.equals("unwrap") && args != null && args[0] instanceof Class<?> type) {
+      return unwrap(
+          rows, type, "", it -> it instanceof ResultSet same ? fence(same, source) : null);
+    }
+    Object answer = pass(rows, method, args);
+    return answer instanceof Statement && source != null ? source : fence(answer);
   }
 
   /** Calls the driver. Any call can be the first to find that a claim has ended the session. */
-  private @Nullable Object pass(Object driver, Method method, @Nullable Object @Nullable [] args)
+  @Nullable Object pass(Object driver, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
     try {
-      return DriverProxy.pass(driver, method, args);
+      return warnings.answer(driver, method, DriverProxy.pass(driver, method, args));
     } catch (SQLException e) {
       String name = method.getName();
       throw transaction.afterError(
@@ -242,12 +318,38 @@ final class FencedConnection {
     }
   }
 
-  private Object unwrap(Class<?> type) throws Exception {
+  private Object unwrap(Class<?> type) throws SQLException {
     if (writer() != null && type.isAssignableFrom(Connection.class)) {
       return fenced;
     }
+    if (UnnamedStatements.IS_DRIVER_THERE
+        && type == PGConnection.class
+        && writer() != null
+        && target.getAutoCommit()) {
+      return PostgresObjects.connection(target, this);
+    }
     requireLockForDriver("unwrap(" + type.getSimpleName() + ".class)");
-    return target.unwrap(type);
+    return AuditedDriver.around(target.unwrap(type), type, "", transaction);
+  }
+
+  /** A proxy cannot extend a class, so only a transaction's lock can fence an object of one. */
+  private Object unwrap(Wrapper wrapper, Class<?> type, String prepared, Wrapping wrapping)
+      throws SQLException {
+    Object driver = wrapper.unwrap(type);
+    NestedWriters writer = writer();
+    Object wrapped = writer == null ? null : wrapping.wrap(driver);
+    if (wrapped != null && wrapped != driver && type.isInstance(wrapped)) {
+      return wrapped;
+    }
+    if (writer != null && !target.getAutoCommit()) {
+      transaction.enter(writer);
+    }
+    transaction.session().expose();
+    return AuditedDriver.around(driver, type, prepared, transaction);
+  }
+
+  private interface Wrapping {
+    @Nullable Object wrap(Object driver) throws SQLException;
   }
 
   private boolean isWrapperFor(Class<?> type) throws SQLException {
@@ -255,8 +357,9 @@ final class FencedConnection {
   }
 
   /** The driver's own API bypasses this proxy, so only a transaction's lock can cover it. */
-  private void requireLockForDriver(String call) throws Exception {
+  void requireLockForDriver(String call) throws SQLException {
     NestedWriters writer = writer();
+    transaction.session().expose();
     if (writer == null) {
       return;
     }
@@ -283,6 +386,9 @@ final class FencedConnection {
   /** Rejects a leader's statement or batch entry that would end the transaction. */
   private void requireFenceable(String sql) throws SQLException {
     requireNoBoundary(sql);
+    if (SqlCommands.setsAutocommit(sql) && target.getAutoCommit()) {
+      throw refused("SQL command from a leader", sql.strip(), "Connection.setAutoCommit(false)");
+    }
     if (rows.dialect(target).commitsImplicitly(sql)) {
       throw refused(
           "SQL command from a leader",
@@ -302,7 +408,7 @@ final class FencedConnection {
     return new RejectedException(Failure.rejected(what, value, allowed));
   }
 
-  /** What has been added to a statement's batch. */
+  /** What a statement has been given for its next execution. */
   private static final class PendingBatch {
     /** The entries that have their own SQL text. */
     final List<String> commands = new ArrayList<>();
@@ -310,7 +416,13 @@ final class FencedConnection {
     /** The leadership under which the batch was filled; it may be executed later. */
     @Nullable NestedWriters writer;
 
+    int size;
+
+    /** Whether a parameter was a stream, which cannot be sent twice. */
+    boolean hasStream;
+
     void clear() {
+      size = 0;
       commands.clear();
       writer = null;
     }
@@ -334,10 +446,18 @@ final class FencedConnection {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] args)
         throws Throwable {
+      if (method.getName().equals("unwrap") && args != null && args[0] instanceof Class<?> type) {
+        return unwrap(
+            statement,
+            type,
+            prepared,
+            it -> it instanceof Statement same ? fence(same, prepared, batch) : null);
+      }
       Object answer = call(method, args);
-      return answer instanceof ResultSet rows
-          ? fence(rows, (Statement) proxy)
-          : fence(method, answer);
+      if (answer != null && DriverProxy.isBeyondJdbc(method)) {
+        transaction.session().expose();
+      }
+      return answer instanceof ResultSet rows ? fence(rows, (Statement) proxy) : fence(answer);
     }
 
     private @Nullable Object call(Method method, @Nullable Object @Nullable [] args)
@@ -356,8 +476,10 @@ final class FencedConnection {
       }
       if (name.equals("clearBatch")) {
         batch.clear();
-      } else if (name.equals("unwrap") && args != null && args[0] instanceof Class<?> type) {
-        return unwrapStatement(type);
+      } else if (name.equals("clearParameters")) {
+        batch.hasStream = false;
+      } else if (args != null && args.length > 1 && PostgresDriver.isStream(args[1])) {
+        batch.hasStream = true;
       }
       return pass(statement, method, args);
     }
@@ -371,6 +493,7 @@ final class FencedConnection {
         batch.writer = writer;
       }
       Object unused = pass(statement, method, args);
+      batch.size++;
       if (args != null) {
         batch.commands.add(sql);
       }
@@ -383,34 +506,21 @@ final class FencedConnection {
       if (!prepared.isEmpty() || commands.isEmpty()) {
         commands.add(prepared);
       }
+      int size = batch.size;
       batch.clear();
+      boolean isAtomic = false;
       try {
+        isAtomic = writer != null && target.getAutoCommit();
         return execute(writer, commands, method, null);
       } catch (SQLException | RuntimeException e) {
         // The driver still has the entries of a rejected batch, and the next call would run them.
         try {
           statement.clearBatch();
-        } catch (SQLException closed) {
+        } catch (SQLException | RuntimeException closed) {
           e.addSuppressed(closed);
         }
-        throw e;
+        throw isAtomic && e instanceof SQLException error ? AutocommitCall.undone(error, size) : e;
       }
-    }
-
-    /** A proxy cannot extend a class, so only the transaction's lock can fence such a statement. */
-    private Object unwrapStatement(Class<?> type) throws Exception {
-      Object driver = statement.unwrap(type);
-      NestedWriters writer = writer();
-      if (writer == null) {
-        return driver;
-      }
-      if (type.isInterface() && driver instanceof Statement unwrapped) {
-        return fence(unwrapped, prepared, batch);
-      }
-      if (!target.getAutoCommit()) {
-        transaction.enter(writer);
-      }
-      return driver;
     }
 
     private @Nullable Object execute(
@@ -422,6 +532,7 @@ final class FencedConnection {
       if (writer != null) {
         transaction.requireWhole();
       }
+      warnings.clear();
       int settings = 0;
       for (String sql : commands) {
         if (SqlCommands.isTransactionSetting(sql)) {
@@ -443,7 +554,11 @@ final class FencedConnection {
         return executeFenced(writer, commands, method, args);
       }
       try {
-        return DriverProxy.pass(statement, method, args);
+        Object result = DriverProxy.pass(statement, method, args);
+        for (String sql : commands) {
+          transaction.noteExecutedUnfenced(sql);
+        }
+        return result;
       } finally {
         // A batch or a script that fails may have written.
         transaction.audit(commands);
@@ -457,7 +572,7 @@ final class FencedConnection {
         @Nullable Object @Nullable [] args)
         throws Throwable {
       if (!target.getAutoCommit()) {
-        transaction.enter(writer);
+        transaction.enter(writer, commands, !method.getName().endsWith("Batch"));
         Object result = pass(statement, method, args);
         commands.forEach(transaction::noteExecuted);
         return result;
@@ -465,10 +580,9 @@ final class FencedConnection {
       if (statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE) {
         throw updatableInAutocommit();
       }
-      // A batch can continue after a deadlock, in a new transaction.
-      boolean isDataStatement =
-          !method.getName().endsWith("Batch") && SqlCommands.isDataStatement(commands.get(0));
-      return transaction.executeAlone(writer, commands, statement, method, args, isDataStatement);
+      KeptWarnings kept = rows.dialect(target) instanceof MysqlFenceDialect ? warnings : null;
+      return new AutocommitCall(target, statement, method, args, kept)
+          .execute(transaction, writer, commands, batch.hasStream);
     }
   }
 }

@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * have claimed this object's {@link #fence} are checked too, outermost first.
  *
  * <p>Not guaranteed: fencing of connections that another thread obtains, unless the leadership was
- * propagated to that thread; of {@link #unfenced} and {@link #withoutFence}; of a driver object
- * that was unwrapped outside the leadership; or of a statement that was unwrapped to its driver
- * class in autocommit mode. The limits of {@link JdbcFence} also apply.
+ * propagated to that thread; of {@link #unfenced} and {@link #withoutFence}; or of what an
+ * unwrapped driver object commits by itself or in autocommit mode. The limits of {@link JdbcFence}
+ * also apply.
  *
  * <p>Errors: a stale leader gets a {@link dev.incumbent.error.StaleTokenException} from the
  * statement or the commit. A leader whose candidate did not register this {@link #fence} gets a
@@ -187,7 +187,8 @@ public final class FencedDataSource implements DataSource {
     FailoverWatch failover = table.failover();
     Connection tracked =
         LeaderConnections.register(taken, it -> failover.cancel(taken, application, it));
-    return FencedConnection.around(failover.watch(tracked), rows, new AuditedStatements(audits));
+    return FencedConnection.around(
+        failover.watch(tracked), rows, new AuditedStatements(audits), new JtaEnlistment(taken));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Wrapper;
 import java.util.Optional;
 
 /** The transactions of one writer under one row of the fence, from the check to the commit. */
@@ -48,7 +49,7 @@ final class FencedTransaction {
       try {
         LockedFence held = check.hold(watched, writer, FenceDialect::hold, false);
         T result = work.run(GuardedConnection.around(watched.connection()));
-        commit(watched, held);
+        commit(watched, held, watched.connection());
         borrowed.hasCommitted();
         return result;
       } catch (SQLException | RuntimeException e) {
@@ -96,11 +97,11 @@ final class FencedTransaction {
   }
 
   /** Commits, if the transaction that locked the row is still open and the lease has time left. */
-  void commit(WatchedConnection watched, LockedFence held) throws SQLException {
+  void commit(WatchedConnection watched, LockedFence held, Wrapper caller) throws SQLException {
     Connection connection = watched.connection();
     requireTimeLeft("the transaction was rolled back");
     requireStillHeld(connection, held);
-    if (!commit(dialects.of(connection), watched, held)) {
+    if (!commit(dialects.of(connection), watched, held, caller)) {
       throw endedEarly();
     }
   }
@@ -117,10 +118,11 @@ final class FencedTransaction {
     check.requireOwn(read(connection), writer, Optional.of(cause));
   }
 
-  private boolean commit(FenceDialect dialect, WatchedConnection watched, LockedFence held)
+  private boolean commit(
+      FenceDialect dialect, WatchedConnection watched, LockedFence held, Wrapper caller)
       throws SQLException {
     try {
-      return dialect.commit(watched.connection(), held);
+      return dialect.commit(watched.connection(), held, caller);
     } catch (CommitInDoubt e) {
       // A new primary does not know the outcome of a commit on the old one.
       if (watched.wasAborted()) {
@@ -128,11 +130,30 @@ final class FencedTransaction {
       }
       throw e;
     } catch (SQLException e) {
-      if (SqlStates.surelyRolledBack(e)) {
+      if (SqlStates.surelyRolledBack(e) || wasRolledBack(watched.connection(), held, e)) {
         throw e;
       }
       throw unknown(e);
     }
+  }
+
+  /** A deferred trigger can fail a commit with any SQL state. */
+  private boolean wasRolledBack(Connection connection, LockedFence held, SQLException error) {
+    if (SqlStates.isConnectionLost(error)
+        || SqlStates.COMPLETION_UNKNOWN.equals(error.getSQLState())) {
+      return false;
+    }
+    try {
+      UnnamedStatements.rollback(connection);
+      return dialects.of(connection).wasRolledBack(connection, held.transaction());
+    } catch (SQLException | RuntimeException e) {
+      error.addSuppressed(e);
+      return false;
+    }
+  }
+
+  String noIdleLimitCondition(Connection connection) throws SQLException {
+    return database.survey().noIdleLimitCondition(connection);
   }
 
   private OutcomeUnknownException unknown(SQLException e) {

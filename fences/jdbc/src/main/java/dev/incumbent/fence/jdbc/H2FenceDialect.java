@@ -12,6 +12,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -154,7 +155,8 @@ final class H2FenceDialect implements FenceDialect {
    * this checks afterwards that the session is still alive.
    */
   @Override
-  public boolean commit(Connection connection, LockedFence held) throws SQLException {
+  public boolean commit(Connection connection, LockedFence held, Wrapper caller)
+      throws SQLException {
     connection.commit();
     try {
       int unused = sessionId(connection);

@@ -19,6 +19,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -397,7 +398,8 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
-  public boolean commit(Connection connection, LockedFence held) throws SQLException {
+  public boolean commit(Connection connection, LockedFence held, Wrapper caller)
+      throws SQLException {
     connection.commit();
     return true;
   }

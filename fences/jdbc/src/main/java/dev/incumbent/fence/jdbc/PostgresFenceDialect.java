@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -108,8 +109,9 @@ final class PostgresFenceDialect implements FenceDialect {
   private static final String COMMIT_IF_SAME =
       "SELECT /* fails if the fenced transaction has ended early */ width_bucket(0::float8, 0, 1,"
           + " (COALESCE(pg_current_xact_id_if_assigned()::text, '') = ?)::integer), "
+          + "CASE current_setting('client_min_messages') WHEN 'error' THEN "
           + HEAR_WARNINGS
-          + "; COMMIT";
+          + " END; COMMIT";
 
   /** {@code invalid_argument_for_width_bucket_function}. */
   private static final String ANOTHER_TRANSACTION = "2201G";
@@ -355,12 +357,14 @@ final class PostgresFenceDialect implements FenceDialect {
    * does a commit whose triggers raise a warning. A second commit distinguishes the two cases.
    */
   @Override
-  public boolean commit(Connection connection, LockedFence held) throws SQLException {
+  public boolean commit(Connection connection, LockedFence held, Wrapper caller)
+      throws SQLException {
     boolean warned;
     try (PreparedStatement statement = prepareFrequent(connection, COMMIT_IF_SAME)) {
       statement.setString(1, held.transaction());
       statement.execute();
       warned = warning(statement).isPresent();
+      PostgresDriver.addWarnings(caller, statement.getWarnings());
     } catch (SQLException e) {
       if (ANOTHER_TRANSACTION.equals(e.getSQLState())) {
         return false;

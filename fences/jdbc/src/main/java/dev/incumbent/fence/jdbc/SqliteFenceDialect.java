@@ -11,6 +11,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -152,7 +153,8 @@ final class SqliteFenceDialect implements FenceDialect {
   }
 
   @Override
-  public boolean commit(Connection connection, LockedFence held) throws SQLException {
+  public boolean commit(Connection connection, LockedFence held, Wrapper caller)
+      throws SQLException {
     connection.commit();
     return true;
   }

@@ -16,7 +16,7 @@ import org.postgresql.PGStatement;
  * resolved on an arbitrary server connection, where it may belong to another program.
  */
 final class UnnamedStatements {
-  private static final boolean IS_DRIVER_THERE = isDriverThere();
+  static final boolean IS_DRIVER_THERE = isDriverThere();
 
   private UnnamedStatements() {}
 

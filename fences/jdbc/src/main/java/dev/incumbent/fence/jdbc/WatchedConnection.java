@@ -160,13 +160,26 @@ final class WatchedConnection extends FailoverWatch.Waiter {
 
   /** Handles an error that shows that the connection is dead, or that its server is read-only. */
   void noteFailure(Throwable failure) {
+    try {
+      evictAfter(failure);
+    } catch (RuntimeException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  /** A JTA pool can put another driver connection behind this one. */
+  void forgetDriver() {
+    physical = null;
+    server = null;
+  }
+
+  private void evictAfter(Throwable failure) {
     Throwable cause = failure;
     for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
       if (cause instanceof SQLException e && servers.canFailOver()) {
         if (SqlStates.isConnectionLost(e)) {
           servers.forget(driver());
-          physical = null;
-          server = null;
+          forgetDriver();
           // Some pools ignore errors, and would hand the connection out again.
           boolean unused = ApplicationPool.evict(connection);
         } else if (SqlStates.isReadOnly(e)
@@ -240,7 +253,9 @@ final class WatchedConnection extends FailoverWatch.Waiter {
 
   private Connection driver() {
     Connection known = physical;
-    return known == null ? DriverConnections.physical(connection) : known;
+    Connection found = known == null ? DriverConnections.physical(connection) : known;
+    // HikariCP replaces a broken connection with a proxy on which even hashCode() fails.
+    return DriverProxy.isOf(DriverProxy.HIKARI, found) ? connection : found;
   }
 
   private void abort(String reason) {

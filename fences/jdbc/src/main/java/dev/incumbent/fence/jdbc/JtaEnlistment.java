@@ -1,0 +1,70 @@
+package dev.incumbent.fence.jdbc;
+
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells one JTA transaction of a connection from the next, without a round trip. A transaction
+ * manager ends them unseen by the fence. Agroal needs nothing here: it closes its connections then.
+ *
+ * <p>Threads: not thread-safe.
+ */
+final class JtaEnlistment {
+  private static final @Nullable Method DBCP_CONTEXT =
+      find("org.apache.commons.dbcp2.managed.ManagedConnection", "getTransactionContext");
+
+  private static final @Nullable Method ATOMIKOS_MANAGER =
+      find("com.atomikos.icatch.config.Configuration", "getCompositeTransactionManager");
+  private static final @Nullable Method ATOMIKOS_TRANSACTION =
+      find("com.atomikos.icatch.CompositeTransactionManager", "getCompositeTransaction");
+
+  private final Connection pooled;
+  private @Nullable Object transaction;
+
+  JtaEnlistment(Connection pooled) {
+    this.pooled = pooled;
+  }
+
+  /** Remembers the connection's current JTA transaction, or that it has none. */
+  void remember() throws SQLException {
+    transaction = current();
+  }
+
+  boolean hasChanged() throws SQLException {
+    return !Objects.equals(current(), transaction);
+  }
+
+  private @Nullable Object current() throws SQLException {
+    try {
+      if (ATOMIKOS_MANAGER != null
+          && ATOMIKOS_TRANSACTION != null
+          && DriverProxy.isOf("com.atomikos.", pooled)) {
+        Object manager = ATOMIKOS_MANAGER.invoke(null);
+        return manager == null ? null : ATOMIKOS_TRANSACTION.invoke(manager);
+      }
+      Object managed =
+          DBCP_CONTEXT == null
+              ? null
+              : DriverProxy.unwrap(pooled, DBCP_CONTEXT.getDeclaringClass());
+      if (DBCP_CONTEXT == null || managed == null) {
+        return null;
+      }
+      // The pool enlists a connection when it is used.
+      boolean unused = pooled.getAutoCommit();
+      return DBCP_CONTEXT.invoke(managed);
+    } catch (ReflectiveOperationException e) {
+      throw new SQLException("The fence cannot identify the connection's JTA transaction.", e);
+    }
+  }
+
+  private static @Nullable Method find(String type, String method) {
+    try {
+      return Class.forName(type, false, JtaEnlistment.class.getClassLoader()).getMethod(method);
+    } catch (ReflectiveOperationException | LinkageError e) {
+      return null;
+    }
+  }
+}

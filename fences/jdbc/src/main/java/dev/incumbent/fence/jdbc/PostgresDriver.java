@@ -1,0 +1,61 @@
+package dev.incumbent.fence.jdbc;
+
+import java.io.InputStream;
+import java.io.Reader;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Wrapper;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
+import org.postgresql.jdbc.PgConnection;
+import org.postgresql.jdbc.PgStatement;
+import org.postgresql.util.ByteStreamWriter;
+
+/** What PostgreSQL's driver knows without a round trip. Every method also works without it. */
+final class PostgresDriver {
+  private PostgresDriver() {}
+
+  /** Empty for another driver, for a wrapper that hides it, and once it is closed. */
+  static Optional<Boolean> findIsInTransaction(Connection connection) {
+    BaseConnection driver = find(connection);
+    return driver == null
+        ? Optional.empty()
+        : Optional.of(driver.getTransactionState() != TransactionState.IDLE);
+  }
+
+  static boolean isBehind(Connection connection) {
+    return find(connection) != null;
+  }
+
+  /** Whether the driver would prepare the statement again. Roll back before this call. */
+  static boolean wouldRetry(Connection connection, SQLException error) {
+    BaseConnection driver = find(connection);
+    return driver != null && driver.getQueryExecutor().willHealOnRetry(error);
+  }
+
+  /** Whether an execution uses up the parameter. */
+  static boolean isStream(@Nullable Object value) {
+    return value instanceof InputStream
+        || value instanceof Reader
+        || (UnnamedStatements.IS_DRIVER_THERE && value instanceof ByteStreamWriter);
+  }
+
+  /** Appends to the warnings of a statement or a connection. */
+  static void addWarnings(Wrapper owner, @Nullable SQLWarning warnings) {
+    if (warnings != null && UnnamedStatements.IS_DRIVER_THERE) {
+      Optional.ofNullable(DriverProxy.unwrap(owner, PgStatement.class))
+          .ifPresent(it -> it.addWarning(warnings));
+      Optional.ofNullable(DriverProxy.unwrap(owner, PgConnection.class))
+          .ifPresent(it -> it.addWarning(warnings));
+    }
+  }
+
+  private static @Nullable BaseConnection find(Connection connection) {
+    return UnnamedStatements.IS_DRIVER_THERE
+        ? DriverProxy.unwrap(connection, BaseConnection.class)
+        : null;
+  }
+}
