@@ -24,6 +24,9 @@
     <flyway.version>11.7.2</flyway.version>
     <!-- Liquibase 4 has the Apache license; version 5 does not. -->
     <liquibase.version>4.31.1</liquibase.version>
+    <atomikos.version>6.0.0</atomikos.version>
+    <dbcp.version>2.13.0</dbcp.version>
+    <geronimo.version>3.1.5</geronimo.version>
   </properties>
 
   <dependencies>
@@ -127,6 +130,38 @@
       <groupId>org.jboss.logging</groupId>
       <artifactId>jboss-logging</artifactId>
       <version>${jboss-logging.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- JTA pools whose connections outlast a transaction. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-dbcp2</artifactId>
+      <version>${dbcp.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Narayana needs a newer one. Geronimo brings the javax interfaces. -->
+        <exclusion>
+          <groupId>jakarta.transaction</groupId>
+          <artifactId>jakarta.transaction-api</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.geronimo.components</groupId>
+      <artifactId>geronimo-transaction</artifactId>
+      <version>${geronimo.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.atomikos</groupId>
+      <artifactId>transactions-jdbc</artifactId>
+      <version>${atomikos.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.atomikos</groupId>
+      <artifactId>transactions-jta</artifactId>
+      <version>${atomikos.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- What applications write with, as they configure it. -->

@@ -26,8 +26,9 @@ import javax.sql.DataSource;
  * write. A write counts when its transaction commits, because that can become fenced later. If its
  * connection is closed first, as in a JTA transaction, it counts then.
  *
- * <p>Not seen: a second pool, {@code unfenced()}, a driver's own API such as {@code COPY}, and a
- * function that writes inside a {@code SELECT}.
+ * <p>Not seen: a second pool, {@code unfenced()}, a driver's own API such as {@code COPY}, an
+ * object that was unwrapped to a class or before the audit, and a function that writes inside a
+ * {@code SELECT}.
  *
  * <p>Threads: thread-safe. It also sees the writes of other tests that use the data source at the
  * same time.

@@ -241,6 +241,49 @@ class FenceAuditTest {
         .satisfies(failure -> assertThat(failure.getSuppressed()).hasSize(19));
   }
 
+  @Test
+  void findsWritesThroughUnwrappedObjects() throws Exception {
+    try (Connection connection = database.getConnection()) {
+      Connection driver = connection.unwrap(Connection.class);
+      run(driver, INSERT);
+      // It is not fenced in production, so the audit must not fence it.
+      leadership.call(() -> run(driver, INSERT));
+      connection.prepareStatement(INSERT).unwrap(PreparedStatement.class).execute();
+      Statement batch = connection.createStatement().unwrap(Statement.class);
+      batch.addBatch(INSERT);
+      batch.executeBatch();
+      connection.setAutoCommit(false);
+      run(driver, INSERT);
+      driver.rollback();
+      run(connection, INSERT);
+      driver.commit();
+      connection.rollback();
+    }
+
+    assertUnfenced("5 of 5");
+  }
+
+  @Test
+  void wrapsUnwrappedObjectsOnlyWhileItIsOpen() throws Exception {
+    audit.close();
+    try (Connection connection = database.getConnection()) {
+      assertThat(Proxy.isProxyClass(connection.unwrap(Connection.class).getClass())).isFalse();
+    }
+  }
+
+  @Test
+  void findsWhatAScriptCommitsBeforeARollback() throws Exception {
+    try (Connection connection = begin()) {
+      run(connection, INSERT + "; COMMIT; " + INSERT + "; SELECT '; COMMIT'");
+      connection.rollback();
+      assertUnfenced("1 of 1");
+      leadership.call(() -> run(connection, (INSERT + "; COMMIT;").repeat(2)));
+      connection.rollback();
+    }
+
+    assertUnfenced("2 of 3");
+  }
+
   private void assertUnfenced(String count) {
     assertThatThrownBy(audit::assertAllWritesFenced)
         .hasMessageContaining("Unfenced writes: " + count);

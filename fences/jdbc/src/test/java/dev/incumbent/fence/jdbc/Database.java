@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
+import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -26,6 +27,15 @@ interface Database {
 
   default DataSource dataSource(String user, String password) {
     return new Address(address().url(), user, password).dataSource();
+  }
+
+  /** A new pool, which opens connections on demand. */
+  default HikariDataSource pool() {
+    HikariDataSource pool = new HikariDataSource();
+    pool.setDataSource(dataSource());
+    pool.setMinimumIdle(0);
+    pool.setInitializationFailTimeout(-1);
+    return pool;
   }
 
   /** A place without any table. */

@@ -2,12 +2,14 @@ package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.JdbcScript.Call;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -21,55 +23,75 @@ abstract class DifferentialContract {
   @Test
   @ResourceLock(DeadlockRival.TABLE)
   final void givesACurrentLeaderThePlainResultsOrADocumentedRejection() throws Exception {
-    FencedScene scene = scene();
-    scene.claim(1);
     for (JdbcScript script : scripts()) {
-      List<String> expected = new ArrayList<>();
-      try (ScriptSession plain = new ScriptSession(database(), database().dataSource(), script)) {
-        DocumentedFence model = new DocumentedFence(database().dialect(), plain);
-        for (Call call : script.calls()) {
-          boolean leads = call.id() >= script.leadsFrom();
-          expected.add(call + " " + (leads ? model.expect(call) : plain.run(call)));
-        }
-      }
-      expected.add("committed " + committed());
-      List<String> actual = new ArrayList<>();
-      try (ScriptSession fenced = new ScriptSession(database(), scene.dataSource(), script)) {
-        for (Call call : script.calls()) {
-          actual.add(run(scene, 1, script, fenced, call));
-          assertThat(actual).as("%s", script).isEqualTo(expected.subList(0, actual.size()));
-        }
-      }
-      actual.add("committed " + committed());
-      assertThat(actual).as("%s", script).isEqualTo(expected);
+      compare(script);
     }
   }
 
   @Test
   @ResourceLock(DeadlockRival.TABLE)
+  final void behavesLikeTheDriverWithoutALeadership() throws Exception {
+    for (JdbcScript script : scripts()) {
+      int never = script.calls().size();
+      compare(new JdbcScript(script.seed(), script.isolation(), script.calls(), never, never));
+    }
+  }
+
+  private void compare(JdbcScript script) throws Exception {
+    List<String> expected = new ArrayList<>();
+    try (HikariDataSource pool = database().pool();
+        ScriptSession plain = new ScriptSession(database(), source(script, pool), script)) {
+      DocumentedFence model = new DocumentedFence(database().dialect(), plain);
+      for (Call call : script.calls()) {
+        boolean leads = call.id() >= script.leadsFrom();
+        expected.add(
+            call + " " + (leads ? model.expect(call) : plain.run(call)) + plain.state(call));
+      }
+    }
+    String committed = committed();
+    try (HikariDataSource pool = database().pool()) {
+      FencedScene scene = scene(source(script, pool));
+      try (ScriptSession fenced = new ScriptSession(database(), scene.dataSource(), script)) {
+        for (Call call : script.calls()) {
+          assertThat(run(scene, 1, script, fenced, call) + fenced.state(call))
+              .as("%s after %s", script, script.calls().subList(0, call.id()))
+              .isEqualTo(expected.get(call.id()));
+        }
+      }
+    }
+    assertThat(committed()).as("%s", script).isEqualTo(committed);
+  }
+
+  @Test
+  @ResourceLock(DeadlockRival.TABLE)
   final void s3_commitsNothingOfTheOldLeaderAfterAClaim() throws Exception {
-    FencedScene scene = scene();
-    long token = 1;
-    scene.claim(token);
+    int claims = 0;
     for (JdbcScript script : scripts()) {
       List<String> trace = new ArrayList<>();
       String atClaim = null;
-      try (ScriptSession old = new ScriptSession(database(), scene.dataSource(), script)) {
-        for (Call call : script.calls()) {
-          if (atClaim == null && call.id() >= script.claimAt() && canClaim()) {
-            scene.claim(token + 1);
-            atClaim = committed();
-            trace.add("CLAIM");
+      try (HikariDataSource pool = database().pool()) {
+        FencedScene scene = scene(source(script, pool));
+        try (ScriptSession old = new ScriptSession(database(), scene.dataSource(), script)) {
+          for (Call call : script.calls()) {
+            if (atClaim == null && call.id() >= script.claimAt() && canClaim()) {
+              scene.claim(2);
+              atClaim = committed();
+              trace.add("CLAIM");
+            }
+            trace.add(run(scene, 1, script, old, call));
           }
-          trace.add(run(scene, token, script, old, call));
         }
       }
       if (atClaim != null) {
         assertThat(committed()).as("%s: %s", script, trace).isEqualTo(atClaim);
-        token++;
+        claims++;
       }
     }
-    assertThat(token).as("claims").isGreaterThan(scripts().size() / 2);
+    assertThat(claims).isGreaterThanOrEqualTo(scripts().size() / 2);
+  }
+
+  private DataSource source(JdbcScript script, DataSource pool) {
+    return script.isPooled() ? pool : database().dataSource();
   }
 
   private static String run(
@@ -96,17 +118,25 @@ abstract class DifferentialContract {
     }
   }
 
-  private FencedScene scene() throws SQLException {
-    FencedScene scene = FencedScene.created(database());
-    database().run("CREATE TABLE IF NOT EXISTS scripted (id INT PRIMARY KEY, n INT)");
-    DeadlockRival.createTable(database());
+  private FencedScene scene(DataSource source) throws SQLException {
+    FencedScene scene = FencedScene.created(database(), source);
+    scene.claim(1);
     return scene;
   }
 
-  private List<JdbcScript> scripts() {
+  /** Twelve seeds pair each ending of a script with each isolation level. */
+  int seeds() {
+    return 12;
+  }
+
+  private List<JdbcScript> scripts() throws SQLException {
+    database().run("CREATE TABLE IF NOT EXISTS scripted (id INT PRIMARY KEY, n INT)");
+    DeadlockRival.createTable(database());
     Long only = Long.getLong("fence.seed");
     LongStream seeds =
-        only == null ? LongStream.range(0, Long.getLong("fence.seeds", 60)) : LongStream.of(only);
+        only == null
+            ? LongStream.range(0, Long.getLong("fence.seeds", seeds()))
+            : LongStream.of(only);
     return seeds.mapToObj(seed -> JdbcScript.generate(seed, database())).toList();
   }
 

@@ -3,6 +3,8 @@ package dev.incumbent.fence.jdbc;
 import dev.incumbent.fence.jdbc.JdbcScript.Call;
 import dev.incumbent.fence.jdbc.JdbcScript.Kind;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +50,9 @@ final class DocumentedFence {
       return reject(kind, REJECTED);
     }
     if (plain.isAutocommit()) {
-      return kind == Kind.EXECUTE_BATCH ? runAtomically(call) : plain.run(call);
+      return kind == Kind.EXECUTE_BATCH || kind == Kind.FAILING_BATCH
+          ? runAtomically(call)
+          : plain.run(call);
     }
     isLocked |= kind == Kind.SAVEPOINT || plain.executesStatement(call);
     String outcome = plain.run(call);
@@ -69,7 +73,7 @@ final class DocumentedFence {
   private boolean isRejected(Kind kind) {
     boolean ddlCommits = dialect != SqlDialect.POSTGRESQL && dialect != SqlDialect.SQLITE;
     return switch (kind) {
-      case SQL_BOUNDARY, ADD_COMMIT -> true;
+      case SQL_BOUNDARY, SQL_AUTOCOMMIT_OFF, ADD_COMMIT -> true;
       case DDL, ADD_DDL -> ddlCommits;
       case EXECUTE_BATCH -> plain.batched().stream().anyMatch(this::isRejected);
       case TEMPORARY_TABLE -> dialect == SqlDialect.H2;
@@ -87,13 +91,16 @@ final class DocumentedFence {
   }
 
   private String runAtomically(Call call) throws Exception {
+    int size = call.kind() == Kind.FAILING_BATCH ? 3 : plain.batched().size();
     plain.connection().setAutoCommit(false);
     String outcome = plain.run(call);
     if (outcome.startsWith(ScriptSession.ERROR)) {
       plain.connection().rollback();
     }
     plain.connection().setAutoCommit(true);
-    return outcome;
+    return outcome.replaceFirst(
+        ScriptSession.COUNTS + ".*",
+        ScriptSession.COUNTS + Collections.nCopies(size, Statement.EXECUTE_FAILED));
   }
 
   /** PostgreSQL's driver reports success for the commit of such a transaction, and rolls back. */

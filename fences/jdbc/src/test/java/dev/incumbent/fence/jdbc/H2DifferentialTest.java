@@ -9,4 +9,9 @@ final class H2DifferentialTest extends DifferentialContract {
   Database database() {
     return H2Database.INSTANCE;
   }
+
+  @Override
+  int seeds() {
+    return 36;
+  }
 }

@@ -40,7 +40,16 @@ record JdbcScript(long seed, int isolation, List<Call> calls, int leadsFrom, int
     TEMPORARY_TABLE(1),
     SQL_BOUNDARY(1),
     /** On SQLite, which has no deadlocks, {@code INSERT OR ROLLBACK}. */
-    DEADLOCK(2);
+    DEADLOCK(2),
+    FAILING_BATCH(2),
+    GENERATED_KEYS(2),
+    WARNING(2),
+    DEALLOCATE_ALL(1),
+    CONCURRENT_WRITE(0),
+    ADDED_COLUMN(0),
+    DEFERRED_TRIGGER(0),
+    SQL_AUTOCOMMIT_OFF(0),
+    KILLED_SESSION(0);
 
     private final int weight;
 
@@ -79,6 +88,22 @@ record JdbcScript(long seed, int isolation, List<Call> calls, int leadsFrom, int
           Kind.ADD_DDL,
           Kind.ADD_COMMIT);
 
+  /** Calls that need a certain state. Each script ends with one list, so few seeds cover all. */
+  private static final List<List<Kind>> ENDINGS =
+      List.of(
+          List.of(Kind.AUTOCOMMIT_OFF, Kind.CONCURRENT_WRITE, Kind.COMMIT, Kind.KILLED_SESSION),
+          List.of(
+              Kind.AUTOCOMMIT_ON,
+              Kind.ADDED_COLUMN,
+              Kind.DEALLOCATE_ALL,
+              Kind.GENERATED_KEYS,
+              Kind.FAILING_BATCH,
+              Kind.WARNING,
+              Kind.DEFERRED_TRIGGER,
+              Kind.SQL_AUTOCOMMIT_OFF,
+              Kind.KILLED_SESSION),
+          List.of(Kind.AUTOCOMMIT_OFF, Kind.DEFERRED_TRIGGER, Kind.INSERT, Kind.KILLED_SESSION));
+
   static JdbcScript generate(long seed, Database database) {
     Random random = new Random(new Random(seed).nextLong());
     int leadsFrom = random.nextBoolean() ? 0 : 2 + random.nextInt(5);
@@ -94,7 +119,8 @@ record JdbcScript(long seed, int isolation, List<Call> calls, int leadsFrom, int
         kinds.add(kind);
       }
     }
-    kinds.add(Kind.COMMIT);
+    kinds.addAll(List.of(Kind.COMMIT, Kind.ROLLBACK));
+    kinds.addAll(ENDINGS.get(Math.floorMod(seed, ENDINGS.size())));
     List<Call> calls = new ArrayList<>();
     kinds.forEach(kind -> calls.add(new Call(kind, calls.size(), random.nextInt(1_000))));
     List<Integer> levels = isolationLevels(database);
@@ -106,6 +132,10 @@ record JdbcScript(long seed, int isolation, List<Call> calls, int leadsFrom, int
     TreeSet<Integer> levels = new TreeSet<>(database.isolationLevels());
     levels.add(Connection.TRANSACTION_READ_UNCOMMITTED);
     return List.copyOf(levels);
+  }
+
+  boolean isPooled() {
+    return seed % 5 < 3;
   }
 
   boolean hasDeadlock() {

@@ -131,6 +131,18 @@ abstract class JtaContract {
     assertThat(scene.entries()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void s3_aConnectionServesOnlyOneTransaction(boolean isXa) throws Exception {
+    start(isXa);
+    MANAGER.begin();
+    try (Connection connection = scene.lead(5, scene.dataSource()::getConnection)) {
+      scene.ledger().write(connection, "first", 5);
+      MANAGER.commit();
+      assertThat(connection.isClosed()).isTrue();
+    }
+  }
+
   /** For a database whose server allows prepared transactions. */
   final void rejectWithASecondResource() throws Exception {
     start(true);

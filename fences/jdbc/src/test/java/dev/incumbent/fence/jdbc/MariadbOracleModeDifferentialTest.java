@@ -9,4 +9,9 @@ final class MariadbOracleModeDifferentialTest extends DifferentialContract {
   Database database() {
     return MysqlDatabase.mariadb().with("sessionVariables=sql_mode=ORACLE");
   }
+
+  @Override
+  int seeds() {
+    return 60;
+  }
 }

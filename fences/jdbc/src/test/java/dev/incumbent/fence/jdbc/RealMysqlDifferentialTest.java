@@ -8,4 +8,9 @@ final class RealMysqlDifferentialTest extends DifferentialContract {
   Database database() {
     return MysqlDatabase.realMysql();
   }
+
+  @Override
+  int seeds() {
+    return 60;
+  }
 }

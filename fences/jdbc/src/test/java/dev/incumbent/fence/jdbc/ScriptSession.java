@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.JdbcScript.Call;
 import dev.incumbent.fence.jdbc.JdbcScript.Kind;
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -20,11 +21,13 @@ final class ScriptSession implements AutoCloseable {
   static final String OK = "ok";
   static final String SKIPPED = "skipped";
   static final String ERROR = "SQL state ";
+  static final String COUNTS = ", counts ";
 
   private final Database database;
   private final Connection connection;
   private final Statement batch;
   private final int session;
+  private final ScriptEpisodes episodes;
   private final @Nullable DeadlockRival rival;
 
   /** Oldest first: JDBC's objects, and the names of those that were set in SQL. */
@@ -34,6 +37,9 @@ final class ScriptSession implements AutoCloseable {
   private boolean isAutocommit = true;
   private boolean hasDeadlocked;
 
+  /** SQL text has changed the transaction, so a rival could wait forever. */
+  private boolean hasRunBoundary;
+
   ScriptSession(Database database, DataSource source, JdbcScript script) throws SQLException {
     this.database = database;
     database.run("DELETE FROM scripted");
@@ -42,6 +48,7 @@ final class ScriptSession implements AutoCloseable {
     session = DeadlockRival.prepareVictim(database, connection);
     connection.setTransactionIsolation(script.isolation());
     batch = connection.createStatement();
+    episodes = new ScriptEpisodes(database, connection, session);
   }
 
   Connection connection() {
@@ -68,8 +75,9 @@ final class ScriptSession implements AutoCloseable {
       case AUTOCOMMIT_OFF -> isAutocommit;
       case ROLLBACK_TO_SAVEPOINT, RELEASE_SAVEPOINT -> !savepoints.isEmpty();
       case EXECUTE_BATCH -> !batched.isEmpty();
-      case DEADLOCK -> isSqlite() || !(isAutocommit || hasDeadlocked);
-      default -> true;
+      case DEADLOCK -> isSqlite() || !(isAutocommit || hasDeadlocked || hasRunBoundary);
+      case CONCURRENT_WRITE, ADDED_COLUMN -> !hasRunBoundary && episodes.supports(call.kind());
+      default -> episodes.supports(call.kind());
     };
   }
 
@@ -86,10 +94,27 @@ final class ScriptSession implements AutoCloseable {
     try {
       return applies(call) ? perform(call) : SKIPPED;
     } catch (SQLException e) {
-      return ERROR + e.getSQLState() + ", code " + e.getErrorCode();
+      return describe(e);
     } catch (IncumbentException e) {
       return e.code().name();
     }
+  }
+
+  static String describe(SQLException e) {
+    String counts =
+        e instanceof BatchUpdateException batch
+            ? COUNTS + Arrays.toString(batch.getUpdateCounts())
+            : "";
+    return ERROR + e.getSQLState() + ", code " + e.getErrorCode() + counts;
+  }
+
+  /** The connection's mode, and the rows that others see if no transaction can block them. */
+  String state(Call last) throws SQLException {
+    if (last.kind() == Kind.KILLED_SESSION) {
+      return "";
+    }
+    boolean isSettled = !hasRunBoundary && (isAutocommit || last.kind() == Kind.COMMIT);
+    return "; autocommit " + connection.getAutoCommit() + (isSettled ? episodes.committed() : "");
   }
 
   private String perform(Call call) throws Exception {
@@ -97,7 +122,7 @@ final class ScriptSession implements AutoCloseable {
       case SELECT -> {
         return rows(connection);
       }
-      case PREPARED_INSERT, PREPARED_BATCH -> {
+      case PREPARED_INSERT, PREPARED_BATCH, FAILING_BATCH -> {
         return insertPrepared(call);
       }
       case EXECUTE_BATCH -> {
@@ -120,8 +145,14 @@ final class ScriptSession implements AutoCloseable {
       case COMMIT, ROLLBACK, AUTOCOMMIT_ON, AUTOCOMMIT_OFF -> endTransaction(call.kind());
       case SET_ISOLATION -> setIsolation(call);
       case DEADLOCK -> deadlock(call);
+      case SQL_BOUNDARY -> {
+        execute(sql(call));
+        hasRunBoundary = true;
+      }
       default -> {
-        return "count " + execute(sql(call));
+        return ScriptEpisodes.KINDS.contains(call.kind())
+            ? episodes.run(call)
+            : "count " + execute(sql(call));
       }
     }
     return OK;
@@ -156,6 +187,9 @@ final class ScriptSession implements AutoCloseable {
       insert.addBatch();
       insert.setInt(1, 1_000 + call.id());
       insert.addBatch();
+      if (call.kind() == Kind.FAILING_BATCH) {
+        insert.addBatch();
+      }
       return Arrays.toString(insert.executeBatch());
     }
   }
@@ -231,7 +265,8 @@ final class ScriptSession implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
-    try (rival) {
+    try (rival;
+        episodes) {
       connection.close();
     }
   }

@@ -12,4 +12,9 @@ final class SqliteDifferentialTest extends DifferentialContract {
   Database database() {
     return DATABASE;
   }
+
+  @Override
+  int seeds() {
+    return 36;
+  }
 }

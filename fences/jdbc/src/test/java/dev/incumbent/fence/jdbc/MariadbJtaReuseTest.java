@@ -1,0 +1,12 @@
+package dev.incumbent.fence.jdbc;
+
+import org.junit.jupiter.api.Tag;
+
+@Tag("ci")
+@Tag("mariadb")
+final class MariadbJtaReuseTest extends JtaReuseContract {
+  @Override
+  Database database() {
+    return MysqlDatabase.mariadb();
+  }
+}
