@@ -195,4 +195,54 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The generator is an annotation processor, because the plugins that run a program would make every build
+           download the tests' dependencies. -->
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>compile-generator</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>${project.basedir}/src/main/generator</compileSourceRoots>
+              <useIncrementalCompilation>false</useIncrementalCompilation>
+              <annotationProcessorPaths combine.self="override" />
+              <proc>none</proc>
+              <!-- Not outputDirectory, which Maven would take for the module's artifact. -->
+              <compilerArgs combine.self="override">
+                <arg>-d</arg>
+                <arg>${project.build.directory}/generator</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>run-generator</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>${project.basedir}/src/main/generator</compileSourceRoots>
+              <useIncrementalCompilation>false</useIncrementalCompilation>
+              <annotationProcessorPaths combine.self="override" />
+              <proc>only</proc>
+              <annotationProcessors>ResultSetGenerator</annotationProcessors>
+              <generatedSourcesDirectory>${project.build.directory}/generated-sources/delegates</generatedSourcesDirectory>
+              <compilerArgs combine.self="override">
+                <arg>-processorpath</arg>
+                <arg>${project.build.directory}/generator</arg>
+                <arg>-Adirectory=${project.build.directory}/generated-sources/delegates</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

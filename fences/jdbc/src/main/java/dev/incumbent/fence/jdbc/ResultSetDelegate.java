@@ -1,0 +1,102 @@
+package dev.incumbent.fence.jdbc;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces a {@link DriverProxy} for a result set, so that reading rows needs no reflection.
+ *
+ * <p>{@code next}, {@code wasNull}, {@code findColumn} and the column getters that do not return an
+ * interface call the driver directly. All other methods go to the proxy's handler. The build
+ * generates them with {@code src/main/generator/ResultSetGenerator.java}.
+ */
+abstract class ResultSetDelegate implements ResultSet {
+  /** Whether a caller could cast a class to an interface that only a proxy can implement. */
+  private static final ClassValue<Boolean> NEEDS_PROXY =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          for (Class<?> each : type.getInterfaces()) {
+            if (Modifier.isPublic(each.getModifiers()) && !each.isAssignableFrom(ResultSet.class)) {
+              return true;
+            }
+          }
+          return type.getSuperclass() != null && get(type.getSuperclass());
+        }
+      };
+
+  /** Returns what to throw for the error of a direct call. */
+  interface ErrorMapper {
+    Exception map(SQLException error, boolean ranSql);
+  }
+
+  /** Wraps a result of {@code getObject}, which can be a cursor or a large object. */
+  interface ValueWrapper {
+    @Nullable Object wrap(Object value) throws SQLException;
+  }
+
+  final ResultSet target;
+  private final ErrorMapper errors;
+  private final ValueWrapper values;
+  private final InvocationHandler calls;
+
+  ResultSetDelegate(
+      ResultSet target, ErrorMapper errors, ValueWrapper values, InvocationHandler calls) {
+    this.target = target;
+    this.errors = errors;
+    this.values = values;
+    this.calls = calls;
+  }
+
+  /** If the target has interfaces beyond JDBC's, {@code calls} handles every method. */
+  static ResultSet around(
+      ResultSet target, ErrorMapper errors, ValueWrapper values, InvocationHandler calls) {
+    return NEEDS_PROXY.get(target.getClass())
+        ? DriverProxy.before(ResultSet.class, target, calls)
+        : new GeneratedResultSet(target, errors, values, calls);
+  }
+
+  static Method method(String name, Class<?>... parameters) {
+    try {
+      return ResultSet.class.getMethod(name, parameters);
+    } catch (NoSuchMethodException e) {
+      throw new LinkageError("ResultSet has no method " + name, e);
+    }
+  }
+
+  final @Nullable Object intercept(Method method, @Nullable Object @Nullable [] args)
+      throws SQLException {
+    try {
+      return calls.invoke(this, method, args);
+    } catch (SQLException | RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new UndeclaredThrowableException(e);
+    }
+  }
+
+  /** Skips the most common values, because a test for an interface is slow when it fails. */
+  final @Nullable Object wrap(@Nullable Object value) throws SQLException {
+    return value == null || value instanceof String || value instanceof Number
+        ? value
+        : values.wrap(value);
+  }
+
+  final SQLException failure(SQLException error, boolean ranSql) {
+    Exception mapped = errors.map(error, ranSql);
+    if (mapped instanceof SQLException checked) {
+      return checked;
+    }
+    throw mapped instanceof RuntimeException e ? e : new UndeclaredThrowableException(mapped);
+  }
+
+  @Override
+  public String toString() {
+    return target.toString();
+  }
+}
