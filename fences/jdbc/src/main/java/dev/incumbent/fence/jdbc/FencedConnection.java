@@ -280,8 +280,11 @@ final class FencedConnection {
    * @param source its statement, if the caller has one
    */
   ResultSet fence(ResultSet rows, @Nullable Statement source) {
-    return DriverProxy.before(
-        ResultSet.class, rows, (proxy, method, args) -> callRows(rows, source, method, args));
+    return ResultSetDelegate.around(
+        rows,
+        transaction::afterError,
+        this::fence,
+        (proxy, method, args) -> callRows(rows, source, method, args));
   }
 
   private @Nullable Object callRows(
