@@ -4,6 +4,7 @@ import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.fence.jdbc.internal.PoolHandle;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
@@ -322,6 +323,9 @@ final class FencedConnection {
   }
 
   private Object unwrap(Class<?> type) throws SQLException {
+    if (type == PoolHandle.class) {
+      return new PoolHandle(target);
+    }
     if (writer() != null && type.isAssignableFrom(Connection.class)) {
       return fenced;
     }
