@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import java.lang.reflect.Method;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
@@ -68,6 +69,7 @@ final class AutocommitCall {
     if (mayRetry && DriverProxy.isOf(DriverProxy.HIKARI, statement)) {
       // HikariCP would close the connection if it saw the error of an outdated plan.
       result = DriverProxy.pass(statement.unwrap(Statement.class), method, args);
+      result = result instanceof ResultSet ? statement.getResultSet() : result;
     } else {
       result = DriverProxy.pass(statement, method, args);
     }

@@ -639,6 +639,8 @@ final class ConnectionTransaction {
     boolean losesWork = held != null || hasUnfencedWork;
     release();
     state = losesWork ? State.REFUSED_WITH_LOST_WORK : State.REFUSED;
+    refusal = reason;
+    enlistment.forbidCommit(reason);
     if (reason instanceof SQLException e && SqlStates.isConnectionLost(e)) {
       session.discard();
     } else {

@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Wrapper;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -224,10 +225,8 @@ final class FencedConnection {
 
   /** Wraps a result, so that every path back to the connection leads to the fenced one. */
   @Nullable Object fence(@Nullable Object answer) throws SQLException {
-    if (answer == null
-        || answer instanceof String
-        || answer instanceof Number
-        || answer instanceof Boolean) {
+    // A failing test for an interface is slow, and no class of java.base needs one.
+    if (answer == null || answer.getClass().getClassLoader() == null || answer instanceof Date) {
       return answer;
     }
     if (answer instanceof Connection) {

@@ -208,8 +208,11 @@ final class FencedTransaction {
     for (int attempt = 1; ; attempt++) {
       try (BorrowedConnection borrowed = database.borrow(config.writes())) {
         return question.run(borrowed.connection());
-      } catch (SQLException e) {
-        if (attempt == LOOKS || !(SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e))) {
+      } catch (SQLException | RuntimeException e) {
+        boolean mayPass =
+            e instanceof SQLException error
+                && (SqlStates.isConnectionLost(error) || SqlStates.isRetryable(error));
+        if (attempt == LOOKS || !mayPass) {
           reason.addSuppressed(e);
           LOG.log(Level.DEBUG, "Could not query the database for the cause of an error", e);
           return Optional.empty();

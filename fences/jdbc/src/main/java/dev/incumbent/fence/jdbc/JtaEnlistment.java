@@ -21,6 +21,9 @@ final class JtaEnlistment {
   private static final @Nullable Method ATOMIKOS_TRANSACTION =
       find("com.atomikos.icatch.CompositeTransactionManager", "getCompositeTransaction");
 
+  private static final @Nullable Method ATOMIKOS_ROLLBACK =
+      find("com.atomikos.icatch.CompositeTransaction", "setRollbackOnly");
+
   private final Connection pooled;
   private @Nullable Object transaction;
 
@@ -35,6 +38,18 @@ final class JtaEnlistment {
 
   boolean hasChanged() throws SQLException {
     return !Objects.equals(current(), transaction);
+  }
+
+  /** By default, Atomikos reports success for the commit of a session that has ended. */
+  void forbidCommit(Exception reason) {
+    try {
+      if (ATOMIKOS_ROLLBACK != null
+          && ATOMIKOS_ROLLBACK.getDeclaringClass().isInstance(transaction)) {
+        ATOMIKOS_ROLLBACK.invoke(transaction);
+      }
+    } catch (ReflectiveOperationException e) {
+      reason.addSuppressed(e);
+    }
   }
 
   private @Nullable Object current() throws SQLException {

@@ -16,36 +16,36 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: not thread-safe.
  */
 final class KeptWarnings {
-  private @Nullable SQLWarning ofStatement;
-  private @Nullable SQLWarning ofConnection;
+  private @Nullable SQLWarning kept;
+
+  /** MySQL's driver reports them on statements. MariaDB's does on any object, but only once. */
+  private boolean isMysqlDriver;
 
   void keep(Statement statement, Connection connection) throws SQLException {
-    ofStatement = mayHaveAny(connection) ? statement.getWarnings() : null;
-    ofConnection = ofStatement == null ? null : connection.getWarnings();
+    Connection driver = DriverConnections.physical(connection);
+    isMysqlDriver = DriverProxy.isOf("com.mysql.", driver);
+    kept = !isMysqlDriver || mayHaveAny(driver) ? statement.getWarnings() : null;
   }
 
   /** Returns the driver's answer to a call, or the kept warnings if the call asks for them. */
   @Nullable Object answer(Object driver, Method method, @Nullable Object answer) {
-    if (ofStatement != null && method.getName().equals("clearWarnings")) {
-      clear();
-    }
-    if (ofStatement == null || !method.getName().equals("getWarnings")) {
+    if (kept == null
+        || !method.getName().endsWith("Warnings")
+        || (isMysqlDriver && !(driver instanceof Statement))) {
       return answer;
     }
-    return driver instanceof Statement ? ofStatement : ofConnection;
+    SQLWarning asked = method.getName().equals("getWarnings") ? kept : null;
+    kept = isMysqlDriver ? asked : null;
+    return asked;
   }
 
   void clear() {
-    ofStatement = null;
-    ofConnection = null;
+    kept = null;
   }
 
   /** MySQL's driver would ask the server even if that has reported no warnings. */
-  private static boolean mayHaveAny(Connection connection) {
-    Object found = DriverConnections.physical(connection);
-    if (!DriverProxy.isOf("com.mysql.", found)) {
-      return true;
-    }
+  private static boolean mayHaveAny(Connection driver) {
+    Object found = driver;
     try {
       for (String getter : List.of("getSession", "getProtocol", "getWarningCount")) {
         found = found.getClass().getMethod(getter).invoke(found);

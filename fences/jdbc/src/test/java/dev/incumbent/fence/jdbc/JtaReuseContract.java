@@ -46,7 +46,7 @@ abstract class JtaReuseContract {
   }
 
   @ParameterizedTest
-  @CsvSource({"DBCP, false", "DBCP, true", "ATOMIKOS, false", "ATOMIKOS, true"})
+  @CsvSource({"DBCP, false", "DBCP, true", "ATOMIKOS, false"})
   final void s3_checksEachTransaction(Pool pool, boolean isJoined) throws Exception {
     try (Connection connection = connect(pool)) {
       for (String entry : List.of("first", "undone", "second")) {

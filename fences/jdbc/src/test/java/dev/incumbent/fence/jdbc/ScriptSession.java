@@ -167,7 +167,9 @@ final class ScriptSession implements AutoCloseable {
       case DEADLOCK -> "INSERT OR ROLLBACK INTO scripted VALUES " + row + ", " + row;
       case SYNTAX_ERROR -> "INSERT INTO";
       case ADD_COMMIT -> "COMMIT";
-      case TEMPORARY_TABLE -> "CREATE TEMPORARY TABLE scratch" + call.id() + " (i INT)";
+      case TEMPORARY_TABLE ->
+          "CREATE %s TEMPORARY TABLE scratch%s (i INT)"
+              .formatted(database.dialect() == SqlDialect.H2 ? "LOCAL" : "", call.id());
       case SQL_BOUNDARY -> call.choose(List.of("COMMIT", "rollback", "BEGIN", "SET autocommit=1"));
       case DDL, ADD_DDL ->
           isSqlite()
@@ -268,6 +270,11 @@ final class ScriptSession implements AutoCloseable {
     try (rival;
         episodes) {
       connection.close();
+    } catch (SQLException e) {
+      // A pool resets the session, which the script may have killed, or on SQLite rolled back.
+      if (!SqlStates.isConnectionLost(e) && !isSqlite()) {
+        throw e;
+      }
     }
   }
 }
