@@ -1,11 +1,14 @@
 package dev.incumbent.spring;
 
+import com.zaxxer.hikari.pool.ProxyConnection;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.internal.PoolHandle;
 import dev.incumbent.spi.Counters;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -85,6 +88,12 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor {
         (MethodInterceptor)
             call -> {
               Method called = call.getMethod();
+              if (called.getName().equals("evictConnection")
+                  && called.getParameterCount() == 1
+                  && call.getArguments()[0] instanceof Connection connection) {
+                return AopUtils.invokeJoinpointUsingReflection(
+                    pool, called, new Object[] {belowFence(connection)});
+              }
               Method general =
                   ReflectionUtils.findMethod(
                       DataSource.class, called.getName(), called.getParameterTypes());
@@ -93,5 +102,17 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor {
                   : AopUtils.invokeJoinpointUsingReflection(fenced, general, call.getArguments());
             });
     return (DataSource) proxy.getProxy(pool.getClass().getClassLoader());
+  }
+
+  /** HikariCP evicts only connections of its own class, and silently ignores others. */
+  private static Connection belowFence(Connection connection) {
+    try {
+      Connection lent = connection.unwrap(PoolHandle.class).connection();
+      // A job's connection has another proxy, which tracks its statements.
+      return lent instanceof ProxyConnection ? lent : lent.unwrap(ProxyConnection.class);
+    } catch (SQLException | RuntimeException | NoClassDefFoundError e) {
+      // It is not fenced, or not HikariCP's, or has been evicted with its abandoned job.
+      return connection;
+    }
   }
 }
