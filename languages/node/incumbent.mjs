@@ -682,6 +682,8 @@ class Candidacy {
 
 const MYSQL_CANNOT_PREPARE = 1295;
 const MYSQL_NO_SAVEPOINT = 1305;
+/** These would take a statement for their options, and resolve without executing it. */
+const NOT_A_QUERY = /^bound (transaction|beginTransaction|commit|rollback|getConnection|prepare)$/;
 
 /**
  * Recognizes a library by the shape of its objects, so that we depend on none. The order matters:
@@ -719,7 +721,7 @@ function queryOf(tx) {
     requireTransaction(isOneConnection, "postgres.js", "sql.begin(async (tx) => …)");
     return (sql) => tx.unsafe(sql);
   }
-  if (typeof tx === "function") return tx;
+  if (typeof tx === "function" && !NOT_A_QUERY.test(tx.name)) return tx;
   // Never mysql2's `execute`: MySQL cannot prepare the fence's statements.
   if (has("query") && has("promise")) return (sql) => tx.promise().query(sql);
   if (has("query")) return (sql) => tx.query(sql);

@@ -18,6 +18,7 @@ test("an unknown object is rejected with the remedy", async () => {
     "this Promise": Promise.resolve(),
     "this Object": { query: {}, execute() {} },
     "this object": Object.create(null),
+    "this AsyncFunction": async function beginTransaction() {}.bind({}),
   })) {
     await assert.rejects(leadership().fence(value), {
       name: "TypeError",

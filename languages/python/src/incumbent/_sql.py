@@ -6,9 +6,10 @@ import inspect
 import sys
 from collections.abc import Callable, Iterable
 from contextlib import ContextDecorator, closing, suppress
+from functools import cache
 from typing import Any, Protocol
 
-from ._common import Json
+from ._common import LOG, Json
 
 _SQLALCHEMY_TRANSACTIONS = {
     "Connection",
@@ -19,6 +20,9 @@ _SQLALCHEMY_TRANSACTIONS = {
     "async_scoped_session",
 }
 _SQLALCHEMY_FACTORIES = {"Engine", "AsyncEngine", "sessionmaker", "async_sessionmaker"}
+_SQLALCHEMY_UNEXECUTED = {"TransactionalContext", "StartableContext", "ClauseElement"}
+_SQL_LIBRARIES = {"sqlalchemy", "django", "psycopg", "psycopg2", "asyncpg", "pymysql"}
+_EXECUTING_PREFIXES = ("exec", "fetch", "scalar", "query")
 
 
 class _Cursor(Protocol):
@@ -81,19 +85,17 @@ async def _asend(cursor: Any, statements: Iterable[str]) -> None:
 
 def _submit(target: Any, statement: str) -> Any:
     """Recognizes a library without importing it. The result of an asynchronous one is awaitable."""
-    bases = type(target).__mro__
-    sqlalchemy = {base.__name__ for base in bases if base.__module__.startswith("sqlalchemy.")}
+    sqlalchemy = _sqlalchemy_bases(target)
     if sqlalchemy & _SQLALCHEMY_TRANSACTIONS:
+        _check_binds(target)
         return target.execute(sys.modules["sqlalchemy"].text(statement.replace(":", r"\:")))
     if sqlalchemy & _SQLALCHEMY_FACTORIES or isinstance(target, type):
         raise _unsupported(target)
     if hasattr(target, "execute"):
         return target.execute(statement)
-    # `connection.cursor` without its parentheses would take the statement for a cursor's name.
-    if callable(target) and getattr(target, "__name__", "") != "cursor":
+    if callable(target) and _may_execute(target):
         result = target(statement)
-        # `transaction.atomic()` and `engine.begin()` are decorators too, and execute nothing.
-        if inspect.isfunction(result) or isinstance(result, ContextDecorator):
+        if _is_unexecuted(result):
             raise _unsupported(target)
         return result
     if callable(getattr(target, "cursor", None)) and hasattr(cursor := target.cursor(), "execute"):
@@ -102,10 +104,64 @@ def _submit(target: Any, statement: str) -> Any:
     raise _unsupported(target)
 
 
+def _sqlalchemy_bases(value: object) -> set[str]:
+    bases = type(value).__mro__
+    return {base.__name__ for base in bases if base.__module__.startswith("sqlalchemy.")}
+
+
+def _may_execute(function: object) -> bool:
+    """`session.begin` or `connection.cursor` would take the statement for an option or a name."""
+    name = getattr(function, "__name__", "")
+    owner = type(getattr(function, "__self__", None))
+    module = getattr(function, "__module__", None) or owner.__module__
+    if module.partition(".")[0] in _SQL_LIBRARIES:
+        return name.startswith(_EXECUTING_PREFIXES)
+    return name != "cursor"
+
+
+def _is_unexecuted(result: object) -> bool:
+    """Whether a function only built something, as a decorator such as `engine.begin()` does."""
+    return (
+        inspect.isfunction(result)
+        or (inspect.isgenerator(result) and not inspect.isawaitable(result))
+        or isinstance(result, ContextDecorator)
+        or bool(_sqlalchemy_bases(result) & _SQLALCHEMY_UNEXECUTED)
+    )
+
+
+def _check_binds(target: Any) -> None:
+    """A session sends plain SQL to its default bind, whichever one its entities use."""
+    if _sqlalchemy_bases(target) & {"scoped_session", "async_scoped_session"}:
+        target = target()
+    session = getattr(target, "sync_session", target)
+    if "Session" not in _sqlalchemy_bases(session):
+        return
+    binds = getattr(session, "_Session__binds", None) or getattr(session, "binds", None) or {}
+    router = getattr(session.get_bind, "__module__", None) or ""
+    # Flask-SQLAlchemy overrides `get_bind` even for a single database.
+    if is_flask := router.startswith("flask_sqlalchemy"):
+        binds = getattr(getattr(session, "_db", None), "engines", binds)
+    is_routing = not is_flask and router != "sqlalchemy.orm.session"
+    if is_routing or len({session.bind, *binds.values()} - {None}) > 1:
+        _warn_once_about_binds(type(session).__name__)
+
+
+@cache
+def _warn_once_about_binds(session_class: str) -> None:
+    LOG.warning(
+        "incumbent: this SQLAlchemy %s has several binds or its own get_bind, and only its default "
+        "connection is fenced. Pass the connection that writes instead: "
+        'session.connection(bind_arguments={"mapper": YourModel}).',
+        session_class,
+    )
+
+
 def _unsupported(target: object) -> TypeError:
     """Names only the type, because a connection's text can contain a password."""
     if isinstance(target, type):
         what = f"The class {target.__name__}"
+    elif inspect.isfunction(target) or inspect.ismethod(target):
+        what = f"The function {target.__name__}"
     else:
         what = f"An object of type {type(target).__name__}"
     return TypeError(

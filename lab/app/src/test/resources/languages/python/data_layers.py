@@ -2,6 +2,7 @@
 
 import asyncio
 import importlib.util
+import re
 import unittest
 import uuid
 from collections.abc import Callable
@@ -96,6 +97,18 @@ def django(work: Work) -> None:
         work.write(connection, lambda: connection.cursor().execute(INSERT))
 
 
+def method(work: Work) -> None:
+    with transaction.atomic(), connection.cursor() as cursor:
+        work.write(cursor.execute, lambda: cursor.execute(INSERT))
+
+
+def function(work: Work) -> None:
+    with Session(ENGINE) as db, db.begin():
+        work.write(
+            lambda it: db.execute(text(it.replace(":", r"\:"))), lambda: db.execute(text(INSERT))
+        )
+
+
 def driver(work: Work, connect: Callable[[], Any]) -> None:
     with closing(connect()) as db:
         work.write(db, lambda: db.cursor().execute(INSERT))
@@ -111,6 +124,8 @@ LAYERS: dict[str, dict[str, Callable[[Work], None]]] = {
         "async-core": partial(asynchronous, use_session=False),
         "async-session": partial(asynchronous, use_session=True),
         "django": django,
+        "method": method,
+        "function": function,
         "raw": partial(driver, connect=ENGINE.raw_connection),
     },
     "mysql": {
@@ -187,3 +202,49 @@ class DataLayerTest(unittest.TestCase):
                 self.assertRaisesRegex(TypeError, "cannot execute SQL", leadership.fence, it)
             asynchronous = AsyncSession(engines[1])
             self.assertRaisesRegex(TypeError, "afence", leadership.fence, asynchronous)
+
+    def test_rejects_a_function_that_executes_nothing(self) -> None:
+        with Agent().lead("e", fences=["postgres"]) as leadership, Session(ENGINE) as db:
+            registry = scoped_session(sessionmaker(ENGINE))
+            methods = db.begin, db.flush, registry.begin, connection.cursor().mogrify
+            for it in *methods, text, partial(db.begin), lambda it: text(it), lambda it: (yield):
+                with self.subTest(it):
+                    self.assertRaisesRegex(TypeError, "cannot execute SQL", leadership.fence, it)
+            asynchronous = AsyncSession(create_async_engine(ASYNC_URL))
+            for it in asynchronous.begin, asynchronous.flush, lambda it: asynchronous.begin():
+                with self.subTest(it), self.assertRaisesRegex(TypeError, "cannot execute SQL"):
+                    asyncio.run(leadership.afence(it))
+
+    def test_warns_once_about_a_session_with_several_binds(self) -> None:
+        class Routing(Session):
+            def get_bind(self, *args: Any, **kwargs: Any) -> Any:
+                return ENGINE
+
+        class Scoped(Session): ...
+
+        class Awaited(Session): ...
+
+        class Single(Session): ...
+
+        async def fence_asynchronously() -> None:
+            engine, other = create_async_engine(ASYNC_URL), create_async_engine(ASYNC_URL)
+            db = AsyncSession(engine, binds={Ledger: other}, sync_session_class=Awaited)
+            async with db:
+                await leadership.afence(db)
+            await engine.dispose()
+
+        binds = {Ledger: MYSQL_ENGINE}
+        with Agent().lead("e", fences=["postgres"]) as leadership:
+            with self.assertLogs("incumbent", "WARNING") as logs:
+                for db in 2 * [
+                    Single(ENGINE),
+                    Single(ENGINE, binds={Ledger: ENGINE}),
+                    Session(ENGINE, binds=binds),
+                    scoped_session(sessionmaker(ENGINE, class_=Scoped, binds=binds)),
+                    Routing(),
+                ]:
+                    with closing(db):
+                        leadership.fence(db)
+                asyncio.run(fence_asynchronously())
+            named = re.findall(r"(\w+) has several binds", str(logs.output))
+            self.assertEqual(named, ["Session", "Scoped", "Routing", "Awaited"])

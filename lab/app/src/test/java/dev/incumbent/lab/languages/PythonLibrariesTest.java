@@ -58,7 +58,7 @@ class PythonLibrariesTest {
   @ParameterizedTest
   @EnumSource(names = {"PYTHON", "NEWEST_PYTHON"})
   void fencesThroughEachDataLayer(ServerProgram python) throws Exception {
-    assertThat(unittest(python, "data_layers")).contains("Ran 5 tests");
+    assertThat(unittest(python, "data_layers")).contains("Ran 7 tests");
   }
 
   @ParameterizedTest
