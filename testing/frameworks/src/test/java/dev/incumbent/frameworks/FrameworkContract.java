@@ -51,7 +51,7 @@ abstract class FrameworkContract {
   private Path jar;
   private Path logs;
   private PostgresServer server;
-  private Database database;
+  Database database;
 
   /**
    * Names the example.
@@ -185,7 +185,7 @@ abstract class FrameworkContract {
   }
 
   /** Returns when the lock, the service and the job all work. */
-  private Replica start(String name) throws Exception {
+  Replica start(String name) throws Exception {
     Replica replica = Replica.start(name, jar, server.url(), logs);
     replicas.put(name, replica);
     replica.payWithRetries(1);

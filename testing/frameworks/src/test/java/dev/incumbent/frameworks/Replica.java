@@ -46,7 +46,12 @@ record Replica(String name, Process process, int port, Path logFile) {
 
   /** Asks to pay an order, and returns whether the response confirms that it is paid. */
   CompletableFuture<Boolean> pay(long order) {
-    URI uri = URI.create("http://127.0.0.1:%d/orders/%d/payment".formatted(port, order));
+    return post("/orders/" + order + "/payment");
+  }
+
+  /** Returns whether the request succeeds. */
+  CompletableFuture<Boolean> post(String path) {
+    URI uri = URI.create("http://127.0.0.1:" + port + path);
     HttpRequest request =
         HttpRequest.newBuilder(uri)
             .timeout(Duration.ofMinutes(2))

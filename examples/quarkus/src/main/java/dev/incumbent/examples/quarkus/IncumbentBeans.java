@@ -1,9 +1,11 @@
 package dev.incumbent.examples.quarkus;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.fence.jdbc.ClaimReservation;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.Jobs;
 import io.quarkus.runtime.ShutdownEvent;
+import io.quarkus.runtime.Startup;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
 import jakarta.enterprise.event.Observes;
@@ -26,6 +28,14 @@ final class IncumbentBeans {
     return database;
   }
 
+  /** Keeps two connections for claims, which would otherwise queue behind the requests. */
+  @Produces
+  @Singleton
+  @Startup
+  ClaimReservation claims(FencedDataSource database) throws SQLException {
+    return database.reserveClaimConnections();
+  }
+
   @Produces
   @Singleton
   Incumbent incumbent(DataSource pool) {
@@ -41,17 +51,21 @@ final class IncumbentBeans {
     return Jobs.builder(incumbent, database).cronEnabled(cronEnabled).build();
   }
 
-  void stop(@Observes ShutdownEvent event, Jobs jobs, Incumbent incumbent) {
+  void stop(
+      @Observes ShutdownEvent event, Jobs jobs, Incumbent incumbent, ClaimReservation claims) {
     jobs.close(); // lets a run finish
     incumbent.close();
+    claims.close();
   }
 
   /** A failed start has no {@code ShutdownEvent}, and in dev mode the JVM outlives it. */
   void stopAfterFailedStart(
       @Observes @BeforeDestroyed(ApplicationScoped.class) Object event,
       Jobs jobs,
-      Incumbent incumbent) {
+      Incumbent incumbent,
+      ClaimReservation claims) {
     jobs.close();
     incumbent.close();
+    claims.close();
   }
 }

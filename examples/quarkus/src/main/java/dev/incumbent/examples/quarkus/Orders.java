@@ -46,7 +46,7 @@ public class Orders {
     return "paid";
   }
 
-  /** A commit that fails is a 500 instead. The client can safely repeat its request after both. */
+  /** A commit that fails is a 500 instead. The client can safely repeat a payment after both. */
   @ServerExceptionMapper
   Response retryLater(IncumbentException e) {
     return Response.status(Response.Status.SERVICE_UNAVAILABLE).entity(e.code().name()).build();

@@ -28,6 +28,7 @@ class FencingTest {
   @Inject Jobs jobs;
   @Inject HeartbeatService service;
   @Inject Orders orders;
+  @Inject Accounts accounts;
 
   @Test
   void fencesTheWritesOfTheServiceTheJobAndTheLock() throws Exception {
@@ -67,6 +68,26 @@ class FencingTest {
       wake.run();
     }
     assertThat(Heartbeat.count("token", -1L)).isZero();
+  }
+
+  @Test
+  void readsUnderTheLockWhatWasCommittedSinceTheRequestsFirstRead() throws Exception {
+    QuarkusTransaction.requiringNew().run(() -> new Account().persist());
+    assertThat(balance()).isZero();
+    accounts.save(0, 10);
+    assertThat(balance()).as("in the request's session").isZero();
+    assertThat(QuarkusTransaction.requiringNew().call(FencingTest::balance)).isEqualTo(10);
+
+    assertThat(accounts.deposit(0, 1)).isEqualTo(11);
+  }
+
+  private static long balance() {
+    return Account.<Account>findById(0L).balance;
+  }
+
+  @Test
+  void reservesTheClaimConnectionsAtStartup() {
+    assertThatThrownBy(database::reserveClaimConnections).isInstanceOf(IllegalStateException.class);
   }
 
   @Test
