@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>{@code write CLIENTS MILLIS}: see {@link FencedWriteClient}.
  *   <li>{@code cycle CLIENTS MILLIS}: see {@link AcquireReleaseClient}.
- *   <li>{@code fence 1 MILLIS}: see {@link FencedCounter}.
+ *   <li>{@code fence 1 MILLIS}: see {@link FencedCounter} and {@link FencedReads}.
  *   <li>{@code begin}, {@code first NANOS} and {@code rest}: see {@link SteadyWriter}.
  *   <li>{@code try}, which also runs after the leadership has ended: see {@link PausedLeaderWrite}.
  *   <li>{@code end}, or the end of stdin: shuts down gracefully, and prints {@code finished}.
@@ -159,17 +159,25 @@ public final class BenchCandidate implements LeaderTask {
   }
 
   private static String compare(FencedCounter counter, Leadership current, long millis) {
-    FencedCounter.Times times = counter.compare(current, millis);
-    return "did %s %s %s %s"
+    FencedCounter.Times times = counter.compare(current, millis / 2);
+    FencedReads.CpuTimes reads = counter.reads().compare(current, millis / 2);
+    return "did %s %s %s %s %s %s %s"
         .formatted(
-            times.plainNanos(), times.fencedNanos(), times.emptyNanos(), times.protectedNanos());
+            times.plainNanos(),
+            times.fencedNanos(),
+            times.emptyNanos(),
+            times.protectedNanos(),
+            reads.poolNanos(),
+            reads.withoutLeadershipNanos(),
+            reads.leaderNanos());
   }
 
   private void campaign() {
     Fence store = coordinator.store().asFence();
     CampaignConfig.Builder campaign = CampaignConfig.of(ELECTION, name).revocation(revocation);
     counter.ifPresentOrElse(
-        c -> campaign.fencedBy(store, c.fence()), () -> campaign.fencedBy(store));
+        c -> campaign.fencedBy(store, c.fence(), c.reads().dataSource().fence()),
+        () -> campaign.fencedBy(store));
     coordinator.campaign(campaign.build(), this).finished().toCompletableFuture().join();
   }
 

@@ -5,6 +5,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.DriverDataSource;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fence.jdbc.TableProtection;
@@ -39,6 +40,7 @@ public final class FencedCounter {
   private final SingleConnectionDataSource sharedConnection;
   private final DriverDataSource newConnections;
   private final JdbcFence fence;
+  private final FencedReads reads;
 
   /**
    * The mean time of each kind of transaction.
@@ -63,6 +65,11 @@ public final class FencedCounter {
     this.newConnections = new DriverDataSource(url, user, "");
     JdbcFenceConfig.Builder config = JdbcFenceConfig.of(sharedConnection, SCOPE, "database");
     this.fence = JdbcFence.of(config.claimsThrough(newConnections).build());
+    this.reads = new FencedReads(newConnections);
+  }
+
+  FencedReads reads() {
+    return reads;
   }
 
   public boolean acceptsConnections() {
@@ -86,7 +93,7 @@ public final class FencedCounter {
       statement.execute("INSERT INTO counter VALUES (1, 0)");
       statement.execute("CREATE TABLE protected_counter (LIKE counter INCLUDING ALL)");
       statement.execute("INSERT INTO protected_counter TABLE counter");
-      fence.create();
+      FencedDataSource.of(newConnections).create();
       statement.execute(TableProtection.of("protected_counter").scope(SCOPE).sql());
       String cluster = ClusterId.find(coordinator).orElseThrow();
       if (!fence.createScope(new TokenSpace(cluster, election))) {

@@ -12,10 +12,12 @@ import dev.incumbent.lab.faults.machine.Postgres;
 /**
  * Measures the overhead of the JDBC fence on a small transaction, in percent of the unfenced time.
  * The leader alternates batches with and without the fence, in one process and on one connection.
+ * It also measures what {@code FencedDataSource} adds to the CPU time of a large read.
  */
 public final class FenceCostBenchmark implements Workload {
   private static final String FLOOR = "an empty statement in its place";
   private static final String TRIGGER = "a protected table's trigger, on top of the fence";
+  private static final String READS = "client CPU added to reading 1,000 rows, ";
 
   @Override
   public ComparedSystem incumbent() {
@@ -41,7 +43,14 @@ public final class FenceCostBenchmark implements Workload {
           .add(
               percentMore(line, Long.parseLong(line.arguments().get(3)))
                   - percentMore(line, line.nanos()));
+      measured.beside(READS + "no leadership", measured.unit()).add(percentMoreCpu(line, 5));
+      measured.beside(READS + "as leader", measured.unit()).add(percentMoreCpu(line, 6));
     }
+  }
+
+  private static double percentMoreCpu(CandidateProcess.Line result, int argument) {
+    long poolNanos = Long.parseLong(result.arguments().get(4));
+    return (Long.parseLong(result.arguments().get(argument)) - poolNanos) * 100.0 / poolNanos;
   }
 
   private static double percentMore(CandidateProcess.Line result, long nanos) {
