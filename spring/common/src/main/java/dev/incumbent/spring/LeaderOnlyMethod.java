@@ -217,7 +217,7 @@ record LeaderOnlyMethod(
         || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
   }
 
-  private static boolean isDeferred(Class<?> returned) {
+  static boolean isDeferred(Class<?> returned) {
     return Future.class.isAssignableFrom(returned)
         || CompletionStage.class.isAssignableFrom(returned)
         || Flow.Publisher.class.isAssignableFrom(returned)
