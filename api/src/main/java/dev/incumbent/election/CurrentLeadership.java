@@ -85,6 +85,16 @@ public final class CurrentLeadership {
   }
 
   /**
+   * Runs {@code work} on the calling thread without its leaderships, so that the tasks that it
+   * starts inherit none and can outlive a lock or run: {@code runDetached(() -> mail.sendAsync())}.
+   *
+   * <p>Not guaranteed: any fencing of {@code work} or its tasks. A stale leader's are stored too.
+   */
+  public static void runDetached(Runnable work) {
+    bind(null, work).run();
+  }
+
+  /**
    * Returns a task that runs {@code work} under the calling thread's current leadership, on
    * whichever thread executes it.
    */
@@ -154,7 +164,7 @@ public final class CurrentLeadership {
     };
   }
 
-  static Runnable bind(Leadership leadership, Runnable work) {
+  static Runnable bind(@Nullable Leadership leadership, Runnable work) {
     return () -> {
       Propagation propagation = propagate(leadership);
       try (propagation) {

@@ -1,5 +1,6 @@
 package dev.incumbent.fencing;
 
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.time.Instant;
@@ -50,7 +51,10 @@ public record FenceState(
       return Optional.empty();
     }
     long offered = writer.token().value();
-    return Optional.of(token >= offered ? stale(offered) : rolledBack(offered));
+    return Optional.of(
+        token >= offered
+            ? LeadershipFrame.explain(writer.grant(), stale(offered))
+            : rolledBack(offered));
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.incumbent.fencing;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.time.Duration;
@@ -39,7 +40,8 @@ public record WriterIdentity(
       String message =
           "the leadership of %s with token %s has less than 1 ms left: %s"
               .formatted(space, token, notDone);
-      throw new Failure(FailureCode.LEADERSHIP_LOST, message, token.toString(), "").toException();
+      Failure lost = new Failure(FailureCode.LEADERSHIP_LOST, message, token.toString(), "");
+      throw LeadershipFrame.explain(grant, lost).toException();
     }
     return millis;
   }

@@ -5,7 +5,10 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.Fence;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,17 +21,28 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Collects a client's {@link WorkProblem}s: failed claims, abandoned work, and what recipes report.
+ * Collects a client's {@link WorkProblem}s: failed claims, abandoned work, late tasks, and what
+ * recipes report.
  *
  * <p>Thread-safe.
  */
 final class ClientProblems {
+  private static final Logger LOG = System.getLogger("dev.incumbent.client");
+
   /** Longer than the pause between two campaigns for a due job, each of which ends on a failure. */
   private static final long CLAIM_LASTS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private record FailedClaim(WorkProblem problem, long atNanos) {}
+  private static final long OUTLIVED_LASTS_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final int MAX_OUTLIVED = 100;
+  private static final String OUTLIVED =
+      "A task outlived the lock or run of '%s' that started it, so its fenced statements are rejected."
+          + " Await the task before returning, or start it in CurrentLeadership.runDetached(...)"
+          + " to run it unfenced.";
 
-  private final Map<ElectionName, FailedClaim> claims = new ConcurrentHashMap<>();
+  private record DatedProblem(WorkProblem problem, long atNanos) {}
+
+  private final Map<ElectionName, DatedProblem> claims = new ConcurrentHashMap<>();
+  private final Map<String, DatedProblem> outlived = new ConcurrentHashMap<>();
   private final Map<Leadership, Collection<Fence>> working = new ConcurrentHashMap<>();
   private final List<Supplier<List<WorkProblem>>> sources = new CopyOnWriteArrayList<>();
   private final LongSupplier nanos;
@@ -44,8 +58,8 @@ final class ClientProblems {
 
   void claimFailed(ElectionName election, String why) {
     WorkProblem problem = new WorkProblem(Kind.CANNOT_CLAIM, election.value(), why);
-    if (claims.put(election, new FailedClaim(problem, nanos.getAsLong())) == null) {
-      expireClaims();
+    if (claims.put(election, new DatedProblem(problem, nanos.getAsLong())) == null) {
+      expire();
     }
   }
 
@@ -53,9 +67,25 @@ final class ClientProblems {
     claims.remove(election);
   }
 
-  private void expireClaims() {
+  /** Reports a task that was rejected after its work had finished, and returns the text. */
+  synchronized String outlived(ElectionName election) {
+    String name =
+        LockNames.parse(election.value())
+            .map(stripe -> LockNames.entryName(stripe.group()))
+            .orElse(election.value());
+    WorkProblem problem = new WorkProblem(Kind.MISUSE, name, OUTLIVED.formatted(name));
+    expire();
+    boolean fits = outlived.size() < MAX_OUTLIVED || outlived.containsKey(name);
+    if (fits && outlived.put(name, new DatedProblem(problem, nanos.getAsLong())) == null) {
+      LOG.log(Level.WARNING, problem.cause());
+    }
+    return problem.cause();
+  }
+
+  private void expire() {
     long now = nanos.getAsLong();
     claims.values().removeIf(it -> now - it.atNanos() > CLAIM_LASTS_NANOS);
+    outlived.values().removeIf(it -> now - it.atNanos() > OUTLIVED_LASTS_NANOS);
   }
 
   /** The leadership's promotion or work has started. */
@@ -68,10 +98,11 @@ final class ClientProblems {
   }
 
   List<WorkProblem> list() {
-    expireClaims();
+    expire();
     List<WorkProblem> reported = sources.stream().flatMap(it -> it.get().stream()).toList();
     List<WorkProblem> all = new ArrayList<>(reported);
     claims.values().forEach(it -> all.add(it.problem()));
+    outlived.values().forEach(it -> all.add(it.problem()));
     for (Map.Entry<Leadership, Collection<Fence>> entry : working.entrySet()) {
       Leadership leadership = entry.getKey();
       String name = leadership.election().value();

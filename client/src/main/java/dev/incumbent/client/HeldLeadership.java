@@ -9,6 +9,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.FencedLeadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The leadership object that the user holds.
@@ -46,6 +48,9 @@ final class HeldLeadership implements Leadership, FencedLeadership {
   private volatile SharedLease lease;
   private volatile Optional<ClientEvent.StatedEnd> statedEnd = Optional.empty();
   private volatile String note = "";
+
+  /** Present once the work has finished by itself. It reports a late task, and returns the text. */
+  private volatile Optional<Supplier<String>> onOutlived = Optional.empty();
 
   HeldLeadership(
       ClientAction.Grant granted,
@@ -88,6 +93,13 @@ final class HeldLeadership implements Leadership, FencedLeadership {
   void drain() {
     calls.close();
     calls.awaitNone();
+  }
+
+  /** The work has returned. Unless it had to stop, no failover explains a later rejection. */
+  void finished(Supplier<String> reportOutlived) {
+    if (!wasStopped() && statedEnd.isEmpty() && remainingNanos() > 0) {
+      onOutlived = Optional.of(reportOutlived);
+    }
   }
 
   /** The end reason and note that the work declared, if any. */
@@ -224,6 +236,12 @@ final class HeldLeadership implements Leadership, FencedLeadership {
   }
 
   private LeadershipLostException lost(String what) {
-    return new LeadershipLostException(Failure.of(FailureCode.LEADERSHIP_LOST, this + " " + what));
+    String advice =
+        LeadershipFrame.findPropagated(grant())
+            .flatMap(task -> onOutlived)
+            .map(report -> ". " + report.get())
+            .orElse("");
+    return new LeadershipLostException(
+        Failure.of(FailureCode.LEADERSHIP_LOST, this + " " + what + advice));
   }
 }

@@ -193,7 +193,7 @@ final class LeadershipRun {
   }
 
   private void returned(Optional<Throwable> failure) {
-    failure.ifPresent(this::threw);
+    failure.ifPresentOrElse(this::threw, () -> leadership.finished(this::reportOutlived));
     leads = false;
     jeopardy.end();
     leadership.drain();
@@ -202,6 +202,10 @@ final class LeadershipRun {
     tell(new ClientEvent.WorkReturned(candidacy.id, leadership.token(), leadership.statedEnd()));
     candidacy.turns.keep();
     var unused = endReason.thenAccept(reason -> candidacy.turns.resume(() -> tellEnd(reason)));
+  }
+
+  private String reportOutlived() {
+    return candidacy.problems.outlived(leadership.election());
   }
 
   private void threw(Throwable failure) {

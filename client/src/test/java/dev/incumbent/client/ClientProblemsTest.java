@@ -22,4 +22,19 @@ class ClientProblemsTest {
     seconds.set(61);
     assertThat(problems.list()).isEmpty();
   }
+
+  @Test
+  void reportsLateTasksOfAtMost100LockGroupsForAnHour() {
+    AtomicLong minutes = new AtomicLong();
+    ClientProblems problems = new ClientProblems(() -> TimeUnit.MINUTES.toNanos(minutes.get()));
+    for (int group = 0; group <= 100; group++) {
+      assertThat(problems.outlived(new ElectionName(group + "/lock/1"))).contains("outlived");
+    }
+    minutes.set(60);
+    problems.outlived(new ElectionName("7/lock/2"));
+    assertThat(problems.list()).hasSize(100);
+
+    minutes.set(61);
+    assertThat(problems.list()).extracting(WorkProblem::name).containsExactly("7/lock/*");
+  }
 }

@@ -1,6 +1,9 @@
 package dev.incumbent.election.internal;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fencing.GrantId;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,6 +27,28 @@ public record LeadershipFrame(
   /** Returns the calling thread's innermost leadership that is not a lock. */
   public static Optional<Leadership> findBeyondLocks() {
     return all().filter(it -> !it.isLock()).findFirst().map(LeadershipFrame::leadership);
+  }
+
+  /** Returns the leadership of that grant, if it was propagated to the calling thread. */
+  public static Optional<Leadership> findPropagated(GrantId grant) {
+    return all()
+        .filter(it -> it.isPropagated && grant.equals(it.leadership.grant()))
+        .findFirst()
+        .map(LeadershipFrame::leadership);
+  }
+
+  /**
+   * Adds to a fence's rejection of a task why its leadership has ended, which only that leadership
+   * knows. It also reports a task that has outlived its lock or run.
+   */
+  public static Failure explain(GrantId writer, Failure rejection) {
+    try {
+      findPropagated(writer).ifPresent(Leadership::requireValid);
+      return rejection;
+    } catch (LeadershipLostException ended) {
+      String message = rejection.message() + "; " + ended.getMessage();
+      return new Failure(rejection.code(), message, rejection.value(), rejection.allowed());
+    }
   }
 
   /** Returns the calling thread's frames, innermost first. */

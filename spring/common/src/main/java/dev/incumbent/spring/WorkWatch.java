@@ -96,11 +96,13 @@ final class WorkWatch {
   /** Returns whether it is new. The cause must not differ from call to call. */
   boolean addMisuse(String name, String cause) {
     WorkProblem misuse = new WorkProblem(Kind.MISUSE, name, cause);
-    boolean isNew = misuses.size() < MAX_MISUSES && misuses.add(misuse);
-    if (isNew) {
-      LOG.log(Level.WARNING, misuse.cause());
+    synchronized (misuses) {
+      if (misuses.size() == MAX_MISUSES || !misuses.add(misuse)) {
+        return false;
+      }
     }
-    return isNew;
+    LOG.log(Level.WARNING, misuse.cause());
+    return true;
   }
 
   synchronized void start(Coordinator coordinator, ScheduledExecutorService timer) {
