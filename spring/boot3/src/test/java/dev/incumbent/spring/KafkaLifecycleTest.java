@@ -4,15 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import dev.incumbent.Incumbent;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.spring.OrdersApplication.Adapter;
+import dev.incumbent.spring.OrdersApplication.BatchFutures;
 import dev.incumbent.spring.OrdersApplication.Batches;
 import dev.incumbent.spring.OrdersApplication.Errors;
+import dev.incumbent.spring.OrdersApplication.FilteredFutures;
+import dev.incumbent.spring.OrdersApplication.Futures;
+import dev.incumbent.spring.OrdersApplication.MonoHandlers;
+import dev.incumbent.spring.OrdersApplication.PlainFutures;
 import dev.incumbent.spring.OrdersApplication.Records;
 import dev.incumbent.spring.OrdersApplication.Store;
+import dev.incumbent.spring.OrdersApplication.ThrowingFutures;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +48,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.listener.MessageListenerContainer;
+import org.springframework.util.Assert;
 
 /** A bound Kafka container may repeat a record, but loses none. On a real broker and PostgreSQL. */
 @Tag("spring")
@@ -210,6 +221,125 @@ class KafkaLifecycleTest {
       outside.execute("UPDATE incumbent_fence SET cluster_id = substr(cluster_id, 2)");
 
       awaitAllSaved();
+    }
+  }
+
+  private static List<String> problems(Replica replica) {
+    return replica.bean(Incumbent.class).coordinator().problems().stream()
+        .map(it -> it.kind() + " " + it.cause())
+        .toList();
+  }
+
+  /** The fence rejects only one record, so the offsets of later ones must not be committed. */
+  private void assertRedeliversRejectedRecord(Replica replica) {
+    Leadership ended = endedLock(replica);
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    Store store = replica.bean(Store.class);
+    store.beforeWrite =
+        order -> {
+          if (order.equals("order 2") && isFirst.getAndSet(false)) {
+            ended.executor(Runnable::run).execute(() -> store.jdbc.update("DELETE FROM entry"));
+          }
+        };
+    send(8);
+
+    awaitAllSaved();
+    assertThat(problems(replica))
+        .anyMatch(it -> it.startsWith("FAILING"))
+        .noneMatch(it -> it.contains("can lose records"));
+  }
+
+  private static Leadership endedLock(Replica replica) {
+    try {
+      Leadership lock =
+          replica
+              .bean(ClusterLocks.class)
+              .builder("ended")
+              .build()
+              .call(1, Duration.ofMinutes(1), it -> it);
+      Await.until(() -> lock.remaining().isZero());
+      return lock;
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {Futures.class, ThrowingFutures.class, BatchFutures.class, MonoHandlers.class})
+  @Tag("ci")
+  void anAsynchronousListenerLosesNoRejectedRecord(Class<?> application) {
+    try (Replica a = start("a", application, "errors=SEEKING")) {
+      assertRedeliversRejectedRecord(a);
+    }
+  }
+
+  @Test
+  void s3_aStaleLeadersFuturesSkipNoRecords() {
+    try (Replica a = start("a", Futures.class, "errors=SEEKING")) {
+      send(2);
+      awaitAllSaved();
+
+      Runnable wake = coordinator.pause("orders");
+      try {
+        send(6);
+        Await.until(() -> a.bean(Store.class).failures.get() >= 1);
+      } finally {
+        wake.run();
+      }
+
+      awaitAllSaved();
+    }
+  }
+
+  @Test
+  void anOrdinaryFailureOfAFutureDoesNotHandOver() {
+    try (Replica a = start("a", Futures.class, "errors=SEEKING")) {
+      a.bean(Store.class).beforeWrite = order -> Assert.state(!order.equals("order 0"), "poison");
+      send(1);
+      Await.until(() -> a.bean(Store.class).failures.get() >= 1);
+      send(3);
+      sent.remove("order 0");
+
+      awaitAllSaved();
+      assertThat(problems(a)).isEmpty();
+    }
+  }
+
+  @Test
+  void reportsAResultThatTheCommitDoesNotWaitFor() {
+    try (Replica a = start("a", PlainFutures.class, "incumbent.campaign=false")) {
+      assertThat(problems(a))
+          .singleElement()
+          .asString()
+          .contains("MISUSE", "ordersOnLeader", "return void");
+    }
+    try (Replica a =
+        start("a", Futures.class, "incumbent.campaign=false", "errors=TRANSACTIONAL")) {
+      assertThat(problems(a)).singleElement().asString().contains("can lose records");
+    }
+    try (Replica a = start("a", FilteredFutures.class)) {
+      if (SpringBootVersion.getVersion().startsWith("3.")) {
+        assertThat(problems(a)).singleElement().asString().contains("can lose records");
+      } else {
+        assertRedeliversRejectedRecord(a);
+      }
+    }
+  }
+
+  @Test
+  void l6_aListenerWhoseRecordsStayRejectedIsReportedAndHandsOver() {
+    try (Replica a = start("a", Records.class, "errors=SEEKING")) {
+      Await.until(() -> a.leads("orders"));
+      try (Replica b = start("b", Records.class)) {
+        Leadership ended = endedLock(a);
+        a.bean(Store.class).beforeWrite = order -> ended.requireValid();
+        send(4);
+
+        awaitAllSaved();
+        assertThat(problems(a).get(0)).contains("FAILING", "ordersOnLeader", "no longer valid");
+        assertThat(b.leads("orders")).isTrue();
+      }
     }
   }
 

@@ -1,7 +1,10 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.CurrentLeadership;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -11,11 +14,13 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.kafka.inbound.KafkaMessageDrivenChannelAdapter;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.annotation.EnableKafka;
+import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
@@ -23,9 +28,11 @@ import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.listener.DefaultAfterRollbackProcessor;
 import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.kafka.listener.adapter.RecordFilterStrategy;
 import org.springframework.kafka.transaction.KafkaTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.backoff.FixedBackOff;
+import reactor.core.publisher.Mono;
 
 /** The application of {@link KafkaLifecycleTest}: the guide's recipe, and its variants. */
 @EnableKafka
@@ -201,6 +208,80 @@ class OrdersApplication {
     @Bean
     LeaderLifecycle ordersOnLeader(KafkaMessageDrivenChannelAdapter<String, String> adapter) {
       return LeaderLifecycle.of("orders", adapter);
+    }
+  }
+
+  @Import(OrdersApplication.class)
+  abstract static class Bound {
+    @Autowired Store store;
+
+    CompletableFuture<Void> saveLater(List<String> orders) {
+      return CompletableFuture.runAsync(
+          () -> orders.forEach(store::save), CurrentLeadership.wrap(new SimpleAsyncTaskExecutor()));
+    }
+
+    @Bean
+    LeaderLifecycle ordersOnLeader(KafkaListenerEndpointRegistry registry) {
+      return LeaderLifecycle.of("orders", () -> registry.getListenerContainer("orders"));
+    }
+  }
+
+  static class Futures extends Bound {
+    @KafkaListener(id = "orders", idIsGroup = false, topics = "${topic}", autoStartup = "false")
+    CompletableFuture<Void> on(String order) {
+      return saveLater(List.of(order));
+    }
+  }
+
+  static class ThrowingFutures extends Bound {
+    @KafkaListener(id = "orders", idIsGroup = false, topics = "${topic}", autoStartup = "false")
+    CompletableFuture<Void> on(String order) {
+      store.save(order);
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+
+  static class BatchFutures extends Bound {
+    @KafkaListener(
+        id = "orders",
+        idIsGroup = false,
+        topics = "${topic}",
+        autoStartup = "false",
+        batch = "true")
+    CompletableFuture<Void> on(List<String> orders) {
+      return saveLater(orders);
+    }
+  }
+
+  static class FilteredFutures extends Bound {
+    @KafkaListener(
+        id = "orders",
+        idIsGroup = false,
+        topics = "${topic}",
+        autoStartup = "false",
+        filter = "keepAll")
+    CompletableFuture<Void> on(String order) {
+      return saveLater(List.of(order));
+    }
+
+    @Bean
+    static RecordFilterStrategy<String, String> keepAll() {
+      return order -> false;
+    }
+  }
+
+  static class PlainFutures extends Bound {
+    @KafkaListener(id = "orders", idIsGroup = false, topics = "${topic}", autoStartup = "false")
+    Future<Void> on(String order) {
+      return saveLater(List.of(order));
+    }
+  }
+
+  @KafkaListener(id = "orders", idIsGroup = false, topics = "${topic}", autoStartup = "false")
+  static class MonoHandlers extends Bound {
+    @KafkaHandler
+    Mono<Void> on(String order) {
+      return Mono.fromRunnable(() -> store.save(order));
     }
   }
 }

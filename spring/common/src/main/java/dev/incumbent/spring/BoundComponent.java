@@ -75,6 +75,10 @@ final class BoundComponent {
     return control.component == component;
   }
 
+  Optional<String> findMisuse() {
+    return control.findMisuse().map(it -> name + " " + it);
+  }
+
   Lifecycle component() {
     return control.component;
   }

@@ -34,7 +34,7 @@ class ComponentControl {
         .orElseGet(() -> new ComponentControl(component));
   }
 
-  private static boolean isPresent(String type) {
+  static boolean isPresent(String type) {
     return ClassUtils.isPresent(type, ComponentControl.class.getClassLoader());
   }
 
@@ -47,6 +47,12 @@ class ComponentControl {
     component.start();
   }
 
+  /** How the component can lose work, as the rest of a sentence that starts with its name. */
+  Optional<String> findMisuse() {
+    return Optional.empty();
+  }
+
+  /** Throws if it is running, but cannot continue under this leadership. */
   boolean isWorking() {
     return component.isRunning();
   }

@@ -20,6 +20,8 @@ final class KafkaContainerControl extends ComponentControl {
 
   private final AbstractMessageListenerContainer<?, ?> container;
   private final Executor threads;
+  private final RejectedRecords rejected = new RejectedRecords();
+  private final boolean keepsRejected;
 
   private KafkaContainerControl(
       Lifecycle component, AbstractMessageListenerContainer<?, ?> container) {
@@ -29,7 +31,8 @@ final class KafkaContainerControl extends ComponentControl {
     Executor own = properties.getListenerTaskExecutor();
     threads = own != null ? own : new SimpleAsyncTaskExecutor(container.getListenerId() + "-C-");
     properties.setListenerTaskExecutor(this::execute);
-    RejectedRecordHandler.install(container);
+    RejectedRecordHandler.install(container, rejected);
+    keepsRejected = AsyncListenerAdapter.install(properties, rejected);
     container.pause();
   }
 
@@ -67,13 +70,27 @@ final class KafkaContainerControl extends ComponentControl {
   }
 
   @Override
+  Optional<String> findMisuse() {
+    return keepsRejected
+        ? Optional.empty()
+        : Optional.of(
+            "can lose records: its listener returns an asynchronous result, but Spring Kafka commits"
+                + " the offset without waiting for it. Wait for the result in the listener, and return void.");
+  }
+
+  @Override
   void doStart() {
+    rejected.reset();
     container.resume();
     super.doStart();
   }
 
   @Override
   boolean isWorking() {
+    Optional<Throwable> stall = rejected.findStall();
+    if (stall.isPresent()) {
+      throw new IllegalStateException("Its records are rejected", stall.get());
+    }
     return container.isRunning() && container.isChildRunning();
   }
 

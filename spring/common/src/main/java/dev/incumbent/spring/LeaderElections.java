@@ -113,6 +113,7 @@ final class LeaderElections
           method.name() + " has the same component as another one. Remove one of them.");
     }
     candidate(method.election()).add(bound);
+    bound.findMisuse().ifPresent(it -> reportMisuse(method.election(), it));
     register(List.of(method));
   }
 

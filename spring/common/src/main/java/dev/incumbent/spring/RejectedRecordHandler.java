@@ -1,18 +1,8 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.election.Leadership;
-import dev.incumbent.error.LeadershipLostException;
-import dev.incumbent.error.RejectedException;
-import dev.incumbent.error.StaleTokenException;
-import dev.incumbent.internal.ServiceErrors;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,84 +31,39 @@ import org.springframework.kafka.support.TopicPartitionOffset;
  * <p>Threads: thread-safe. It runs on the consumer threads, which have the leadership.
  */
 final class RejectedRecordHandler implements CommonErrorHandler {
-  private static final Logger LOG = System.getLogger(LeaderLifecycle.class.getName());
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-  private static final int MAX_CAUSES = 100;
-
   private final CommonErrorHandler delegate;
+  private final RejectedRecords rejected;
 
-  private RejectedRecordHandler(CommonErrorHandler delegate) {
+  private RejectedRecordHandler(CommonErrorHandler delegate, RejectedRecords rejected) {
+    this.rejected = rejected;
     this.delegate = delegate;
   }
 
   /** A transactional container without a handler leaves errors to its rollback processor. */
-  static <K, V> void install(AbstractMessageListenerContainer<K, V> container) {
-    ContainerProperties properties = container.getContainerProperties();
+  static <K, V> void install(
+      AbstractMessageListenerContainer<K, V> container, RejectedRecords rejected) {
+    CommonErrorHandler own = container.getCommonErrorHandler();
+    if (own != null || !isTransactional(container.getContainerProperties())) {
+      container.setCommonErrorHandler(
+          new RejectedRecordHandler(
+              Objects.requireNonNullElseGet(own, DefaultErrorHandler::new), rejected));
+    }
+    container.setAfterRollbackProcessor(
+        new AfterRollback<>(container.getAfterRollbackProcessor(), rejected));
+  }
+
+  static boolean isTransactional(ContainerProperties properties) {
     // The getter of the second kind of transaction manager is deprecated for removal.
     DirectFieldAccessor fields = new DirectFieldAccessor(properties);
-    boolean isTransactional =
-        properties.getKafkaAwareTransactionManager() != null
-            || (fields.isReadableProperty("transactionManager")
-                && fields.getPropertyValue("transactionManager") != null);
-    CommonErrorHandler own = container.getCommonErrorHandler();
-    if (own != null || !isTransactional) {
-      container.setCommonErrorHandler(
-          new RejectedRecordHandler(Objects.requireNonNullElseGet(own, DefaultErrorHandler::new)));
-    }
-    container.setAfterRollbackProcessor(new AfterRollback<>(container.getAfterRollbackProcessor()));
-  }
-
-  /**
-   * A fence that has moved or lost its row throws {@link RejectedException}. After the stop signal
-   * any error counts, because a claim can also close a connection.
-   */
-  private static boolean isRejection(Throwable error) {
-    Throwable cause = error;
-    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
-      if (cause instanceof StaleTokenException
-          || cause instanceof LeadershipLostException
-          || cause instanceof RejectedException
-          || cause instanceof NotLeadingException) {
-        return true;
-      }
-    }
-    return CurrentLeadership.find().filter(it -> it.stopSignal().cause().isEmpty()).isEmpty();
-  }
-
-  /** Returns whether it was a rejection, and the consumer is back at the first of the records. */
-  private static boolean rewindIfRejected(
-      Exception error, Iterable<? extends ConsumerRecord<?, ?>> records, Consumer<?, ?> consumer) {
-    if (!isRejection(error)) {
-      return false;
-    }
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    records.forEach(
-        it -> offsets.putIfAbsent(new TopicPartition(it.topic(), it.partition()), it.offset()));
-    offsets.keySet().retainAll(consumer.assignment());
-    offsets.forEach(consumer::seek);
-    backOff(error, offsets);
-    return true;
-  }
-
-  private static void backOff(Exception error, Object position) {
-    LOG.log(
-        Level.WARNING,
-        "Kafka will deliver the records from %s again, because of %s"
-            .formatted(position, ServiceErrors.describe(error)));
-    Optional<Leadership> leadership = CurrentLeadership.find();
-    try {
-      if (leadership.isPresent()) {
-        var unused = leadership.get().stopSignal().await(RETRY_DELAY);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    return properties.getKafkaAwareTransactionManager() != null
+        || (fields.isReadableProperty("transactionManager")
+            && fields.getPropertyValue("transactionManager") != null);
   }
 
   /** The container commits the offsets if its handler returns normally. */
-  private static void throwIfRejected(
+  private void throwIfRejected(
       Exception error, Iterable<? extends ConsumerRecord<?, ?>> records, Consumer<?, ?> consumer) {
-    if (rewindIfRejected(error, records, consumer)) {
+    if (rejected.rewind(error, records, consumer)) {
       throw new KafkaException("The records were rejected", KafkaException.Level.DEBUG, error);
     }
   }
@@ -129,8 +74,8 @@ final class RejectedRecordHandler implements CommonErrorHandler {
       ConsumerRecord<?, ?> record,
       Consumer<?, ?> consumer,
       MessageListenerContainer container) {
-    if (isRejection(error)) {
-      backOff(error, "%s-%s=%s".formatted(record.topic(), record.partition(), record.offset()));
+    if (RejectedRecords.isRejection(error, CurrentLeadership.find())) {
+      rejected.backOff(error, RejectedRecords.firstOffsets(List.of(record)));
       return false;
     }
     return delegate.handleOne(error, record, consumer, container);
@@ -181,7 +126,7 @@ final class RejectedRecordHandler implements CommonErrorHandler {
   }
 
   /** The delegate retries a batch by itself, and would skip it if those retries were rejected. */
-  private static <T> T guardBatch(
+  private <T> T guardBatch(
       Exception error,
       ConsumerRecords<?, ?> batch,
       Consumer<?, ?> consumer,
@@ -242,7 +187,8 @@ final class RejectedRecordHandler implements CommonErrorHandler {
   }
 
   /** The same for a container with Kafka transactions. */
-  private record AfterRollback<K, V>(AfterRollbackProcessor<K, V> delegate)
+  private record AfterRollback<K, V>(
+      AfterRollbackProcessor<K, V> delegate, RejectedRecords rejected)
       implements AfterRollbackProcessor<K, V> {
     @Override
     public void process(
@@ -252,7 +198,7 @@ final class RejectedRecordHandler implements CommonErrorHandler {
         Exception error,
         boolean recoverable,
         EOSMode mode) {
-      if (!rewindIfRejected(error, records, consumer)) {
+      if (!rejected.rewind(error, records, consumer)) {
         delegate.process(records, consumer, container, error, recoverable, mode);
       }
     }
@@ -266,7 +212,7 @@ final class RejectedRecordHandler implements CommonErrorHandler {
         Exception error,
         boolean recoverable,
         EOSMode mode) {
-      if (!rewindIfRejected(error, batch, consumer)) {
+      if (!rejected.rewind(error, batch, consumer)) {
         delegate.processBatch(batch, records, consumer, container, error, recoverable, mode);
       }
     }
