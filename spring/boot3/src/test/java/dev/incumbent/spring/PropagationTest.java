@@ -83,6 +83,8 @@ class PropagationTest {
     try (Replica a = start(true, Work.class, TwoDecorators.class)) {
       Work work = a.bean(Work.class);
       Writer writer = a.bean(Writer.class);
+      // The check at startup has run them once.
+      a.bean(OneDecorator.class).ran.clear();
       work.lead(() -> writer.write().join());
       assertThat(a.bean(OneDecorator.class).ran).containsExactlyInAnyOrder("first", "second");
 

@@ -56,6 +56,11 @@ public class IncumbentAutoConfiguration {
   }
 
   @Bean
+  PropagationProbe incumbentPropagationProbe(ConfigurableListableBeanFactory beans) {
+    return new PropagationProbe(beans);
+  }
+
+  @Bean
   LeaderElections leaderElections(
       ObjectProvider<Incumbent> incumbent,
       ObjectProvider<LeadOptions> options,

@@ -1,19 +1,18 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.election.Leadership;
 import dev.incumbent.micrometer.LeadershipAccessor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -28,6 +27,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.core.task.support.CompositeTaskDecorator;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.ClassUtils;
@@ -43,8 +43,6 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
 
   /** Executors and their builders have a setter for it, but no getter. */
   private static final String DECORATOR_FIELD = "taskDecorator";
-
-  private static final long PROBE_SECONDS = 5;
 
   private final ConfigurableListableBeanFactory beans;
   private final boolean isEnabled;
@@ -70,7 +68,10 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
     } else if (bean instanceof ThreadPoolTaskSchedulerBuilder builder) {
       return builder.taskDecorator(forBuilder(builder));
     } else if (bean instanceof SimpleAsyncTaskSchedulerBuilder builder) {
-      return builder.taskDecorator(forBuilder(builder));
+      return builder.taskDecorator(forBuilder(builder)).additionalCustomizers(this::wrapTimers);
+    } else if (bean instanceof SimpleAsyncTaskScheduler scheduler) {
+      scheduler.setTaskDecorator(around(decoratorOf(scheduler).stream()));
+      wrapTimers(scheduler);
     } else if (bean instanceof ThreadPoolTaskExecutor executor) {
       executor.setTaskDecorator(around(decoratorOf(executor).stream()));
     } else if (bean instanceof SimpleAsyncTaskExecutor executor) {
@@ -79,6 +80,40 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
       scheduler.setTaskDecorator(around(decoratorOf(scheduler).stream()));
     }
     return bean;
+  }
+
+  boolean isEnabled() {
+    return isEnabled;
+  }
+
+  /**
+   * The scheduler for virtual threads decorates a task only when it is due, on a timer's thread. A
+   * proxy of the scheduler would break its final methods, and miss one that is not a bean.
+   */
+  private void wrapTimers(SimpleAsyncTaskScheduler scheduler) {
+    DirectFieldAccessor fields = new DirectFieldAccessor(scheduler);
+    try {
+      for (String timer : List.of("triggerExecutor", "fixedDelayExecutor")) {
+        ProxyFactory proxy = new ProxyFactory(new Class<?>[] {ScheduledExecutorService.class});
+        proxy.setTarget(fields.getPropertyValue(timer));
+        proxy.addAdvice((MethodInterceptor) LeadershipPropagation::wrapTask);
+        fields.setPropertyValue(timer, proxy.getProxy());
+      }
+    } catch (RuntimeException e) {
+      LOG.log(Level.DEBUG, "Cannot wrap the scheduler's timers", e);
+      String cause =
+          "SimpleAsyncTaskScheduler loses the leadership on this Spring or JDK version, so its"
+              + " tasks are not fenced. Use a ThreadPoolTaskScheduler bean.";
+      beans.getBean(LeaderElections.class).reportMisuse("scheduler", cause);
+    }
+  }
+
+  private static @Nullable Object wrapTask(MethodInvocation call) throws Throwable {
+    Object[] arguments = call.getArguments();
+    if (arguments.length > 0 && arguments[0] instanceof Runnable task) {
+      arguments[0] = CurrentLeadership.wrap(task);
+    }
+    return call.proceed();
   }
 
   /** Spring Boot 3.5 gives its builders no decorator if the application has several. */
@@ -97,7 +132,7 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
     return beans.getBeanProvider(TaskDecorator.class).orderedStream();
   }
 
-  private static Optional<TaskDecorator> decoratorOf(Object executor) {
+  static Optional<TaskDecorator> decoratorOf(Object executor) {
     return Optional.ofNullable(
         (TaskDecorator) new DirectFieldAccessor(executor).getPropertyValue(DECORATOR_FIELD));
   }
@@ -128,30 +163,11 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
     }
   }
 
-  /** On a thread of its own, because a decorator can leave its context behind. */
   private static boolean propagates(TaskDecorator decorator) {
-    SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("incumbent-probe-");
-    threads.setDaemon(true);
     try {
-      return threads.submit(() -> probe(decorator)).get(PROBE_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException needsMoreContext) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      return PropagationProbe.await(() -> PropagationProbe.passes(decorator));
+    } catch (Exception needsMoreContext) {
       return false;
     }
-  }
-
-  private static boolean probe(TaskDecorator decorator) {
-    Class<?>[] type = {Leadership.class};
-    Object marker = Proxy.newProxyInstance(type[0].getClassLoader(), type, (it, m, args) -> null);
-    AtomicBoolean arrived = new AtomicBoolean();
-    Runnable task;
-    CurrentLeadership.Propagation propagation = CurrentLeadership.propagate((Leadership) marker);
-    try (propagation) {
-      task = decorator.decorate(() -> arrived.set(CurrentLeadership.find().isPresent()));
-    }
-    task.run();
-    return arrived.get();
   }
 }
