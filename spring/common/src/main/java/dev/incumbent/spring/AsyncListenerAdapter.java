@@ -25,6 +25,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Threads: thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // Spring Kafka takes a future as an Object.
 final class AsyncListenerAdapter extends HandlerAdapter {
   private static final boolean HAS_REACTOR =
       ComponentControl.isPresent("reactor.core.publisher.Mono");
