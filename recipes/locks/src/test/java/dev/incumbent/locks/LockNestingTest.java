@@ -228,6 +228,26 @@ class LockNestingTest extends LockFixture {
   }
 
   @Test
+  void k8_locksAfterACommitUntilTheConnectionWritesOrBeginsAgain() throws Exception {
+    try (Connection connection = database.getConnection();
+        Statement sql = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      write(connection);
+      connection.commit();
+      sql.execute("SELECT 1");
+      assertThat(orders.<Integer, SQLException>call(1, LONG, it -> write())).isOne();
+
+      write(connection);
+      assertThatThrownBy(() -> orders.call(1, LONG, LockFixture::neverRuns))
+          .isInstanceOf(RejectedException.class);
+      connection.rollback();
+      connection.setAutoCommit(false);
+      assertThatThrownBy(() -> orders.call(1, LONG, LockFixture::neverRuns))
+          .isInstanceOf(RejectedException.class);
+    }
+  }
+
+  @Test
   void k8_rejectsALockOfAnyFenceInATransactionalJobButNotInAPlainOne() throws Exception {
     NamedLock unfenced = Locks.builder(replica, "mail").buildNamed();
     CompletableFuture<Throwable> transactional = new CompletableFuture<>();

@@ -99,6 +99,7 @@ final class ConnectionTransaction {
   private boolean isManualByCommand;
 
   private volatile boolean closed;
+  private final ThreadTransactions.End end = new ThreadTransactions.End();
 
   ConnectionTransaction(
       WatchedConnection watched,
@@ -139,6 +140,7 @@ final class ConnectionTransaction {
 
   /** Records a statement that is about to run without the fence. */
   void noteUnfenced(String sql) throws SQLException {
+    end.noteStatement(sql);
     if (SqlCommands.endsTransaction(sql)) {
       if (SqlCommands.commits(sql)) {
         audit.committed(false);
@@ -350,6 +352,7 @@ final class ConnectionTransaction {
       SqlCommands.findSavepointReleased(sql).ifPresent(name -> noteSavepointEnd(name, true));
       SqlCommands.findSavepointRolledBackTo(sql).ifPresent(name -> noteSavepointEnd(name, false));
     }
+    end.noteStatement(sql);
   }
 
   /** On some databases this change commits, which must not release the lock or skip the check. */
@@ -577,6 +580,10 @@ final class ConnectionTransaction {
 
   boolean isClosed() {
     return closed;
+  }
+
+  ThreadTransactions.End end() {
+    return end;
   }
 
   /** With autocommit off, it counts as open before its first statement, as frameworks see it. */

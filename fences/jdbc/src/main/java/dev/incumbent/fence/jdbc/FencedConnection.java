@@ -135,6 +135,7 @@ final class FencedConnection {
       requireLockForDriver(method.getName() + "()");
       return pass(target, method, args);
     }
+    transaction.end().noteCall(method.getName(), args != null);
     return switch (method.getName()) {
       case "equals" -> first == fenced;
       case "hashCode" -> System.identityHashCode(fenced);

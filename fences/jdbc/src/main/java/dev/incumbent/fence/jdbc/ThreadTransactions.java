@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The transactions of the connections that each thread has taken from one data source and not
@@ -32,6 +33,30 @@ final class ThreadTransactions {
   }
 
   boolean anyOpen() {
-    return taken.get().stream().map(WeakReference::get).anyMatch(it -> it != null && it.isOpen());
+    return taken.get().stream()
+        .map(WeakReference::get)
+        .anyMatch(it -> it != null && it.isOpen() && !it.end().isReached);
+  }
+
+  /**
+   * Whether a connection has only read since its commit or rollback. A framework calls a
+   * transaction's listeners in that state, before it restores autocommit.
+   */
+  static final class End {
+    private static final Pattern QUERY = Pattern.compile("(?i)\\s*SELECT\\b");
+
+    private boolean isReached;
+
+    void noteCall(String method, boolean hasArguments) {
+      switch (method) {
+        case "commit", "rollback" -> isReached = !hasArguments;
+        case "setAutoCommit" -> isReached = false;
+        default -> {}
+      }
+    }
+
+    void noteStatement(String sql) {
+      isReached = isReached && QUERY.matcher(sql).lookingAt();
+    }
   }
 }
