@@ -215,6 +215,7 @@ final class LockCall {
       if (expired) {
         failure.addSuppressed(new LockExpiredException(toString(), null));
       }
+      tell(it -> it.failed(config.name(), failure));
       throw failure;
     } finally {
       RUNNING.set(outer);
@@ -277,7 +278,8 @@ final class LockCall {
     return Duration.ofNanos(System.nanoTime() - nanos);
   }
 
-  private static RejectedException rejected(String message) {
+  private RejectedException rejected(String message) {
+    tell(it -> it.rejected(config.name()));
     return new RejectedException(Failure.of(FailureCode.REJECTED, message));
   }
 

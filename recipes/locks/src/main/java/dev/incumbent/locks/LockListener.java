@@ -15,6 +15,12 @@ public interface LockListener {
   /** The call ends with a {@link LockTimeoutException}. */
   default void timedOut(String name, Duration waited) {}
 
+  /** The call is rejected, because its thread is in a transaction or holds another key (K-8). */
+  default void rejected(String name) {}
+
+  /** The body has thrown. {@link #released} follows. */
+  default void failed(String name, Throwable failure) {}
+
   /**
    * The body has returned or thrown.
    *

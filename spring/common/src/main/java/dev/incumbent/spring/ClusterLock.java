@@ -22,6 +22,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * LeaderOnly}, a call from within the same bean bypasses this annotation, and the method must be
  * overridable and finish its work before it returns.
  *
+ * <p>Pass ids, load entities inside the method, and return ids or values: the method does not share
+ * a web request's {@code EntityManager} (T-1). An after-commit listener can call it if it has the
+ * propagation {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}.
+ *
  * <p>Guarantees and errors: those of {@link dev.incumbent.locks.Locks#call}. The method's own
  * exceptions pass through unchanged. If the wait is interrupted and the method cannot throw {@link
  * InterruptedException}, the call throws {@link dev.incumbent.error.UnavailableException} and the
@@ -40,7 +44,7 @@ public @interface ClusterLock {
   String name();
 
   /**
-   * A SpEL expression over the parameters, such as {@code "#order.id"} or {@code "#p0"}. Its value
+   * A SpEL expression over the parameters, such as {@code "#orderId"} or {@code "#p0"}. Its value
    * is a string, an integer, a UUID or an enum. A collection or array of them, such as {@code
    * "{#from, #to}"}, locks all of them. Without a key, all calls share one named lock.
    */

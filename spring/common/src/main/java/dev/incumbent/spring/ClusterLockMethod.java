@@ -1,6 +1,5 @@
 package dev.incumbent.spring;
 
-import dev.incumbent.fencing.Fence;
 import dev.incumbent.locks.LockBody;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.locks.NamedLock;
@@ -137,8 +136,7 @@ final class ClusterLockMethod {
     if (locks == null) {
       throw invalid("It needs a coordinator. Set incumbent.coordinator to datasource or to a URI.");
     }
-    Locks.Builder builder =
-        locks.builder(name, FenceBeans.resolve(fences, beans).toArray(Fence[]::new));
+    Locks.Builder builder = locks.builderFor(method, name, FenceBeans.resolve(fences, beans));
     maxHold.ifPresent(builder::maxHold);
     if (key.isEmpty()) {
       NamedLock named = builder.buildNamed();

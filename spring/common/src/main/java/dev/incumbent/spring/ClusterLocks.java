@@ -7,12 +7,15 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.locks.LockListener;
 import dev.incumbent.locks.Locks;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -38,12 +41,15 @@ public final class ClusterLocks {
   private final LeadOptions options;
   private final IncumbentProperties properties;
   private final ObjectProvider<LockListener> listeners;
+  private final LeaderElections elections;
 
   ClusterLocks(
       Incumbent incumbent,
       LeadOptions options,
       IncumbentProperties properties,
-      ObjectProvider<LockListener> listeners) {
+      ObjectProvider<LockListener> listeners,
+      LeaderElections elections) {
+    this.elections = elections;
     this.incumbent = incumbent;
     this.options = options;
     this.properties = properties;
@@ -58,49 +64,110 @@ public final class ClusterLocks {
    *     replace the data source's fence
    */
   public Locks.Builder builder(String name, Fence... moreFences) {
-    List<Fence> fences = FenceBeans.addTo(options, List.of(moreFences)).fences();
+    return builder(name, List.of(moreFences), false);
+  }
+
+  Locks.Builder builderFor(Method method, String name, List<Fence> moreFences) {
+    return builder(name, moreFences, HAS_TRANSACTIONS && FinishedTransaction.isSuspendedBy(method));
+  }
+
+  private Locks.Builder builder(String name, List<Fence> moreFences, boolean suspendsTransaction) {
+    List<Fence> fences = FenceBeans.addTo(options, moreFences).fences();
     Locks.Builder builder = Locks.builder(incumbent, name).fencedBy(fences.toArray(Fence[]::new));
     Optional.ofNullable(properties.candidate()).ifPresent(builder::candidate);
     listeners.orderedStream().forEach(builder::listener);
     if (HAS_TRANSACTIONS) {
-      builder.listener(new ViewSuspension());
+      builder.listener(new CallerContext());
       // A @Transactional test has one transaction around all calls.
       if (!properties.isUnfencedTest()) {
-        builder.transactionCheck(() -> prepareToWait(name));
+        builder.transactionCheck(() -> prepareToWait(name, suspendsTransaction));
       }
     }
     return builder;
   }
 
   /** Throws in a transaction instead of returning true, to give the remedy in Spring's terms. */
-  private static boolean prepareToWait(String lock) {
-    if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-      OpenView.releaseConnection();
-      return false;
+  private boolean prepareToWait(String lock, boolean suspendsTransaction) {
+    if (FinishedTransaction.isCurrent()) {
+      if (!suspendsTransaction) {
+        throw rejected(
+            lock,
+            "after a transaction's end, because the body would join that finished transaction."
+                + " Give the @ClusterLock method @Transactional(propagation = REQUIRES_NEW), or"
+                + " make the listener @Async.");
+      }
+      new OpenView(elections).releaseFinishedConnection();
+    } else if (TransactionSynchronizationManager.isActualTransactionActive()) {
+      String owner = TransactionSynchronizationManager.getCurrentTransactionName();
+      throw rejected(
+          lock,
+          ("inside %s, which would commit after the release. Put @ClusterLock on the method that"
+                  + " begins the transaction, or remove its @Transactional and begin the"
+                  + " transaction inside the lock.")
+              .formatted(owner == null ? "a transaction" : "the transaction of " + owner));
     }
-    String owner = TransactionSynchronizationManager.getCurrentTransactionName();
-    throw Failure.of(
-            FailureCode.REJECTED,
-            ("Cannot lock '%s' inside %s, which would commit after the release. Put @ClusterLock on"
-                    + " the method that begins the transaction, or remove its @Transactional and"
-                    + " begin the transaction inside the lock.")
-                .formatted(lock, owner == null ? "a transaction" : "the transaction of " + owner))
-        .toException();
+    new OpenView(elections).releaseConnection();
+    return false;
   }
 
-  /** An open view would answer from the entities that it loaded before the lock. */
-  private static final class ViewSuspension implements LockListener {
-    private static final ThreadLocal<Deque<Runnable>> RESTORE =
+  /** Also reports it, because Spring only logs the errors of listeners and background methods. */
+  private RuntimeException rejected(String lock, String reason) {
+    String message = "Cannot lock '" + lock + "' " + reason;
+    elections.reportMisuse(lock, message);
+    return Failure.of(FailureCode.REJECTED, message).toException();
+  }
+
+  /** Suspends an open view during the body, and reports the errors that Spring would hide. */
+  private final class CallerContext implements LockListener {
+    private static final ThreadLocal<Deque<OpenView>> VIEWS =
         ThreadLocal.withInitial(ArrayDeque::new);
 
     @Override
+    public void rejected(String name) {
+      elections.reportMisuse(
+          name,
+          ("A call of lock '%s' was rejected, because its thread has an unfinished transaction or"
+                  + " holds another key of the group. Lock before those, or in an @Async method.")
+              .formatted(name));
+    }
+
+    @Override
     public void acquired(String name, Duration waited) {
-      RESTORE.get().push(OpenView.suspend());
+      VIEWS.get().push(new OpenView(elections).suspend());
+    }
+
+    @Override
+    public void timedOut(String name, Duration waited) {
+      reportIfSwallowed(name, "its wait timed out");
+    }
+
+    @Override
+    public void failed(String name, Throwable failure) {
+      VIEWS.get().element().markFailed();
+      if (failure instanceof CannotCreateTransactionException
+          || failure instanceof DataAccessResourceFailureException) {
+        reportIfSwallowed(name, "it got no connection");
+      }
     }
 
     @Override
     public void released(String name, Duration held, boolean expired) {
-      RESTORE.get().pop().run();
+      OpenView view = VIEWS.get().pop();
+      if (expired) {
+        view.markFailed();
+      }
+      view.resume();
+    }
+
+    private void reportIfSwallowed(String lock, String why) {
+      if (FinishedTransaction.swallowsErrors()) {
+        elections.reportMisuse(
+            lock,
+            ("A transaction's listener did not do its work under lock '%s', because %s, and Spring"
+                    + " only logs that. Make the listener @Async, so that it waits without a"
+                    + " connection.")
+                .formatted(lock, why));
+      }
     }
   }
 }

@@ -263,8 +263,9 @@ public class IncumbentAutoConfiguration {
       Incumbent incumbent,
       LeadOptions options,
       IncumbentProperties properties,
-      ObjectProvider<LockListener> listeners) {
-    return new ClusterLocks(incumbent, options, properties, listeners);
+      ObjectProvider<LockListener> listeners,
+      LeaderElections elections) {
+    return new ClusterLocks(incumbent, options, properties, listeners, elections);
   }
 
   /** Also for a {@link LeadOptions} bean that the application declares itself. */

@@ -132,12 +132,15 @@ final class LeaderOnlyInterceptor {
   }
 
   /** A job can run on any replica. A standby would skip the call, and the run would succeed. */
-  private static void rejectCallFromJob(LeaderOnlyMethod method) {
+  private void rejectCallFromJob(LeaderOnlyMethod method) {
     Optional<String> job = ClusterJobMethod.findCurrentJob();
     if (job.isPresent()) {
-      throw new IllegalStateException(
+      String message =
           "Job '%s' calls %s, but can run on a replica that does not lead '%s'. Call a method without @LeaderOnly."
-              .formatted(job.get(), method.name(), method.election()));
+              .formatted(job.get(), method.name(), method.election());
+      // The caller may be a listener, whose errors Spring only logs.
+      elections.obtain().reportMisuse(method.election(), message);
+      throw new IllegalStateException(message);
     }
   }
 
@@ -174,20 +177,25 @@ final class LeaderOnlyInterceptor {
     return call.call();
   }
 
-  private static Optional<Object> callOutermost(Leadership leadership, GuardedCall call)
-      throws Exception {
+  private Optional<Object> callOutermost(Leadership leadership, GuardedCall call) throws Exception {
     if (!HAS_SPRING_JDBC) {
       return leadership.call(call);
     }
-    Runnable restoreView = OpenView.suspend();
+    OpenView view = new OpenView(elections.obtain()).suspend();
     try {
       if (call.invocation instanceof ProxyMethodInvocation invocation) {
         CallerTransaction.find()
             .ifPresent(it -> invocation.setUserAttribute(CALLER_TRANSACTION, it));
       }
       return leadership.call(call);
+    } catch (Exception | Error e) {
+      view.markFailed();
+      throw e;
     } finally {
-      restoreView.run();
+      if (leadership.remaining().isZero()) {
+        view.markFailed();
+      }
+      view.resume();
     }
   }
 

@@ -1,9 +1,14 @@
 package dev.incumbent.spring;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.hibernate.Version;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -12,47 +17,25 @@ import org.springframework.util.ClassUtils;
 /**
  * The EntityManager that Spring Boot opens for each web request. This class needs only spring-tx.
  *
- * <p>Threads: each method affects only the calling thread's view.
+ * <p>Threads: an instance belongs to one call, on the request's thread.
  */
 final class OpenView {
   /** Of the holders of EntityManagers and Sessions, whose library may be absent. */
   private static final String ORM = "org.springframework.orm.";
 
+  private static final Pattern TESTED_HIBERNATE = Pattern.compile("(6\\.6|7\\.[0-4])\\..*");
   private static final boolean HAS_HIBERNATE =
       ClassUtils.isPresent(
           "org.hibernate.engine.spi.SessionImplementor", OpenView.class.getClassLoader());
 
-  private OpenView() {}
+  private final Map<Object, Object> views = new HashMap<>();
+  private final List<Runnable> updates = new ArrayList<>();
+  private final LeaderElections elections;
+  private boolean failed;
 
-  /**
-   * Unbinds the view. Changes to its entities would be written by a later transaction of the
-   * request, outside the leadership or lock.
-   *
-   * @return binds it again
-   */
-  static Runnable suspend() {
-    releaseConnection();
-    Map<Object, Object> views = find();
-    views.keySet().forEach(TransactionSynchronizationManager::unbindResource);
-    return () -> views.forEach(TransactionSynchronizationManager::bindResource);
-  }
-
-  /**
-   * Returns the view's connection to the pool until its next query. Hibernate would keep it for the
-   * whole request, so concurrent requests could leave none for the method that they call.
-   */
-  static void releaseConnection() {
-    if (HAS_HIBERNATE) {
-      find().values().forEach(HibernateView::releaseConnection);
-    }
-  }
-
-  static boolean isOrm(Object holder) {
-    return holder.getClass().getName().startsWith(ORM);
-  }
-
-  private static Map<Object, Object> find() {
-    Map<Object, Object> views = new HashMap<>();
+  /** Finds the calling thread's view. Without one, the other methods do nothing. */
+  OpenView(LeaderElections elections) {
+    this.elections = elections;
     TransactionSynchronizationManager.getResourceMap()
         .forEach(
             (factory, holder) -> {
@@ -62,13 +45,110 @@ final class OpenView {
                 views.put(factory, view);
               }
             });
-    return views;
+  }
+
+  static boolean isOrm(Object holder) {
+    return holder.getClass().getName().startsWith(ORM);
+  }
+
+  /**
+   * Unbinds the view. It would answer from what it has loaded earlier, and a later transaction of
+   * the request would write the changes to its entities, outside the leadership or lock.
+   */
+  OpenView suspend() {
+    releaseConnection();
+    views.values().forEach(holder -> attempt(() -> watch(holder)));
+    views.keySet().forEach(TransactionSynchronizationManager::unbindResource);
+    return this;
+  }
+
+  private void watch(Object holder) {
+    if (!HAS_HIBERNATE || !new HibernateView().watch(holder)) {
+      warnOfUnsupported("the JPA provider is not Hibernate");
+    }
+  }
+
+  /** Notes that the body has thrown, or has outlived its leadership. */
+  void markFailed() {
+    failed = true;
+  }
+
+  /** Binds the view again, with what the body has committed. */
+  void resume() {
+    views.forEach(TransactionSynchronizationManager::bindResource);
+    // A connection that a lazy load has taken during the body belongs to the body's leadership.
+    releaseConnection();
+    updates.forEach(this::attempt);
+    releaseConnection();
+  }
+
+  /**
+   * Returns the view's connection to the pool until its next query. Hibernate would keep it for the
+   * whole request, so concurrent requests could leave none for the method that they call.
+   */
+  void releaseConnection() {
+    if (HAS_HIBERNATE) {
+      views.values().forEach(holder -> attempt(() -> new HibernateView().release(holder)));
+    }
+  }
+
+  /** Does the same for a finished JPA transaction, unless Spring has settings to restore. */
+  void releaseFinishedConnection() {
+    var holders = TransactionSynchronizationManager.getResourceMap().values();
+    if (HAS_HIBERNATE
+        && holders.stream().anyMatch(OpenView::isOrm)
+        && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+        && TransactionSynchronizationManager.getCurrentTransactionIsolationLevel() == null
+        && holders.stream().noneMatch(it -> it instanceof ConnectionHolder used && used.isOpen())) {
+      holders.forEach(holder -> attempt(() -> new HibernateView().release(holder)));
+    }
+  }
+
+  /** The call's result must not depend on Hibernate's SPI, because the body may have committed. */
+  private void attempt(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException | LinkageError e) {
+      System.getLogger(OpenView.class.getName()).log(System.Logger.Level.DEBUG, "In the view", e);
+      warnOfUnsupported("updating them failed with " + e.getClass().getName());
+    }
+  }
+
+  private void warnOfUnsupported(String why) {
+    warn(
+        ("A request's entities may be outdated after a lock or a @LeaderOnly method, because %s."
+                + " Saving one can undo the method's writes. Set spring.jpa.open-in-view=false.")
+            .formatted(why));
+  }
+
+  private void warn(String cause) {
+    elections.reportMisuse("open-in-view", cause);
   }
 
   /** Loaded only if Hibernate is present. */
-  private static final class HibernateView {
-    static void releaseConnection(Object holder) {
-      if (holder instanceof EntityManagerHolder view
+  private final class HibernateView {
+    /** Returns false for another provider's view. */
+    boolean watch(Object holder) {
+      if (!(holder instanceof EntityManagerHolder view) || !view.getEntityManager().isOpen()) {
+        return true;
+      }
+      if (!(view.getEntityManager().getDelegate() instanceof SessionImplementor session)) {
+        return false;
+      }
+      if (!TESTED_HIBERNATE.matcher(Version.getVersionString()).matches()) {
+        warnOfUnsupported("Hibernate " + Version.getVersionString() + " is not supported");
+      }
+      var suspended = new SuspendedSession(session, OpenView.this::warn);
+      updates.add(() -> suspended.resume(failed));
+      return true;
+    }
+
+    void release(Object holder) {
+      if (holder instanceof ConnectionHolder jdbc) {
+        // Makes it ask the session for the connection at its next use.
+        jdbc.requested();
+        jdbc.released();
+      } else if (holder instanceof EntityManagerHolder view
           && view.getEntityManager().isOpen()
           && view.getEntityManager().getDelegate() instanceof SessionImplementor session
           && !session.isTransactionInProgress()) {

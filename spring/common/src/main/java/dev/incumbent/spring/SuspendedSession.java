@@ -1,0 +1,311 @@
+package dev.incumbent.spring;
+
+import jakarta.persistence.EntityManager;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.hibernate.Hibernate;
+import org.hibernate.SessionEventListener;
+import org.hibernate.SessionFactory;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CascadingActions;
+import org.hibernate.engine.spi.CollectionEntry;
+import org.hibernate.engine.spi.CollectionKey;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SelfDirtinessTracker;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CollectionType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request's Hibernate session while a body runs without it. Afterwards, its copies of the rows
+ * that the body used are updated, because its next flush would write the old values back (T-1).
+ *
+ * <p>This does not use {@code refresh}, which cascades, and discards the request's unsaved changes.
+ *
+ * <p>Threads: used only by the request's thread.
+ */
+final class SuspendedSession {
+  /** How many rows a request reads again for bodies that clear their session. */
+  private static final int MAX_REREADS = 1000;
+
+  private static final String REREADS = "incumbent.rereads";
+  private static final String UNSAVED =
+      "%s was changed under a lock or leadership, but not saved there, because the request loaded"
+          + " the entity earlier. Pass its id, and load it in the method.";
+  private static final String DISCARDED =
+      "A request's unsaved change to %s was discarded, because a newer value was stored after a"
+          + " lock or a @LeaderOnly method. Save the change before the call.";
+  private static final String UNFILTERED =
+      "The request's Hibernate filter '%s' does not apply under a lock or leadership, where each"
+          + " transaction has its own session. Enable it there, or declare it as autoEnabled.";
+  private static final String WOULD_UNDO =
+      "The request cannot save %s, because it was loaded before a lock or a @LeaderOnly method"
+          + " that changed it. Make the change in that method.";
+
+  private final SessionImplementor session;
+  private final PersistenceContext context;
+  private final Consumer<String> warnings;
+  private final Map<EntityAttribute, @Nullable Object> unsavedBefore;
+  private final Map<EntityAttribute, @Nullable Object> changedByBody = new HashMap<>();
+  private final BodyActivity body;
+
+  SuspendedSession(SessionImplementor session, Consumer<String> warnings) {
+    this.session = session;
+    this.warnings = warnings;
+    context = session.getPersistenceContext();
+    unsavedBefore = findUnsaved();
+    body = new BodyActivity(session);
+  }
+
+  void resume(boolean failed) {
+    body.stop();
+    body.missingFilters.forEach(it -> warnings.accept(UNFILTERED.formatted(it)));
+    Map<EntityAttribute, @Nullable Object> unsaved = findUnsaved();
+    unsaved.forEach(
+        (it, value) -> {
+          if (!unsavedBefore.containsKey(it) || !it.isEqual(unsavedBefore.get(it), value)) {
+            changedByBody.put(it, value);
+          }
+        });
+    if ((failed && !changedByBody.isEmpty()) || (body.hasRolledBackMerge && !unsaved.isEmpty())) {
+      // As Spring does at a rollback. A later transaction would write them without the fence.
+      session.clear();
+      return;
+    }
+    try {
+      findAffected().forEach(this::update);
+    } catch (RuntimeException e) {
+      rejectFlush("an entity", this::wouldOverwrite);
+      throw e;
+    } finally {
+      body.writtenCollections.forEach(this::protect);
+    }
+    if (!changedByBody.isEmpty()) {
+      findUnsaved().keySet().stream()
+          .filter(changedByBody::containsKey)
+          .forEach(it -> warnings.accept(UNSAVED.formatted(it)));
+    }
+  }
+
+  private Set<Object> findAffected() {
+    Set<Object> affected = body.written;
+    affected.addAll(body.merged);
+    body.writtenCollections.forEach(it -> affected.add(it.getOwner()));
+    changedByBody
+        .keySet()
+        .forEach(it -> affected.add(context.getEntity(it.entry().getEntityKey())));
+    body.copies.forEach(
+        (entity, copy) -> {
+          EntityEntry entry = context.getEntry(entity);
+          if (entry != null && isOutdated(entry, entry.getPersister().getValues(copy))) {
+            affected.add(entity);
+          }
+        });
+    // A clear usually follows a bulk update, whose rows are unknown.
+    if (body.hasCleared && mayRereadAll()) {
+      List.of(context.reentrantSafeEntityEntries()).forEach(it -> affected.add(it.getKey()));
+    }
+    return affected;
+  }
+
+  private boolean mayRereadAll() {
+    int rereads = (int) session.getProperties().getOrDefault(REREADS, 0);
+    if (rereads <= MAX_REREADS) {
+      rereads += context.getNumberOfManagedEntities();
+      session.setProperty(REREADS, rereads);
+      if (rereads > MAX_REREADS) {
+        rejectFlush("an entity", this::wouldOverwrite);
+      }
+    }
+    return rereads <= MAX_REREADS;
+  }
+
+  private boolean wouldOverwrite() {
+    return findUnsaved().keySet().stream().anyMatch(it -> isOutdated(it.entry(), read(it.entry())));
+  }
+
+  private static boolean isOutdated(EntityEntry entry, Object @Nullable [] stored) {
+    return stored != null
+        && EntityAttribute.of(entry).stream().anyMatch(it -> it.isOutdated(stored));
+  }
+
+  /** Uses the view's connection, because waiting for a second one could exhaust the pool. */
+  private Object @Nullable [] read(EntityEntry entry) {
+    SessionFactory factory = session.getFactory();
+    var options = factory.withOptions().tenantIdentifier(session.getTenantIdentifierValue());
+    return session.doReturningWork(
+        connection -> {
+          // PostgreSQL reads a @Lob only in a transaction.
+          boolean autoCommit = connection.getAutoCommit();
+          connection.setAutoCommit(false);
+          try (EntityManager reader = options.connection(connection).openSession()) {
+            Object row = reader.find(entry.getPersister().getMappedClass(), entry.getId());
+            return row == null ? null : fetch(entry, Hibernate.unproxy(row), reader);
+          } finally {
+            connection.setAutoCommit(autoCommit);
+          }
+        });
+  }
+
+  /** Returns the row's values, including the lazy ones that the view has used. */
+  private Object[] fetch(EntityEntry entry, Object row, EntityManager reader) {
+    Object[] values = entry.getPersister().getValues(row);
+    for (EntityAttribute attribute : EntityAttribute.of(entry)) {
+      int i = attribute.index();
+      boolean isChanged = changedByBody.containsKey(attribute);
+      if (!EntityAttribute.isFetched(values[i])
+          && (isChanged || EntityAttribute.isFetched(attribute.known()))
+          && entry.getPersister() instanceof LazyPropertyInitializer lazy) {
+        values[i] = lazy.initializeLazyProperty(attribute.name(), row, (SessionImplementor) reader);
+      }
+      if (isChanged && attribute.type().isCollectionType()) {
+        Hibernate.initialize(values[i]);
+      }
+    }
+    return values;
+  }
+
+  private void update(Object entity) {
+    EntityEntry entry = context.getEntry(entity);
+    List<EntityAttribute> attributes = EntityAttribute.of(entry);
+    Object[] stored = attributes.isEmpty() ? null : read(entry);
+    if (stored == null) {
+      // It stays managed, so that an update fails. A cascade could insert a detached one again.
+      return;
+    }
+    Object[] values = entry.getPersister().getValues(entity);
+    for (EntityAttribute attribute : attributes) {
+      int i = attribute.index();
+      if (attribute.isVersion()) {
+        // Otherwise there was another writer, which the request's next update must still detect.
+        if (body.explainsVersion(entry.getPersister(), entity, stored[i])) {
+          var lockMode = entry.getLockMode();
+          entry.forceLocked(entity, stored[i]);
+          entry.setLockMode(lockMode);
+        }
+      } else if (attribute.known() instanceof PersistentCollection<?> old) {
+        if (attribute.isUnsaved(values[i])
+            ? isSaved(entity, attribute, old, stored[i])
+            : old.wasInitialized() && (body.hasCleared || body.writtenCollections.contains(old))) {
+          replaceCollection(entity, attribute, old);
+        }
+      } else if (attribute.isOutdated(stored)) {
+        if (attribute.isUnsaved(values[i])
+            && !attribute.isEqual(values[i], stored[i])
+            && !body.merged.contains(entity)) {
+          warnings.accept(DISCARDED.formatted(attribute));
+        }
+        // An embedded value is updated in place, because the request may have a reference to it.
+        Object target = attribute.type().isComponentType() ? values[i] : null;
+        var type = attribute.type();
+        attribute.load(
+            entity, type.replace(stored[i], target, session, entity, new IdentityHashMap<>()));
+      }
+    }
+    // An enhanced entity would otherwise be written again, after the release.
+    if (entity instanceof SelfDirtinessTracker tracker) {
+      Object[] updated = entry.getPersister().getValues(entity);
+      if (attributes.stream().noneMatch(it -> it.isUnsaved(updated[it.index()]))) {
+        tracker.$$_hibernate_clearDirtyAttributes();
+      }
+    }
+  }
+
+  /** Whether the body has stored a collection's changes, which the request would repeat. */
+  private boolean isSaved(
+      Object entity, EntityAttribute attribute, PersistentCollection<?> old, Object stored) {
+    EntityPersister owner = attribute.entry().getPersister();
+    if (body.merged.contains(entity)
+        && (owner.getPropertyCascadeStyles()[attribute.index()].doCascade(CascadingActions.MERGE)
+            || body.writtenCollections.contains(old))) {
+      return true;
+    }
+    // The body may have saved or deleted the children themselves.
+    return context.getCollectionEntry(old).getLoadedPersister().isInverse()
+        && changedByBody.get(attribute) instanceof Collection<?> children
+        && stored instanceof Collection<?> rows
+        && ids(rows).containsAll(ids(children))
+        && (!old.wasInitialized() || rows.size() == children.size());
+  }
+
+  private Set<Object> ids(Collection<?> entities) {
+    Set<Object> ids = new HashSet<>();
+    entities.forEach(
+        it -> ids.add(session.getFactory().getPersistenceUnitUtil().getIdentifier(it)));
+    return ids;
+  }
+
+  /** Not in place, because the request may be iterating over it. */
+  private void replaceCollection(
+      Object entity, EntityAttribute attribute, PersistentCollection<?> old) {
+    CollectionEntry removed = context.removeCollectionEntry(old);
+    Object key = removed.getLoadedKey();
+    context.removeCollectionByKey(new CollectionKey(removed.getLoadedPersister(), key));
+    old.unsetSession(session);
+    old.clearDirty();
+    rejectFlush(attribute.toString(), () -> old.isDirty() && context.isEntryFor(entity));
+    Object current = ((CollectionType) attribute.type()).getCollection(key, session, entity, false);
+    attribute.load(entity, current);
+    if (old.wasInitialized()) {
+      Hibernate.initialize(current);
+    }
+  }
+
+  /** Hibernate writes a list as a whole or by position, which would undo the body's elements. */
+  private void protect(PersistentCollection<?> outdated) {
+    CollectionEntry entry = context.getCollectionEntry(outdated);
+    if (entry != null
+        && outdated.wasInitialized()
+        && !entry.getLoadedPersister().isInverse()
+        && !(outdated instanceof Set || outdated instanceof Map)) {
+      rejectFlush(
+          outdated.getRole(),
+          () ->
+              context.getCollectionEntry(outdated) != null
+                  && (outdated.isDirty() || !outdated.equalsSnapshot(entry.getLoadedPersister())));
+    }
+  }
+
+  @SuppressWarnings("serial")
+  private void rejectFlush(String what, BooleanSupplier wouldLoseWrite) {
+    session.addEventListeners(
+        new SessionEventListener() {
+          @Override
+          public void flushStart() {
+            if (wouldLoseWrite.getAsBoolean()) {
+              throw new IllegalStateException(WOULD_UNDO.formatted(what));
+            }
+          }
+
+          @Override
+          public void partialFlushStart() {
+            flushStart();
+          }
+        });
+  }
+
+  /** Copies the values that the next flush would write. Runs no statement. */
+  private Map<EntityAttribute, @Nullable Object> findUnsaved() {
+    Map<EntityAttribute, @Nullable Object> unsaved = new HashMap<>();
+    for (Map.Entry<Object, EntityEntry> managed : context.reentrantSafeEntityEntries()) {
+      List<EntityAttribute> attributes = EntityAttribute.of(managed.getValue());
+      if (!attributes.isEmpty()) {
+        Object[] values = managed.getValue().getPersister().getValues(managed.getKey());
+        attributes.stream()
+            .filter(it -> it.isUnsaved(values[it.index()]))
+            .forEach(it -> unsaved.put(it, it.snapshot(values[it.index()])));
+      }
+    }
+    return unsaved;
+  }
+}
