@@ -1,0 +1,296 @@
+package dev.incumbent.spring.comparison;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.spring.comparison.Entities.Purchase;
+import dev.incumbent.spring.comparison.Shop.Mode;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PostgresServer;
+import jakarta.persistence.EntityManager;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.hibernate.SessionFactory;
+import org.hibernate.bytecode.enhance.spi.DefaultEnhancementContext;
+import org.hibernate.bytecode.enhance.spi.Enhancer;
+import org.hibernate.bytecode.enhance.spi.UnloadedField;
+import org.hibernate.bytecode.internal.bytebuddy.BytecodeProviderImpl;
+import org.hibernate.engine.spi.ManagedEntity;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.OverridingClassLoader;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * T-1: each scenario is an HTTP request to an application on PostgreSQL, and gives the same
+ * response and rows with and without an annotation. Isolated, because Spring Boot sets up the
+ * process's logging.
+ */
+@Tag("spring")
+@Timeout(600)
+@Isolated
+class ComparisonTest {
+  private static PostgresServer server;
+
+  @BeforeAll
+  static void startServer() throws Exception {
+    server = PostgresServer.begin(List.of("fsync=off"));
+  }
+
+  @AfterAll
+  static void stopServer() throws Exception {
+    server.stop();
+  }
+
+  private static Shop start(List<Class<?>> beans, String... properties) {
+    return new Shop(server.url(server.port()), beans, properties);
+  }
+
+  @Tag("ci")
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void t1_anAnnotationChangesNothingAndAReplacedLeaderWritesNothing(boolean openInView) {
+    try (Shop shop = start(List.of(), "spring.jpa.open-in-view=" + openInView)) {
+      Comparison comparison = Comparison.ofAll(shop);
+      comparison.compareWithPlain();
+      for (Mode mode : List.of(Mode.LEADER, Mode.LOCK, Mode.JOB)) {
+        comparison.compareReplaced(mode);
+      }
+      assertThat(comparison.differences).isEmpty();
+    }
+  }
+
+  @Test
+  void t1_holdsForEnhancedEntities() throws Exception {
+    ClassLoader loader = new EnhancingLoader();
+    var run =
+        new FutureTask<>(
+            (Callable<?>)
+                loader
+                    .loadClass(Enhanced.class.getName())
+                    .getConstructor(String.class)
+                    .newInstance(server.url(server.port())));
+    Thread thread = new Thread(run);
+    thread.setContextClassLoader(loader);
+    thread.start();
+    assertThat(run.get()).isEqualTo(List.of());
+  }
+
+  @Test
+  void k8_listenersOfJdbcTransactionsLock() {
+    try (Shop shop = start(List.of(JdbcTransactions.class))) {
+      Comparison comparison = new Comparison(shop, new ListenerScenarios(shop).all);
+      comparison.compareWithPlain();
+      comparison.compareReplaced(Mode.LEADER);
+      comparison.compareReplaced(Mode.LOCK);
+      assertThat(comparison.differences).isEmpty();
+    }
+  }
+
+  @Test
+  void moreRequestsAndListenersThanConnectionsLoseNoUpdate() {
+    try (Shop shop = start(List.of())) {
+      Scenarios steps = new Scenarios(shop);
+      Scenario deposit =
+          steps.run("deposit", steps::order, () -> steps.body(() -> steps.order().add()));
+      assertThat(shop.request(Mode.LOCK, 40, deposit.request)).hasToString("[amount=40]");
+      assertThat(exhaustPoolWithListeners(shop, new AtomicInteger()))
+          .hasToString("[customer.total=40]");
+      assertThat(shop.misuses()).isEmpty();
+    }
+  }
+
+  @Test
+  void reportsListenersOfJdbcTransactionsThatExhaustThePool() {
+    try (Shop shop = start(List.of(JdbcTransactions.class), "wait=3s")) {
+      Scenarios steps = new Scenarios(shop);
+      // The first lock reserves the connections for claims.
+      Await.until(
+          () ->
+              shop.request(Mode.LOCK, 1, steps.run("pay", () -> steps.body(steps::count)).request)
+                  .response()
+                  .isEmpty());
+      var returned = new AtomicInteger();
+      var outcome = exhaustPoolWithListeners(shop, returned);
+      assertThat(returned).hasValueLessThan(40);
+      assertThat(outcome)
+          .hasToString(returned.get() == 0 ? "[]" : "[customer.total=" + returned + "]");
+      assertThat(shop.misuses()).anyMatch(it -> it.contains("Make the listener @Async"));
+    }
+  }
+
+  /** Of 40 listeners, none locks before requests are waiting for a connection. */
+  private static Shop.Outcome exhaustPoolWithListeners(Shop shop, AtomicInteger returned) {
+    Scenarios steps = new Scenarios(shop);
+    var pool = shop.context.getBean(HikariDataSource.class);
+    var started = new AtomicInteger();
+    Runnable listener =
+        () -> {
+          Await.until(
+              () ->
+                  started.get() > 0
+                      || pool.getHikariPoolMXBean().getActiveConnections()
+                          == pool.getMaximumPoolSize());
+          started.incrementAndGet();
+          steps.call(Methods::requiresNew, steps::count);
+          returned.incrementAndGet();
+        };
+    return shop.request(
+        Mode.LOCK,
+        40,
+        steps.run("order", () -> steps.tx(() -> steps.afterCommit(listener))).request);
+  }
+
+  @Test
+  void locksLoadedOrdersInTurnWithALinearNumberOfStatements() {
+    try (Shop shop = start(List.of())) {
+      Scenarios steps = new Scenarios(shop);
+      var counts = steps.em.getEntityManagerFactory().unwrap(SessionFactory.class).getStatistics();
+      counts.setStatisticsEnabled(true);
+      LongConsumer withParent = id -> steps.em.find(Purchase.class, id).pay().customer().add();
+      for (LongConsumer payment : List.of(withParent, steps.purchases::payInBulk)) {
+        counts.clear();
+        Scenario loop =
+            steps.run(
+                "loop",
+                () -> shop.rows.addOrders(1000),
+                () ->
+                    steps
+                        .order()
+                        .customer()
+                        .orders()
+                        .forEach(order -> steps.body(() -> payment.accept(order.id))));
+        var outcome = shop.request(Mode.LOCK, 1, loop.request);
+        assertThat(outcome.response()).isEmpty();
+        assertThat(outcome.changes()).contains("paid=true");
+        assertThat(counts.getPrepareStatementCount()).isBetween(1000L, 7000L);
+        assertThat(counts.getEntityLoadCount()).isLessThan(7000);
+      }
+    }
+  }
+
+  @Test
+  void discardsTheChangesOfABodyThatReturnsAfterItsLeadership() {
+    try (Shop shop = start(List.of())) {
+      Scenarios steps = new Scenarios(shop);
+      Runnable call =
+          () -> {
+            Purchase order = steps.order();
+            try {
+              steps.call(
+                  Methods::bare,
+                  () -> {
+                    order.pay();
+                    CurrentLeadership.find().orElseThrow().giveUp("as if the lease had ended");
+                  });
+            } finally {
+              steps.mail();
+            }
+          };
+      for (Mode mode : List.of(Mode.LOCK, Mode.LEADER)) {
+        assertThat(shop.request(mode, 1, steps.run("expiry", call).request).changes())
+            .containsExactly("mailed=true");
+      }
+    }
+  }
+
+  @Test
+  void runsWithAWarningIfTheViewIsNotASupportedSession() {
+    try (Shop shop = start(List.of())) {
+      Scenarios steps = new Scenarios(shop);
+      Supplier<Object> incompatible =
+          () -> {
+            throw new NoSuchMethodError();
+          };
+      for (Supplier<Object> delegate : List.of(Object::new, incompatible)) {
+        var view =
+            new ProxyFactory(
+                EntityManager.class,
+                (MethodInterceptor)
+                    call -> call.getMethod().getName().equals("isOpen") ? true : delegate.get());
+        Scenario pay =
+            steps.run(
+                "pay",
+                () ->
+                    TransactionSynchronizationManager.bindResource(
+                        view, new EntityManagerHolder((EntityManager) view.getProxy())),
+                steps::pay,
+                () -> TransactionSynchronizationManager.unbindResource(view));
+        assertThat(shop.request(Mode.LOCK, 1, pay.request)).hasToString("[paid=true]");
+      }
+      assertThat(shop.misuses())
+          .hasSize(2)
+          .allMatch(it -> it.contains("spring.jpa.open-in-view=false"));
+    }
+  }
+
+  static class JdbcTransactions {
+    @Bean
+    PlatformTransactionManager transactionManager(DataSource database) {
+      return new DataSourceTransactionManager(database);
+    }
+  }
+
+  /** Runs in the class loader that enhances the entities. */
+  public record Enhanced(String url) implements Callable<List<String>> {
+    @Override
+    public List<String> call() {
+      assertThat(new Purchase()).isInstanceOf(ManagedEntity.class);
+      try (Shop shop = new Shop(url, List.of())) {
+        Comparison comparison = Comparison.ofAll(shop);
+        comparison.compareWithPlain();
+        comparison.compareReplaced(Mode.LEADER);
+        return comparison.differences;
+      }
+    }
+  }
+
+  /** Adds lazy loading and dirty tracking, as Hibernate's build plugins do by default. */
+  private static final class EnhancingLoader extends OverridingClassLoader {
+    private final Enhancer enhancer =
+        new BytecodeProviderImpl()
+            .getEnhancer(
+                new DefaultEnhancementContext() {
+                  @Override
+                  @SuppressWarnings({"deprecation", "removal"})
+                  public boolean doBiDirectionalAssociationManagement(UnloadedField field) {
+                    return false;
+                  }
+                });
+
+    EnhancingLoader() {
+      super(ComparisonTest.class.getClassLoader());
+    }
+
+    @Override
+    protected boolean isEligibleForOverriding(String name) {
+      return name.startsWith(ComparisonTest.class.getPackageName());
+    }
+
+    @Override
+    protected byte[] transformIfNecessary(String name, byte[] bytes) {
+      return name.startsWith(Entities.class.getName())
+          ? Objects.requireNonNullElse(enhancer.enhance(name, bytes), bytes)
+          : bytes;
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package dev.incumbent.spring.comparison;
+
+import dev.incumbent.spring.comparison.Entities.Purchase;
+import dev.incumbent.spring.comparison.Shop.Mode;
+import org.hibernate.Session;
+
+/** Requests that need an open view, and the exceptions that T-1 lists for it. */
+final class ViewScenarios extends Scenarios {
+  private static final Mode[] GUARDS = {Mode.LOCK, Mode.LEADER};
+
+  ViewScenarios(Shop shop) {
+    super(shop);
+    lazyLoading();
+    otherWriters();
+    rejectedFlushes();
+    warnings();
+    earlierChanges();
+  }
+
+  private void lazyLoading() {
+    ask(
+        "lazy read afterwards",
+        () -> {
+          var order = order();
+          pay();
+          return order.items().size();
+        });
+    ask("find the result again", () -> em.find(Purchase.class, pay().id).items().size());
+    ask("lazy read of the result", () -> pay().items().size())
+        .differs("LazyInitialization", GUARDS);
+    run("lazy read without a transaction", () -> call(Methods::bare, () -> order().items().size()))
+        .differs("LazyInitialization", GUARDS);
+    run(
+            "change the result without saving",
+            () -> {
+              var order = pay();
+              tx(order::mail);
+            })
+        .differs("[paid=true]", GUARDS);
+    ask(
+            "find a deleted row",
+            () -> {
+              order();
+              body(() -> purchases.deleteById(1L));
+              return purchases.findById(1L).isPresent();
+            })
+        .differs("true [items=, lines=, orders=0]", GUARDS);
+  }
+
+  private void otherWriters() {
+    run(
+        "a saved argument is not written again",
+        () -> {
+          var order = order();
+          body(() -> purchases.save(order.pay()));
+          shop.rows.execute("UPDATE purchase SET amount = 10");
+          tx(() -> {});
+        });
+    run(
+            "read afresh",
+            () -> {
+              order();
+              shop.rows.execute("UPDATE purchase SET amount = 10");
+              body(() -> order().add());
+            })
+        .differs("[amount=11]", GUARDS);
+    run(
+            "version detects an earlier writer",
+            () -> {
+              ticket();
+              shop.rows.execute("UPDATE ticket SET amount = 10, version = version + 1");
+              body(this::ticket);
+              tx(() -> ticket().mail());
+            })
+        .fails();
+    run(
+            "version detects a later writer",
+            () -> {
+              ticket();
+              call(
+                  Methods::bare,
+                  () -> {
+                    tx(() -> ticket().pay());
+                    shop.rows.execute("UPDATE ticket SET amount = 10, version = version + 1");
+                  });
+              tx(() -> ticket().mail());
+            })
+        .fails();
+  }
+
+  private void rejectedFlushes() {
+    run(
+            "both add to a list",
+            () -> order().items().add("b"),
+            () -> body(() -> order().items().add("c")),
+            this::mail)
+        .differs("cannot save", GUARDS);
+    run(
+            "add to a replaced collection",
+            () -> {
+              var items = whole().items();
+              body(() -> order().items().add("b"));
+              tx(() -> items.add("c"));
+            })
+        .differs("cannot save", GUARDS);
+    run(
+            "bulk update in a large view",
+            () -> {
+              shop.rows.addOrders(1001);
+              purchases.findAll();
+              body(() -> purchases.payInBulk(1));
+              mail();
+            })
+        .differs("cannot save", GUARDS);
+  }
+
+  private void warnings() {
+    run("nobody saves the argument", () -> body(order()::pay))
+        .differs("[]", GUARDS)
+        .warns("Purchase.paid was changed");
+    run(
+            "nobody saves a child",
+            () -> {
+              var order = order();
+              body(() -> order.addLine("y"));
+            })
+        .differs("[]", GUARDS)
+        .warns("Purchase.lines was changed");
+    run(
+            "caller saves the argument",
+            () -> {
+              var order = order();
+              body(order::add);
+              purchases.save(order);
+            })
+        .warns("Purchase.amount was changed")
+        .callerSaves();
+  }
+
+  private void earlierChanges() {
+    run(
+            "both set an attribute",
+            () -> order().setNote("a"),
+            () -> body(() -> order().setNote("b")),
+            this::mail)
+        .warns("Purchase.note was discarded");
+    run(
+            "both change an embedded value",
+            () -> order().address().setStreet("b"),
+            () -> body(() -> order().address().setCity("b")),
+            this::mail)
+        .differs("[city=b, mailed=true]", GUARDS)
+        .warns("Purchase.address was discarded");
+    run("nobody saves an earlier change", () -> order().setNote("a"), this::pay)
+        .differs("[paid=true]", GUARDS);
+    ask(
+            "filter",
+            () -> {
+              em.unwrap(Session.class).enableFilter("paid");
+              return shop.call(REQUIRED, () -> purchases.findAll().size());
+            })
+        .differs("1 []", GUARDS)
+        .warns("filter 'paid'");
+  }
+}
