@@ -39,7 +39,7 @@ final class BodyActivity {
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /** The body's latest copy of each entity. */
-  final Map<Object, Object> copies = new IdentityHashMap<>();
+  final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
 
   /** Entities whose row the body has flushed. It may have rolled back since. */
   final Set<Object> written = identitySet();
@@ -56,7 +56,7 @@ final class BodyActivity {
   boolean hasCleared;
 
   /** Each entity's version in the view, and those that the body has derived from it. */
-  private final Map<Object, List<Object>> versions = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, List<Object>> versions = new IdentityHashMap<>();
 
   private final SessionImplementor view;
   private @Nullable Throwable failure;

@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 
@@ -100,8 +101,8 @@ class Scenarios {
         Methods::readOnly,
         () -> {
           order.set(order());
-          order.get().items().size();
-          order.get().lines().size();
+          Hibernate.initialize(order.get().items());
+          Hibernate.initialize(order.get().lines());
         });
     return order.get();
   }

@@ -28,7 +28,7 @@ final class ViewScenarios extends Scenarios {
     ask("find the result again", () -> em.find(Purchase.class, pay().id).items().size());
     ask("lazy read of the result", () -> pay().items().size())
         .differs("LazyInitialization", GUARDS);
-    run("lazy read without a transaction", () -> call(Methods::bare, () -> order().items().size()))
+    ask("lazy read, no transaction", () -> shop.call(Methods::bare, () -> order().items().size()))
         .differs("LazyInitialization", GUARDS);
     run(
             "change the result without saving",
