@@ -4,7 +4,9 @@ import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.fence.jdbc.internal.GeneratedResultSet;
 import dev.incumbent.fence.jdbc.internal.PoolHandle;
+import dev.incumbent.fence.jdbc.internal.ResultSetDelegate;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
@@ -281,11 +283,10 @@ final class FencedConnection {
    * @param source its statement, if the caller has one
    */
   ResultSet fence(ResultSet rows, @Nullable Statement source) {
-    return ResultSetDelegate.around(
-        rows,
-        transaction::afterError,
-        this::fence,
-        (proxy, method, args) -> callRows(rows, source, method, args));
+    InvocationHandler calls = (proxy, method, args) -> callRows(rows, source, method, args);
+    return ResultSetDelegate.canReplace(rows)
+        ? new GeneratedResultSet(rows, transaction::afterError, this::fence, calls)
+        : DriverProxy.before(ResultSet.class, rows, calls);
   }
 
   private @Nullable Object callRows(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.fence.jdbc.internal.GeneratedResultSet;
+import dev.incumbent.fence.jdbc.internal.ResultSetDelegate;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -75,6 +77,7 @@ class ResultSetDelegateTest {
           Statement statement = connection.createStatement();
           ResultSet rows = statement.executeQuery("SELECT 7, ROW(1, 2) AS pair")) {
         assertThat(rows).isInstanceOf(ResultSetDelegate.class);
+        assertThat(rows.getClass()).isPublic();
         assertThat(rows.next()).isTrue();
         assertThat(rows.getInt(1)).isEqualTo(7);
         assertThat(rows.getStatement()).isSameAs(statement);

@@ -1,4 +1,4 @@
-/** What the JDBC fence shares with the starter. It is not API. */
+/** Classes of the JDBC fence that must be public. They are not API. */
 @NullMarked
 package dev.incumbent.fence.jdbc.internal;
 

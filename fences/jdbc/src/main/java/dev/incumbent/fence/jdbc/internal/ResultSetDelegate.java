@@ -1,4 +1,4 @@
-package dev.incumbent.fence.jdbc;
+package dev.incumbent.fence.jdbc.internal;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -9,20 +9,24 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a {@link DriverProxy} for a result set, so that reading rows needs no reflection.
+ * Replaces a proxy for a result set, so that reading rows needs no reflection.
  *
  * <p>{@code next}, {@code wasNull}, {@code findColumn} and the column getters that do not return an
  * interface call the driver directly. All other methods go to the proxy's handler. The build
- * generates them with {@code src/main/generator/ResultSetGenerator.java}.
+ * generates them with {@code src/main/generator/ResultSetGenerator.java}. The generated class is
+ * public, because libraries call a result set through its own class by reflection.
  */
-abstract class ResultSetDelegate implements ResultSet {
+public abstract class ResultSetDelegate implements ResultSet {
   /** Whether a caller could cast a class to an interface that only a proxy can implement. */
   private static final ClassValue<Boolean> NEEDS_PROXY =
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
           for (Class<?> each : type.getInterfaces()) {
-            if (Modifier.isPublic(each.getModifiers()) && !each.isAssignableFrom(ResultSet.class)) {
+            boolean isDbcpInternal = each.getName().endsWith(".pool2.TrackedUse");
+            if (!isDbcpInternal
+                && Modifier.isPublic(each.getModifiers())
+                && !each.isAssignableFrom(ResultSet.class)) {
               return true;
             }
           }
@@ -31,12 +35,12 @@ abstract class ResultSetDelegate implements ResultSet {
       };
 
   /** Returns what to throw for the error of a direct call. */
-  interface ErrorMapper {
+  public interface ErrorMapper {
     Exception map(SQLException error, boolean ranSql);
   }
 
   /** Wraps a result of {@code getObject}, which can be a cursor or a large object. */
-  interface ValueWrapper {
+  public interface ValueWrapper {
     @Nullable Object wrap(Object value) throws SQLException;
   }
 
@@ -53,12 +57,9 @@ abstract class ResultSetDelegate implements ResultSet {
     this.calls = calls;
   }
 
-  /** If the target has interfaces beyond JDBC's, {@code calls} handles every method. */
-  static ResultSet around(
-      ResultSet target, ErrorMapper errors, ValueWrapper values, InvocationHandler calls) {
-    return NEEDS_PROXY.get(target.getClass())
-        ? DriverProxy.before(ResultSet.class, target, calls)
-        : new GeneratedResultSet(target, errors, values, calls);
+  /** False if the target has interfaces beyond JDBC's. */
+  public static boolean canReplace(ResultSet target) {
+    return !NEEDS_PROXY.get(target.getClass());
   }
 
   static Method method(String name, Class<?>... parameters) {
