@@ -230,7 +230,8 @@ final class ConnectionTransaction {
     try {
       begin(worker);
       long leaseMillis = worker.combined().identity().requireMillisLeft("nothing was written");
-      if (SqlCommands.isLock(sql)) {
+      // A driver object can take locks too, without a statement.
+      if (SqlCommands.isLock(sql) || session.mayBeExposed()) {
         if (!prelude.keepsSnapshot()) {
           return false;
         }
@@ -540,8 +541,10 @@ final class ConnectionTransaction {
       hasUnfencedWork = true;
     }
     if (wanted == target.getAutoCommit()) {
-      // The server's mode can differ from the driver's.
-      target.setAutoCommit(wanted);
+      // The server's mode can differ from the driver's. A JTA pool would reject the call.
+      if (wanted || !enlistment.isActive()) {
+        target.setAutoCommit(wanted);
+      }
       return;
     }
     if (wanted) {

@@ -36,6 +36,10 @@ final class JtaEnlistment {
     transaction = current();
   }
 
+  boolean isActive() throws SQLException {
+    return current() != null;
+  }
+
   boolean hasChanged() throws SQLException {
     return !Objects.equals(current(), transaction);
   }

@@ -4,6 +4,7 @@ import static dev.incumbent.fence.jdbc.DeadlockRival.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.testing.Await;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.jdbc.PgConnection;
 
 @Tag("ci")
 @Tag("postgresql")
@@ -80,6 +82,27 @@ final class PostgresPreludeTest {
     connection.commit();
     leader.run("LOCK TABLE {}", "LOCK TABLE {}");
     assertThat(leader.read("SHOW idle_in_transaction_session_timeout")).containsExactly(own);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_REPEATABLE_READ})
+  void aSuccessorWritesAlthoughTheLeaderFrozeAfterASettingAndADriversWrite(int level)
+      throws Exception {
+    connection.setTransactionIsolation(level);
+    Connection driver = connection.unwrap(PgConnection.class);
+    connection.commit();
+    leader.lease.set(Duration.ofSeconds(2));
+    leader.run("SET LOCAL work_mem = 64");
+    execute(driver, leader.sql("LOCK TABLE {}; INSERT INTO {} VALUES (5)"));
+
+    leader.scene.claim(6);
+    try (Connection successor = leader.scene.lead(6, leader.scene.dataSource()::getConnection)) {
+      execute(successor, leader.sql("SET LOCAL lock_timeout = '1min'; INSERT INTO {} VALUES (6)"));
+    }
+
+    assertThatThrownBy(connection::commit).isInstanceOf(IncumbentException.class);
+    assertThat(leader.committed()).containsExactly("6");
   }
 
   @Test
