@@ -228,20 +228,14 @@ class LockNestingTest extends LockFixture {
   }
 
   @Test
-  void k8_locksAfterACommitUntilTheConnectionWritesOrBeginsAgain() throws Exception {
+  void k8_rejectsALockAfterAReadThatFollowsACommit() throws Exception {
     try (Connection connection = database.getConnection();
         Statement sql = connection.createStatement()) {
       connection.setAutoCommit(false);
       write(connection);
       connection.commit();
       sql.execute("SELECT 1");
-      assertThat(orders.<Integer, SQLException>call(1, LONG, it -> write())).isOne();
 
-      write(connection);
-      assertThatThrownBy(() -> orders.call(1, LONG, LockFixture::neverRuns))
-          .isInstanceOf(RejectedException.class);
-      connection.rollback();
-      connection.setAutoCommit(false);
       assertThatThrownBy(() -> orders.call(1, LONG, LockFixture::neverRuns))
           .isInstanceOf(RejectedException.class);
     }

@@ -35,17 +35,34 @@ final class ThreadTransactions {
   boolean anyOpen() {
     return taken.get().stream()
         .map(WeakReference::get)
-        .anyMatch(it -> it != null && it.isOpen() && !it.end().isReached);
+        .anyMatch(it -> it != null && it.isOpen() && !it.end().isCallingListeners());
   }
 
   /**
-   * Whether a connection has only read since its commit or rollback. A framework calls a
-   * transaction's listeners in that state, before it restores autocommit.
+   * Whether a connection has only read since its commit or rollback. Spring calls a transaction's
+   * listeners in that state, before it restores autocommit.
    */
   static final class End {
     private static final Pattern QUERY = Pattern.compile("(?i)\\s*SELECT\\b");
+    private static final String SPRING_CALLBACKS =
+        "org.springframework.transaction.support.TransactionSynchronizationUtils";
 
     private boolean isReached;
+
+    /**
+     * Only the starter keeps a lock's body off this connection. Other code could use it there, and
+     * read from a snapshot that is older than the lock.
+     */
+    private boolean isCallingListeners() {
+      return isReached
+          && StackWalker.getInstance()
+              .walk(
+                  all ->
+                      all.anyMatch(
+                          it ->
+                              it.getClassName().equals(SPRING_CALLBACKS)
+                                  && it.getMethodName().startsWith("invokeAfter")));
+    }
 
     void noteCall(String method, boolean hasArguments) {
       switch (method) {
