@@ -12,6 +12,6 @@ final class H2DifferentialTest extends DifferentialContract {
 
   @Override
   int seeds() {
-    return 36;
+    return 60;
   }
 }

@@ -78,6 +78,7 @@ abstract class JtaReuseContract {
     try (Connection connection = connect(pool)) {
       manager.begin();
       scene.ledger().write(connection, "managed", 5);
+      connection.setAutoCommit(false); // DBCP itself would reject it
       manager.commit();
       scene.ledger().write(connection, "alone", 5);
       assertThat(scene.entries()).containsExactly("alone", "managed");

@@ -15,6 +15,6 @@ final class SqliteDifferentialTest extends DifferentialContract {
 
   @Override
   int seeds() {
-    return 36;
+    return 60;
   }
 }
