@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.FlushEntityEvent;
@@ -44,6 +46,7 @@ final class BodyActivity {
   /** Entities whose row the body has flushed. It may have rolled back since. */
   final Set<Object> written = identitySet();
 
+  final Set<Object> deleted = identitySet();
   final Set<PersistentCollection<?>> writtenCollections = identitySet();
 
   /** Entities that the body has passed to {@code merge}, in a transaction that committed. */
@@ -164,9 +167,13 @@ final class BodyActivity {
     }
   }
 
-  /** With enhancement, adding to a collection without loading it causes no collection event. */
   private void onFlush(FlushEntityEvent event) {
     EntityPersister type = event.getEntityEntry().getPersister();
+    // A delete listener would make Hibernate load every proxy that the application removes.
+    if (event.getEntityEntry().getStatus() == Status.DELETED) {
+      Optional.ofNullable(findInView(event.getEntityEntry().getId(), type)).ifPresent(deleted::add);
+    }
+    // With enhancement, adding to a collection without loading it causes no collection event.
     if (type.isInstrumented() && type.hasCollections()) {
       for (Object value : type.getValues(event.getEntity())) {
         if (value instanceof PersistentCollection<?> copy && copy.hasQueuedOperations()) {

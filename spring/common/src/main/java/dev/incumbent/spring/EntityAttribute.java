@@ -2,10 +2,13 @@ package dev.incumbent.spring;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
@@ -14,6 +17,7 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.type.BasicType;
+import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
 import org.hibernate.type.descriptor.java.spi.FormatMapperBasedJavaType;
@@ -66,18 +70,40 @@ record EntityAttribute(EntityEntry entry, int index) {
     return isFetched(known()) && !isEqual(type(), known(), stored[index]);
   }
 
-  /** Whether a flush would write this value of the entity. */
+  /** Whether this value of the entity has a change that is not stored. */
   boolean isUnsaved(@Nullable Object value) {
     if (value instanceof PersistentCollection<?> collection && collection.getRole() != null) {
       var persister = factory().getMappingMetamodel().getCollectionDescriptor(collection.getRole());
       return collection.isDirty()
           || (collection.wasInitialized()
               && persister.isMutable()
-              && !collection.equalsSnapshot(persister));
+              && !collection.equalsSnapshot(persister)
+              && !isUnchangedSet(collection));
     }
     return isFetched(value)
         && value != known()
         && (type().isCollectionType() ? !type().isSame(known(), value) : !isEqual(known(), value));
+  }
+
+  /** Hibernate sees a change in a set whose elements lack a stable {@code hashCode}. */
+  private boolean isUnchangedSet(PersistentCollection<?> collection) {
+    if (!(collection instanceof Set<?> elements)
+        || !(collection.getStoredSnapshot() instanceof Map<?, ?> snapshot)) {
+      return false;
+    }
+    Type type = ((CollectionType) type()).getElementType(factory());
+    Set<Object> unmatched = Collections.newSetFromMap(new IdentityHashMap<>());
+    unmatched.addAll(snapshot.values());
+    for (Object element : elements) {
+      if (!unmatched.remove(element)) {
+        var copy = unmatched.stream().filter(it -> isEqual(type, it, element)).findAny();
+        if (copy.isEmpty()) {
+          return false;
+        }
+        unmatched.remove(copy.get());
+      }
+    }
+    return unmatched.isEmpty();
   }
 
   /** Returns a copy for {@link #isEqual}, which later changes to the value do not affect. */

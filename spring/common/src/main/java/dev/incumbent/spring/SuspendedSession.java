@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.SessionEventListener;
 import org.hibernate.SessionFactory;
@@ -100,6 +101,7 @@ final class SuspendedSession {
   private Set<Object> findAffected() {
     Set<Object> affected = body.written;
     affected.addAll(body.merged);
+    affected.addAll(body.deleted);
     body.writtenCollections.forEach(it -> affected.add(it.getOwner()));
     changedByBody
         .keySet()
@@ -178,9 +180,12 @@ final class SuspendedSession {
   private void update(Object entity) {
     EntityEntry entry = context.getEntry(entity);
     List<EntityAttribute> attributes = EntityAttribute.of(entry);
-    Object[] stored = attributes.isEmpty() ? null : read(entry);
+    if (attributes.isEmpty()) {
+      return;
+    }
+    Object[] stored = read(entry);
     if (stored == null) {
-      // It stays managed, so that an update fails. A cascade could insert a detached one again.
+      keepDeleted(entity, entry);
       return;
     }
     Object[] values = entry.getPersister().getValues(entity);
@@ -212,13 +217,37 @@ final class SuspendedSession {
             entity, type.replace(stored[i], target, session, entity, new IdentityHashMap<>()));
       }
     }
-    // An enhanced entity would otherwise be written again, after the release.
-    if (entity instanceof SelfDirtinessTracker tracker) {
-      Object[] updated = entry.getPersister().getValues(entity);
-      if (attributes.stream().noneMatch(it -> it.isUnsaved(updated[it.index()]))) {
-        tracker.$$_hibernate_clearDirtyAttributes();
+    resetDirtyTracking(entity);
+  }
+
+  /** The entity stays managed, because a cascade could insert a detached one again. */
+  private void keepDeleted(Object entity, EntityEntry entry) {
+    // The body's changes, such as a child's cleared reference to its parent, have no row to go to.
+    for (EntityAttribute attribute : EntityAttribute.of(entry)) {
+      if (changedByBody.containsKey(attribute) && !attribute.type().isCollectionType()) {
+        attribute.load(entity, entry.getPersister().getValue(entity, attribute.index()));
       }
     }
+    resetDirtyTracking(entity);
+    // A soft delete only hides the row, so an update with the old values would restore it.
+    if (body.deleted.contains(entity) || !body.merged.contains(entity)) {
+      rejectFlush(
+          entry.getEntityName(),
+          () -> unsavedAttributes(entity).anyMatch(it -> !it.type().isCollectionType()));
+    }
+  }
+
+  /** An enhanced entity would otherwise be written again, after the release. */
+  private void resetDirtyTracking(Object entity) {
+    if (entity instanceof SelfDirtinessTracker tracker
+        && unsavedAttributes(entity).findAny().isEmpty()) {
+      tracker.$$_hibernate_clearDirtyAttributes();
+    }
+  }
+
+  private Stream<EntityAttribute> unsavedAttributes(Object entity) {
+    return EntityAttribute.of(context.getEntry(entity)).stream()
+        .filter(it -> it.isUnsaved(it.entry().getPersister().getValues(entity)[it.index()]));
   }
 
   /** Whether the body has stored a collection's changes, which the request would repeat. */

@@ -27,6 +27,8 @@ import java.util.Set;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.annotations.SQLDelete;
+import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.TenantId;
 import org.hibernate.type.SqlTypes;
 
@@ -41,6 +43,12 @@ final class Entities {
 
     @OneToMany(mappedBy = "customer", cascade = CascadeType.ALL)
     List<Purchase> orders;
+
+    @ElementCollection Set<Address> addresses;
+
+    public Set<Address> addresses() {
+      return addresses;
+    }
 
     public void add() {
       total++;
@@ -161,6 +169,10 @@ final class Entities {
       amount++;
     }
 
+    public void unlink() {
+      purchase = null;
+    }
+
     public void setName(String value) {
       name = value;
     }
@@ -176,6 +188,24 @@ final class Entities {
 
     public Ticket pay() {
       paid = true;
+      return this;
+    }
+
+    public void mail() {
+      mailed = true;
+    }
+  }
+
+  @Entity(name = "Coupon")
+  @SQLRestriction("not deleted")
+  @SQLDelete(sql = "UPDATE coupon SET deleted = true WHERE id = ?")
+  public static class Coupon {
+    @Id long id;
+    boolean deleted;
+    boolean mailed;
+
+    public Coupon hide() {
+      deleted = true;
       return this;
     }
 

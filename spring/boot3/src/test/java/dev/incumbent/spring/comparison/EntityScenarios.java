@@ -293,6 +293,12 @@ final class EntityScenarios extends Scenarios {
   }
 
   private void associations() {
+    pass(
+        "unlink and remove a child",
+        order -> {
+          order.lines().remove(0).unlink();
+          purchases.save(order);
+        });
     Runnable render = this::render;
     run("add a one-to-one", render, () -> body(() -> profile().addAvatar()), render);
     run(

@@ -12,15 +12,17 @@ final class Rows implements AutoCloseable {
       """
       DELETE FROM line; DELETE FROM purchase_items; DELETE FROM purchase; DELETE FROM ticket;
       DELETE FROM profile_tags; DELETE FROM profile_labels; DELETE FROM profile_steps;
-      DELETE FROM avatar;
+      DELETE FROM avatar; DELETE FROM coupon; DELETE FROM customer_addresses;
       DELETE FROM profile_phones; DELETE FROM profile_friends; DELETE FROM profile;
       DELETE FROM customer; DELETE FROM card; DELETE FROM payment;
       INSERT INTO customer (id, total) VALUES (1, 0), (2, 0);
+      INSERT INTO customer_addresses (customer_id, city, street) VALUES (1, 'a', 'a');
       INSERT INTO purchase (id, paid, mailed, amount, city, street, customer_id)
         VALUES (1, false, false, 0, 'a', 'a', 1);
       INSERT INTO purchase_items (purchase_id, items) VALUES (1, 'a');
       INSERT INTO line (name, amount, purchase_id) VALUES ('x', 0, 1);
       INSERT INTO ticket (id, version, paid, mailed, amount) VALUES (1, 0, false, false, 0);
+      INSERT INTO coupon (id, deleted, mailed) VALUES (1, false, false);
       INSERT INTO payment (id, tenant, amount) VALUES (1, 'a', 0); INSERT INTO card (id) VALUES (1);
       INSERT INTO profile (id, visits, biography, motto, settings, extras, converted, email)
         VALUES (1, 0, lo_from_bytea(0, 'a'), 'a', '{"colour": "a"}', '{}', 'a', 'a')""";
@@ -32,6 +34,7 @@ final class Rows implements AutoCloseable {
         SELECT '' AS prefix, to_jsonb(t) AS columns FROM purchase t WHERE id = 1
         UNION ALL SELECT 'customer.', to_jsonb(t) FROM customer t WHERE id = 1
         UNION ALL SELECT 'ticket.', to_jsonb(t) - 'version' FROM ticket t
+        UNION ALL SELECT 'coupon.', to_jsonb(t) FROM coupon t
         UNION ALL SELECT 'card.', to_jsonb(p) || to_jsonb(c) FROM payment p, card c
         UNION ALL SELECT 'profile.', to_jsonb(t) - 'biography' FROM profile t
       ) entities, jsonb_each_text(columns) WHERE value IS NOT NULL
@@ -40,6 +43,8 @@ final class Rows implements AutoCloseable {
       UNION ALL SELECT concat('lines=', string_agg(name || amount, ',' ORDER BY name)) FROM line
       UNION ALL SELECT concat('items=', string_agg(items, ',' ORDER BY items)) FROM purchase_items
       UNION ALL SELECT 'avatars=' || count(*) FROM avatar
+      UNION ALL SELECT 'addresses=' || count(*) FROM customer_addresses
+      UNION ALL SELECT 'address=' || city FROM customer_addresses
       UNION ALL SELECT 'tag=' || t FROM profile_tags t
       UNION ALL SELECT 'label=' || t FROM profile_labels t
       UNION ALL SELECT 'step=' || t FROM profile_steps t

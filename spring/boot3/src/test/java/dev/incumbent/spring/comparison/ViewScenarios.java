@@ -1,7 +1,9 @@
 package dev.incumbent.spring.comparison;
 
+import dev.incumbent.spring.comparison.Entities.Coupon;
 import dev.incumbent.spring.comparison.Entities.Purchase;
 import dev.incumbent.spring.comparison.Shop.Mode;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 
 /** Requests that need an open view, and the exceptions that T-1 lists for it. */
@@ -13,6 +15,8 @@ final class ViewScenarios extends Scenarios {
     lazyLoading();
     otherWriters();
     rejectedFlushes();
+    softDeletes();
+    setsWithoutEquals();
     warnings();
     earlierChanges();
   }
@@ -112,6 +116,44 @@ final class ViewScenarios extends Scenarios {
               mail();
             })
         .differs("cannot save", GUARDS);
+  }
+
+  private void softDeletes() {
+    Runnable mail = () -> tx(() -> coupon().mail());
+    run("hide a row", this::coupon, () -> body(() -> coupon().hide()), this::mail);
+    run("update a hidden row", this::coupon, () -> body(() -> coupon().hide()), mail)
+        .differs("cannot save", GUARDS);
+    run(
+            "update a soft-deleted row",
+            () -> {
+              var coupon = coupon();
+              body(() -> em.remove(coupon()));
+              tx(coupon::mail);
+            })
+        .differs("cannot save", GUARDS);
+    run(
+        "hide an argument",
+        () -> {
+          var coupon = coupon();
+          body(() -> em.merge(coupon.hide()));
+        },
+        mail);
+  }
+
+  private void setsWithoutEquals() {
+    Runnable load = () -> Hibernate.initialize(order().customer().addresses());
+    Runnable move = () -> order().customer().addresses().forEach(it -> it.setCity("b"));
+    run(
+        "clear a set without equals",
+        load,
+        () -> body(() -> order().customer().addresses().clear()),
+        this::mail);
+    run("change an element without equals", load, () -> body(move), this::mail);
+    run("change an element without equals earlier", move, this::pay, this::mail);
+  }
+
+  private Coupon coupon() {
+    return em.find(Coupon.class, 1L);
   }
 
   private void warnings() {
