@@ -138,6 +138,12 @@ final class OpenView {
       if (!TESTED_HIBERNATE.matcher(Version.getVersionString()).matches()) {
         warnOfUnsupported("Hibernate " + Version.getVersionString() + " is not supported");
       }
+      var statements = session.getJdbcCoordinator().getLogicalConnection().getResourceRegistry();
+      if (!statements.hasRegisteredResources()) {
+        // A lazy load that the fence rejects leaves its statement open, which keeps the connection.
+        updates.add(statements::releaseResources);
+        updates.add(() -> release(holder));
+      }
       var suspended = new SuspendedSession(session, OpenView.this::warn);
       updates.add(() -> suspended.resume(failed));
       return true;

@@ -68,6 +68,7 @@ final class Comparison {
     }
     restore.run();
     shop.replacesLeader = false;
+    assertThat(shop.misuses()).noneMatch(it -> it.contains("updating them failed"));
     assertThat(shop.staleWrites).as("the fence's rejections in mode %s", mode).hasPositiveValue();
   }
 
