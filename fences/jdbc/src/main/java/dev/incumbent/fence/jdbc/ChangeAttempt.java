@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ final class ChangeAttempt implements Callable<RowDecision> {
   private final FenceDatabase database;
   private final FenceChange change;
   private final CountDownLatch cancelled = new CountDownLatch(1);
+  private final AtomicBoolean isWaitEnded = new AtomicBoolean();
+  private final ClaimTurn turn;
 
   private volatile boolean mayHaveRaised;
   private volatile OptionalInt raisingSession = OptionalInt.empty();
@@ -45,6 +48,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
     this.config = config;
     this.database = database;
     this.change = change;
+    this.turn = database.newTurn();
   }
 
   /**
@@ -54,20 +58,28 @@ final class ChangeAttempt implements Callable<RowDecision> {
    */
   @Override
   public RowDecision call() throws SQLException, InterruptedException {
-    while (true) {
-      try (BorrowedConnection borrowed = database.borrowForChange()) {
-        return use(borrowed);
-      } catch (SQLException e) {
-        requireWorthRetrying(e);
-        LOG.log(Level.DEBUG, "Retrying the update of a fence row", e);
-      }
-      if (cancelled.await(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-        throw new CancellationException();
-      }
+    try (turn) {
+      do {
+        try {
+          RowDecision decision;
+          try (BorrowedConnection borrowed = database.borrowForChange()) {
+            decision = use(borrowed);
+          }
+          if (decision != null) {
+            return decision;
+          }
+          turn.await();
+        } catch (SQLException e) {
+          requireWorthRetrying(e);
+          LOG.log(Level.DEBUG, "Retrying the update of a fence row", e);
+        }
+      } while (!cancelled.await(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS));
     }
+    throw new CancellationException();
   }
 
-  private RowDecision use(BorrowedConnection borrowed) throws SQLException {
+  /** Returns null if the row is locked, and it is not this claim's turn to wait for it. */
+  private @Nullable RowDecision use(BorrowedConnection borrowed) throws SQLException {
     Connection connection = borrowed.connection();
     server = borrowed.server();
     setInUse(borrowed);
@@ -80,6 +92,9 @@ final class ChangeAttempt implements Callable<RowDecision> {
       ClaimStart start = dialect.startClaim(connection, config.scope());
       borrowed.undoWith(start.undo());
       if (start.row().isEmpty() && makeRow(connection, dialect.table())) {
+        if (raiseIfFree(connection, dialect)) {
+          return RowDecision.CHANGE;
+        }
         start = dialect.startClaim(connection, config.scope());
       }
       return change(connection, dialect, start);
@@ -122,6 +137,16 @@ final class ChangeAttempt implements Callable<RowDecision> {
   /** Cancels the running statement and stops retrying. Blocks on the database. */
   void cancel() {
     cancelled.countDown();
+    endWait();
+  }
+
+  ClaimTurn turn() {
+    return turn;
+  }
+
+  /** Cancels only the running statement. Blocks on the database. */
+  void endWait() {
+    isWaitEnded.set(true);
     Statement statement = underWay;
     if (statement != null) {
       seize().ifPresent(it -> database.failover().cancel(it, config.claims(), List.of(statement)));
@@ -149,14 +174,20 @@ final class ChangeAttempt implements Callable<RowDecision> {
     return true;
   }
 
-  private RowDecision change(Connection connection, FenceDialect dialect, ClaimStart start)
-      throws SQLException {
+  private @Nullable RowDecision change(
+      Connection connection, FenceDialect dialect, ClaimStart start) throws SQLException {
     Optional<FenceRecord> row = start.row();
     while (cancelled.getCount() > 0) {
       RowDecision rule = change.decide(config.scope(), row);
       if (rule == RowDecision.DONE) {
         makeDurable(connection, dialect);
         return rule;
+      }
+      if (change instanceof ClaimChange
+          && !turn.tryTake()
+          && !mayHaveRaised
+          && dialect.isLocked(connection, config.scope())) {
+        return null;
       }
       String update = dialect.committing(change.statement());
       if (raise(connection, dialect, update, OptionalInt.of(start.session()))) {
@@ -241,7 +272,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
     if (cancelled.getCount() == 0) {
       throw (CancellationException) new CancellationException().initCause(e);
     }
-    if (!mayHaveRaised && !SqlStates.isRetryable(e)) {
+    if (!mayHaveRaised && !SqlStates.isRetryable(e) && !isWaitEnded.getAndSet(false)) {
       throw e;
     }
   }

@@ -30,6 +30,9 @@ final class ChangeRun {
   /** How long a transaction that holds the row gets to finish before it is terminated. */
   private static final long PATIENCE_MILLIS = 20;
 
+  /** How long a claim keeps its turn after it has tried to end the holder. */
+  private static final long TURN_MILLIS = 500;
+
   private static final long CANCEL_MILLIS = 1_000;
 
   private final JdbcFenceConfig config;
@@ -71,6 +74,7 @@ final class ChangeRun {
   private void await(Future<RowDecision> changing, long giveUpNanos)
       throws InterruptedException, ExecutionException {
     boolean evicting = !change.endsHolders();
+    long blockedMillis = 0;
     while (isTimeLeft(giveUpNanos)) {
       try {
         changing.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
@@ -78,6 +82,11 @@ final class ChangeRun {
       } catch (TimeoutException e) {
         if (!evicting) {
           evicting = FenceDatabase.tryExecute(threads, eviction);
+        }
+        blockedMillis += eviction.trouble().isEmpty() ? 0 : PATIENCE_MILLIS;
+        if (blockedMillis >= TURN_MILLIS && attempt.turn().forfeitIfWanted()) {
+          eviction.stop();
+          inBackground(attempt::endWait);
         }
       }
     }

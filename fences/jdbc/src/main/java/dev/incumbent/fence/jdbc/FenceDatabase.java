@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -25,6 +26,7 @@ final class FenceDatabase {
   private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
 
   private final AtomicBoolean inspected = new AtomicBoolean();
+  private final Semaphore turns = new Semaphore(ClaimTurn.PER_FENCE, true);
   private final JdbcFenceConfig config;
   private final DialectSource dialects;
   private final FailoverWatch failover;
@@ -63,6 +65,10 @@ final class FenceDatabase {
 
   ClaimSurvey survey() {
     return survey;
+  }
+
+  ClaimTurn newTurn() {
+    return new ClaimTurn(turns);
   }
 
   ExecutorService threads() {

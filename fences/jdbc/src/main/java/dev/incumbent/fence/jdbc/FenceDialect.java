@@ -181,6 +181,11 @@ sealed interface FenceDialect
     return Optional.empty();
   }
 
+  /** Whether a claim that {@link #raiseIfFree} has not completed would wait; false if unknown. */
+  default boolean isLocked(Connection connection, String scope) throws SQLException {
+    return raiseIfFree().isPresent();
+  }
+
   /**
    * A statement and a semicolon to send ahead of a write to the fence table, in the same request
    * and transaction. Empty if connections like this one need none.

@@ -460,6 +460,11 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
+  public boolean isLocked(Connection connection, String scope) throws SQLException {
+    return lock.isLocked(connection, scope);
+  }
+
+  @Override
   public void requireDurable(Statement committed) {}
 
   @Override

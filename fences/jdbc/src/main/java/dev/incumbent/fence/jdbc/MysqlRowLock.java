@@ -129,6 +129,20 @@ final class MysqlRowLock {
     return read(statement.getResultSet());
   }
 
+  /** Tries the exclusive lock in autocommit mode. False on a server without SKIP LOCKED. */
+  boolean isLocked(Connection connection, String scope) throws SQLException {
+    String probe = "SELECT token FROM {table} WHERE scope = ? FOR UPDATE SKIP LOCKED";
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(probe))) {
+      statement.setString(1, scope);
+      return !statement.executeQuery().next();
+    } catch (SQLException e) {
+      if (NOT_PARSED.contains(e.getErrorCode())) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   void getNumber(Connection connection, String scope) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(table.sql(GET_NUMBER))) {
       statement.setString(1, scope);
