@@ -34,6 +34,7 @@ class VersionRulesTest {
     "languages/node/incumbent.mjs, const VERSION = \"@\"",
     "languages/node/package.json, \"version\": \"@\"",
     "examples/spring-job/pom.xml, <incumbent.version>@</incumbent.version>",
+    "examples/spring-lock/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/micronaut/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/quarkus/pom.xml, <incumbent.version>@</incumbent.version>",
     "apps/cli/src/dist/kubernetes/incumbent.yaml, image: localhost/incumbent:@"
