@@ -64,6 +64,17 @@ public interface Coordinator extends AutoCloseable {
   /** Returns the features that this kind of coordinator supports. Never blocks. */
   CoordinatorCapabilities capabilities();
 
+  /** Returns whether it supports wide lock groups, as SQL stores do. Never blocks. */
+  default boolean supportsWideLocks() {
+    return false;
+  }
+
+  /**
+   * Makes this client free the locks of dead holders in the background, until it is closed (K-6).
+   * It does nothing unless the store can list its held elections. Idempotent, and never blocks.
+   */
+  default void sweepLocks() {}
+
   /** Returns the coordinator's current availability to this client. Never blocks. */
   CoordinatorHealth health();
 

@@ -25,6 +25,9 @@ public interface Elections {
   /**
    * Reads a page of elections, in order of name.
    *
+   * <p>Of a wide lock group, it returns only the first election and those that are held, unless the
+   * prefix starts with {@code GROUP/lock/0}.
+   *
    * @param after the last name of the previous page; empty for the first page
    * @param limit 1 to 1,000
    */
@@ -32,7 +35,7 @@ public interface Elections {
 
   /**
    * Observes the listed elections, or all elections if the list is empty, until the observation is
-   * closed.
+   * closed. The elections of a wide lock group are observed only if they are listed.
    */
   Observation observe(List<ElectionName> elections, ElectionObserver observer);
 

@@ -162,6 +162,25 @@ public interface LeaseStore extends AutoCloseable {
   List<ElectionName> list(String prefix, String after, int limit);
 
   /**
+   * Returns whether {@link #listHeld} works. That enables wide lock groups, and the sweep for the
+   * locks of dead holders. Like {@link #capabilities}, it is constant and makes no request.
+   */
+  default boolean listsHeld() {
+    return false;
+  }
+
+  /**
+   * Like {@link #list}, for the records whose {@link StoredRecord#holder} is not empty. It must be
+   * one request that stays cheap beside tens of thousands of vacant elections.
+   *
+   * @param locksOnly whether the holder must also end with {@code #lock}
+   * @throws UnsupportedOperationException unless the store {@link #listsHeld}
+   */
+  default List<ElectionName> listHeld(String prefix, String after, int limit, boolean locksOnly) {
+    throw new UnsupportedOperationException("this store cannot list its held elections");
+  }
+
+  /**
    * Makes the cheapest request that shows that the backend can serve a read now, and fails in the
    * same ways as a read. A client that leads nothing calls it at most once per renewal interval.
    * Override it if listing is expensive, or requires a privilege that a candidate may lack.

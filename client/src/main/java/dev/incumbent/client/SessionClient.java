@@ -217,6 +217,10 @@ public final class SessionClient implements AutoCloseable {
     health.overdue(election, why);
   }
 
+  Transport transport() {
+    return transport;
+  }
+
   ClientProblems problems() {
     return problems;
   }

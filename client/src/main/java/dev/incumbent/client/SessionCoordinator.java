@@ -167,6 +167,16 @@ public final class SessionCoordinator implements Coordinator {
   }
 
   @Override
+  public boolean supportsWideLocks() {
+    return client.transport().supportsWideLocks();
+  }
+
+  @Override
+  public void sweepLocks() {
+    client.transport().sweepLocks();
+  }
+
+  @Override
   public CoordinatorHealth health() {
     return client.health();
   }

@@ -40,6 +40,14 @@ public interface Transport {
     return "";
   }
 
+  /** Implements the coordinator's method of this name. Any thread may call it. */
+  default boolean supportsWideLocks() {
+    return false;
+  }
+
+  /** Implements the coordinator's method of this name. Any thread may call it. */
+  default void sweepLocks() {}
+
   /** Called when the client is closed. No further calls follow, except {@link #awaitClosed}. */
   default void close() {}
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Names;
 import dev.incumbent.election.WorkProblem;
 import java.math.BigInteger;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
@@ -29,6 +32,9 @@ public final class LockNames {
   /** The number of elections that the keys of a group share. */
   public static final int STRIPES = 256;
 
+  /** The same for a wide group. */
+  public static final int WIDE_STRIPES = 65_536;
+
   /** The metadata and end note of a lock. Monitoring accepts that such an election is vacant. */
   public static final String MARK = "[job lock=1]";
 
@@ -37,14 +43,18 @@ public final class LockNames {
 
   private static final int MAX_GROUP_BYTES = 200;
   private static final int MAX_SHOWN_BYTES = 200;
-  private static final Pattern STRIPE = Pattern.compile("(.+)/lock/(0|[1-9][0-9]{0,2})");
+  private static final Pattern STRIPE = Pattern.compile("(.+)/lock/(0|[1-9][0-9]{0,2}|0[0-9]{5})");
   private static final Pattern KEY =
       Pattern.compile("\\[job lock=1 key=((?:\\p{XDigit}{2}){1,200})]");
 
-  /** One election of a group, named {@code GROUP/lock/NUMBER}. */
-  public record Stripe(String group, int number) {
+  /** One election of a group, named {@code GROUP/lock/NUMBER}, with six digits if wide. */
+  public record Stripe(String group, int number, boolean isWide) {
     public ElectionName election() {
-      return new ElectionName(prefix(group) + number);
+      return new ElectionName(
+          prefix(group)
+              + (isWide
+                  ? Integer.toString(1_000_000 + number).substring(1)
+                  : Integer.toString(number)));
     }
   }
 
@@ -96,19 +106,63 @@ public final class LockNames {
             + " Use a String, an integer, a UUID or an enum.");
   }
 
-  /** Returns the stripe of a key's text: the CRC-32 of its UTF-8 bytes, modulo 256. */
+  /** Returns the stripe of a key's text in a narrow group. */
   public static Stripe stripeOf(String group, String keyText) {
+    return stripeOf(group, keyText, false);
+  }
+
+  /** Returns the stripe of a key's text: the CRC-32 of its UTF-8 bytes, modulo the width. */
+  public static Stripe stripeOf(String group, String keyText, boolean wide) {
     CRC32 hash = new CRC32();
     hash.update(keyText.getBytes(UTF_8));
-    return new Stripe(group, (int) (hash.getValue() % STRIPES));
+    return new Stripe(group, (int) (hash.getValue() % (wide ? WIDE_STRIPES : STRIPES)), wide);
   }
 
   /** Returns the stripe that has this election name, if any. */
   public static Optional<Stripe> parse(String election) {
     Matcher name = STRIPE.matcher(election);
-    return name.matches() && Integer.parseInt(name.group(2)) < STRIPES
-        ? Optional.of(new Stripe(name.group(1), Integer.parseInt(name.group(2))))
-        : Optional.empty();
+    if (!name.matches()) {
+      return Optional.empty();
+    }
+    boolean wide = name.group(2).length() > 3;
+    return Optional.of(new Stripe(name.group(1), Integer.parseInt(name.group(2)), wide))
+        .filter(it -> it.number() < (wide ? WIDE_STRIPES : STRIPES));
+  }
+
+  /** Returns whether the election belongs to a wide group. */
+  public static boolean isWide(ElectionName election) {
+    String name = election.value();
+    return name.startsWith("/lock/0", name.length() - "/lock/000000".length())
+        && parse(name).isPresent();
+  }
+
+  /** Returns what a wide group's names start with. Of a narrow group's, only the first does. */
+  public static String widePrefix(String group) {
+    return prefix(group) + "0";
+  }
+
+  /** Returns a text that sorts after a wide group's names, and before narrow election 1. */
+  public static String wideEnd(String group) {
+    return widePrefix(group) + WIDE_STRIPES;
+  }
+
+  /** Finds out whether a group has an election of this width, by reading at most two of them. */
+  public static CompletableFuture<Boolean> isUsed(Elections elections, String group, boolean wide) {
+    return wide
+        ? isNext(elections, group, true, widePrefix(group) + "0000")
+        : isNext(elections, group, false, "")
+            .thenCombine(isNext(elections, group, false, wideEnd(group)), Boolean::logicalOr);
+  }
+
+  private static CompletableFuture<Boolean> isNext(
+      Elections elections, String group, boolean wide, String after) {
+    return elections
+        .list(wide ? widePrefix(group) : prefix(group), after, 1, Freshness.LINEARIZABLE)
+        .thenApply(
+            read ->
+                read.value().elections().stream()
+                    .flatMap(it -> parse(it.view().election().value()).stream())
+                    .anyMatch(it -> it.isWide() == wide && it.group().equals(group)));
   }
 
   /** Returns the name under which monitoring shows all elections of a group. */

@@ -108,6 +108,11 @@ final class StoreNode implements Transport {
   }
 
   @Override
+  public boolean supportsWideLocks() {
+    return setup.store().listsHeld();
+  }
+
+  @Override
   public void close() {
     closed = true;
     loop.tell(new StoreEvent.Woken());
@@ -234,7 +239,7 @@ final class StoreNode implements Transport {
         setup.store().ping();
         return List.of();
       }
-      return setup.store().list(action.prefix(), action.after(), action.limit());
+      return StoreListing.page(setup.store(), action.prefix(), action.after(), action.limit());
     }
 
     @Override

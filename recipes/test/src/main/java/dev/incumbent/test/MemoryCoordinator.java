@@ -94,6 +94,16 @@ final class MemoryCoordinator implements Coordinator {
   }
 
   @Override
+  public boolean supportsWideLocks() {
+    return client.supportsWideLocks();
+  }
+
+  @Override
+  public void sweepLocks() {
+    client.sweepLocks();
+  }
+
+  @Override
   public CoordinatorHealth health() {
     return client.health();
   }

@@ -332,10 +332,23 @@ final class JdbcLeaseStore implements LeaseStore {
 
   @Override
   public List<ElectionName> list(String prefix, String after, int limit) {
+    return list(dialect.list(""), prefix, after, limit);
+  }
+
+  @Override
+  public boolean listsHeld() {
+    return true;
+  }
+
+  @Override
+  public List<ElectionName> listHeld(String prefix, String after, int limit, boolean locksOnly) {
+    return list(dialect.list(StoreStatements.held(locksOnly)), prefix, after, limit);
+  }
+
+  private List<ElectionName> list(String sql, String prefix, String after, int limit) {
     return reading(
         session -> {
-          try (PreparedStatement statement =
-              session.connection().prepareStatement(dialect.list())) {
+          try (PreparedStatement statement = session.connection().prepareStatement(sql)) {
             statement.setString(1, after);
             statement.setString(2, prefix);
             statement.setString(3, prefix);

@@ -77,7 +77,7 @@ final class MysqlStoreDialect implements StoreDialect {
           + THERE;
 
   private static final String LIST =
-      "SELECT election FROM incumbent_election WHERE election > ? AND election >= ?"
+      "SELECT election FROM incumbent_election WHERE %selection > ? AND election >= ?"
           + " AND LEFT(election, LENGTH(?)) = ? ORDER BY election LIMIT ?";
 
   private static final String LOCKED =
@@ -245,8 +245,8 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   @Override
-  public String list() {
-    return LIST;
+  public String list(String condition) {
+    return LIST.formatted(condition);
   }
 
   @Override

@@ -245,8 +245,8 @@ final class PostgresStoreDialect implements StoreDialect {
   }
 
   @Override
-  public String list() {
-    return schema.qualify(StoreStatements.LIST);
+  public String list(String condition) {
+    return schema.qualify(StoreStatements.LIST.formatted(condition));
   }
 
   @Override

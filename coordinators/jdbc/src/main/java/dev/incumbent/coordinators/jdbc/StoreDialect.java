@@ -92,9 +92,13 @@ interface StoreDialect {
     return Optional.empty();
   }
 
-  /** The query for a sorted page of names. Parameters: after, prefix (three times) and limit. */
-  default String list() {
-    return StoreStatements.LIST;
+  /**
+   * The query for a sorted page of names. Parameters: after, prefix (three times) and limit.
+   *
+   * @param condition empty, or {@link StoreStatements#held}
+   */
+  default String list(String condition) {
+    return StoreStatements.LIST.formatted(condition);
   }
 
   /**

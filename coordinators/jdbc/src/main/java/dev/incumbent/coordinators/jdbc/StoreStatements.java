@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.election.internal.LockNames;
 import java.util.Collections;
 
 /** The statements that are the same in all databases. */
@@ -28,9 +29,9 @@ final class StoreStatements {
           + FIND_CLUSTER
           + ")";
 
-  /** Parameters: after, prefix (three times) and limit. The lower bound allows an index scan. */
+  /** See {@link StoreDialect#list}. The lower bound allows an index scan. */
   static final String LIST =
-      "SELECT election FROM incumbent_election WHERE election > ? AND election >= ?"
+      "SELECT election FROM incumbent_election WHERE %selection > ? AND election >= ?"
           + " AND SUBSTR(election, 1, LENGTH(CAST(? AS VARCHAR))) = ? ORDER BY election LIMIT ?";
 
   private StoreStatements() {}
@@ -56,6 +57,16 @@ final class StoreStatements {
         + (" CASE WHEN OCTET_LENGTH(body) <= " + maxBodyBytes + " THEN body END,")
         + " cluster_id, election FROM incumbent_coordinator LEFT JOIN incumbent_election"
         + (" ON election IN (" + repeat("?", ", ", elections) + ") WHERE one = 1");
+  }
+
+  /**
+   * The condition for held elections. It has no index, which would make each grant and release more
+   * expensive, and comes first, so that a vacant row costs one comparison.
+   */
+  static String held(boolean locksOnly) {
+    return locksOnly
+        ? "holder LIKE '%" + LockNames.CANDIDATE_SUFFIX + "' AND "
+        : "holder LIKE '_%' AND ";
   }
 
   static String repeat(String sql, String separator, int times) {

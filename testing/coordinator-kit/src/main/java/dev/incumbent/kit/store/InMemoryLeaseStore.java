@@ -142,6 +142,18 @@ public final class InMemoryLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean listsHeld() {
+    return true;
+  }
+
+  @Override
+  public List<ElectionName> listHeld(String prefix, String after, int limit, boolean locksOnly) {
+    simulateConnection();
+    return records.list(
+        prefix, after, limit, it -> locksOnly ? it.endsWith("#lock") : !it.isEmpty());
+  }
+
+  @Override
   public void onChange(Consumer<ElectionName> listener) {
     if (capabilities.pushes()) {
       Consumer<ElectionName> watcher =

@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * In-memory records that several clients share: the server side of {@link InMemoryLeaseStore}. A
@@ -79,10 +80,16 @@ public final class MemoryRecords {
 
   /** Returns the names with the given prefix in order, starting after {@code after}. */
   public synchronized List<ElectionName> list(String prefix, String after, int limit) {
+    return list(prefix, after, limit, holder -> true);
+  }
+
+  synchronized List<ElectionName> list(
+      String prefix, String after, int limit, Predicate<String> holders) {
     List<ElectionName> names = new ArrayList<>();
-    for (ElectionName name : records.keySet()) {
+    for (var entry : records.entrySet()) {
+      ElectionName name = entry.getKey();
       boolean wanted = name.value().startsWith(prefix) && name.value().compareTo(after) > 0;
-      if (wanted && names.size() < limit) {
+      if (wanted && holders.test(entry.getValue().holder()) && names.size() < limit) {
         names.add(name);
       }
     }
