@@ -163,7 +163,8 @@ public interface LeaseStore extends AutoCloseable {
 
   /**
    * Returns whether {@link #listHeld} works. That enables wide lock groups, and the sweep for the
-   * locks of dead holders. Like {@link #capabilities}, it is constant and makes no request.
+   * locks of dead holders. Like {@link #capabilities}, it is constant and makes no request. All
+   * records must be on one {@linkplain Sighting#server server}.
    */
   default boolean listsHeld() {
     return false;

@@ -2,6 +2,7 @@ package dev.incumbent.core.records;
 
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.LockNames;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -137,6 +138,10 @@ final class RecordKnowledge {
       Optional<String> server, ServerChanges servers, long failedCalls, long patienceNanos) {
     if (continuity.isAnother(server)) {
       servers.confirm();
+    }
+    if (answeredStamp == Long.MAX_VALUE && LockNames.isWide(name)) {
+      // Most reads of a wide group are first reads, so exempting them would void S-2.
+      servers.seenNanos().ifPresent(rollbacks::serverChanged);
     }
     if (servers.changedAfter(answeredStamp)) {
       rollbacks.serverChanged(servers.sinceNanos());

@@ -1,7 +1,9 @@
 package dev.incumbent.core.records;
 
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.LockNames;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Tracks which server replies to the reads of all records, and since when.
@@ -18,6 +20,9 @@ final class ServerChanges {
   private long confirmedStamp;
   private boolean inDoubt = true;
   private boolean readSincePing;
+  private OptionalLong seenNanos = OptionalLong.empty();
+  private boolean mayBeLate;
+  private boolean hasOneServer;
 
   ServerChanges(RecordStep step) {
     this.step = step;
@@ -26,13 +31,18 @@ final class ServerChanges {
   /** Records the reply to a read that started at this event number. */
   void replied(ElectionName election, Optional<String> now, long sentStamp) {
     boolean differs = !now.equals(server);
+    hasOneServer |= LockNames.isWide(election);
+    if ((differs && server.isPresent()) || mayBeLate) {
+      mayBeLate = sentStamp < sinceStamp;
+      seenNanos = OptionalLong.of(step.nanos());
+    }
     if (differs || inDoubt) {
       // This may be a former server's late reply, so the next reply restarts the time too.
       inDoubt = sentStamp < sinceStamp;
       sinceNanos = step.nanos();
       sinceStamp = differs ? step.stamp() : sinceStamp;
     }
-    if (differs && lastRead.equals(Optional.of(election))) {
+    if (differs && (hasOneServer || lastRead.equals(Optional.of(election)))) {
       confirm();
     }
     server = now;
@@ -56,6 +66,22 @@ final class ServerChanges {
    */
   void confirm() {
     confirmedStamp = sinceStamp;
+  }
+
+  /**
+   * Confirms every further change, because the sweep and wide groups rarely read a record twice in
+   * a row. A store that supports them has all records on one server.
+   */
+  void assumeOneServer() {
+    hasOneServer = true;
+  }
+
+  /**
+   * When a reply last showed a change, confirmed or not. Failed calls do not move it, or each one
+   * would block a whole wide group for a lease.
+   */
+  OptionalLong seenNanos() {
+    return seenNanos;
   }
 
   /** Whether a confirmed change was seen after this event number. */
