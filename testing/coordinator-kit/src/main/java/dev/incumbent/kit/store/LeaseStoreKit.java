@@ -221,6 +221,28 @@ public abstract class LeaseStoreKit {
     }
   }
 
+  /** A store that declares {@code listsHeld} selects records by their current holder. */
+  @Test
+  public final void listsHeldElectionsIfItSaysSo() throws Exception {
+    try (StoreClient store = store().open()) {
+      if (!store.store().listsHeld()) {
+        return;
+      }
+      List<String> holders = List.of("", "é#lock", "#lock leader", " ", "b#lock", "c#lock");
+      for (int i = 0; i < holders.size(); i++) {
+        StoredRecord record = new StoredRecord(1, 1, holders.get(i), Bytes.utf8("body"));
+        assertThat(store.set(new ElectionName("e" + i), 0, record)).isTrue();
+      }
+      StoredRecord released = new StoredRecord(2, 1, "", Bytes.utf8("body"));
+      assertThat(store.set(new ElectionName("e4"), 1, released)).isTrue();
+      assertThat(store.held("", "", 10, false)).containsExactly("e1", "e2", "e3", "e5");
+      assertThat(store.held("", "", 10, true)).containsExactly("e1", "e5");
+      assertThat(store.held("e", "e1", 1, true)).containsExactly("e5");
+      assertThat(store.held("", "", 1, false)).containsExactly("e1");
+      assertThat(store.held("e2", "", 10, false)).containsExactly("e2");
+    }
+  }
+
   /**
    * Similar names do not collide. Each also serves as the holder, because a candidate can have the
    * same names.

@@ -75,6 +75,12 @@ final class StoreClient implements AutoCloseable {
         .toList();
   }
 
+  List<String> held(String prefix, String after, int limit, boolean locksOnly) {
+    return call("a list", () -> store.listHeld(prefix, after, limit, locksOnly)).stream()
+        .map(ElectionName::value)
+        .toList();
+  }
+
   /** Returns the keys whose liveness locks are held. */
   Set<Long> probe(Set<Long> keys) {
     return call("a probe", () -> store.livenessLocks().orElseThrow().probe(keys)).held();

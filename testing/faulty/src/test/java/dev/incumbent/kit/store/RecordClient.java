@@ -292,6 +292,16 @@ final class RecordClient implements LeaseStore, LivenessLocks {
   }
 
   @Override
+  public boolean listsHeld() {
+    return defect == StoreDefect.LISTS_VACANT_AS_HELD;
+  }
+
+  @Override
+  public List<ElectionName> listHeld(String prefix, String after, int limit, boolean locksOnly) {
+    return list(prefix, after, limit);
+  }
+
+  @Override
   public void onChange(Consumer<ElectionName> changed) {
     connections.watch(changed, defect == StoreDefect.REPORTS_ONE_CHANGE_ONLY);
   }
