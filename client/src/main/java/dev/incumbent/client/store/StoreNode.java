@@ -113,6 +113,13 @@ final class StoreNode implements Transport {
   }
 
   @Override
+  public void sweepLocks() {
+    if (!closed && setup.store().listsHeld()) {
+      loop.tell(new StoreEvent.SweepRequested());
+    }
+  }
+
+  @Override
   public void close() {
     closed = true;
     loop.tell(new StoreEvent.Woken());
@@ -239,7 +246,9 @@ final class StoreNode implements Transport {
         setup.store().ping();
         return List.of();
       }
-      return StoreListing.page(setup.store(), action.prefix(), action.after(), action.limit());
+      return action.heldLocks()
+          ? setup.store().listHeld(action.prefix(), action.after(), action.limit(), true)
+          : StoreListing.page(setup.store(), action.prefix(), action.after(), action.limit());
     }
 
     @Override

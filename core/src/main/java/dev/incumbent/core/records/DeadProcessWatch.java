@@ -52,9 +52,9 @@ final class DeadProcessWatch {
     revoked = revoked.filter(it -> state.lease().filter(l -> l.token().equals(it)).isPresent());
   }
 
-  /** Whether a leadership that this session revoked has not ended yet. */
-  boolean isRevoking() {
-    return revoked.isPresent() && !session.isClosing();
+  /** Whether this session awaits the end of a leadership that it revoked, or is sweeping. */
+  boolean awaitsEnd() {
+    return session.isSweep() || (revoked.isPresent() && !session.isClosing());
   }
 
   /**
@@ -77,7 +77,7 @@ final class DeadProcessWatch {
     return asked.isOnlyIfVacant() && !state.isOpen() && stamp.isStalled();
   }
 
-  private static boolean missedRenewal(RecordState state, RenewalStamp stamp) {
+  static boolean missedRenewal(RecordState state, RenewalStamp stamp) {
     long ageMillis = stamp.ageMillis().orElse(Long.MAX_VALUE);
     return state.lease().filter(it -> ageMillis > it.ttlMillis() / RENEWALS_A_LEASE).isPresent();
   }

@@ -15,6 +15,9 @@ import java.util.TreeMap;
  * candidacies and leaderships.
  */
 final class LocalSession {
+  /** The connection of the {@link LockSweep}'s session, which has no client. */
+  static final long SWEEP = Long.MIN_VALUE;
+
   private final RecordStep step;
   private final SessionId id;
   private final long ttlMillis;
@@ -42,6 +45,10 @@ final class LocalSession {
 
   String client() {
     return client;
+  }
+
+  boolean isSweep() {
+    return connection == SWEEP;
   }
 
   long change() {

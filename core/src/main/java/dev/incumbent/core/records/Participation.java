@@ -64,7 +64,7 @@ final class Participation {
   }
 
   boolean isActive() {
-    return reported.hasPart() || !asked.isEmpty() || !unconfirmed.isEmpty() || dead.isRevoking();
+    return reported.hasPart() || !asked.isEmpty() || !unconfirmed.isEmpty() || dead.awaitsEnd();
   }
 
   /**
@@ -148,7 +148,7 @@ final class Participation {
   private boolean decides(KnownRecord known, ObservedDeadlines deadlines) {
     return reported.hasPart()
         || entersIfVacant()
-        || dead.isRevoking()
+        || dead.awaitsEnd()
         || isDeferred(known, deadlines);
   }
 

@@ -87,10 +87,10 @@ final class PollSchedule {
     }
   }
 
-  /** Schedules the next poll one interval after this read. */
-  void wasRead(RecordState state) {
+  /** Schedules the next poll one interval after this read. No caller waits for a sweep's. */
+  void wasRead(RecordState state, boolean isSweep) {
     long slowNanos = state.lease().map(it -> it.ttlMillis() * 1_000_000 / POLLS_A_LEASE).orElse(0L);
-    intervalNanos = Math.max(step.pollNanos(), notified ? slowNanos : 0);
+    intervalNanos = Math.max(step.pollNanos(), notified || isSweep ? slowNanos : 0);
     pollNanos = step.nanos() + intervalNanos;
   }
 

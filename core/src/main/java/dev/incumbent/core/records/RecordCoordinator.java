@@ -46,6 +46,7 @@ public final class RecordCoordinator {
   private final StoreReads reads;
   private final StoreReachability reachability;
   private final CrashDetector crashes;
+  private final LockSweep sweep;
 
   /**
    * Creates the coordinator for a client that has not connected yet.
@@ -68,6 +69,7 @@ public final class RecordCoordinator {
     renewing = new RenewalRounds(step, calls, syncs);
     sessions = new LocalSessionLifecycle(step, syncs, renewing);
     crashes = new CrashDetector(step, calls, syncs);
+    sweep = new LockSweep(step, calls, callTimeout);
     reads = new StoreReads(step, calls, syncs, self);
     reachability =
         new StoreReachability(step, calls, self, () -> renewing.hasSession() || syncs.anyActive());
@@ -89,7 +91,7 @@ public final class RecordCoordinator {
   private void settle() {
     syncs.wake();
     do {
-      List<RecordSync> settled = syncs.settle();
+      List<RecordSync> settled = syncs.settle(this::admitNext);
       renewing.settle(settled);
       crashes.follow(settled);
       step.lock().follow(settled);
@@ -98,6 +100,12 @@ public final class RecordCoordinator {
     observers.settle();
     sessions.settle();
     reachability.settle();
+  }
+
+  /** If the last call admitted was the sweep's, it must occupy its room before the next is. */
+  private boolean admitNext() {
+    sweep.settle(!self.cluster.isEmpty());
+    return calls.window().admitNext();
   }
 
   /** Whether a record may advertise this client's liveness lock, now or with the next write. */
@@ -111,7 +119,8 @@ public final class RecordCoordinator {
         MonotonicTimes.earlier(
             MonotonicTimes.earlier(syncs.wakeAt(), crashes.wakeAt()),
             MonotonicTimes.earlier(reachability.wakeAt(), calls.denials().wakeAt())),
-        MonotonicTimes.earlier(renewing.wakeAt(), observers.wakeAt()));
+        MonotonicTimes.earlier(
+            sweep.wakeAt(), MonotonicTimes.earlier(renewing.wakeAt(), observers.wakeAt())));
   }
 
   private final class Dispatch implements StoreEvent.Cases {
@@ -124,6 +133,11 @@ public final class RecordCoordinator {
     public void disconnected(StoreEvent.Disconnected event) {
       observers.disconnected(event.connection());
       reachability.disconnected(event.connection());
+    }
+
+    @Override
+    public void sweepRequested(StoreEvent.SweepRequested event) {
+      sweep.start();
     }
 
     @Override

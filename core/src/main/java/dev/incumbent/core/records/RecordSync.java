@@ -331,7 +331,7 @@ final class RecordSync {
     try {
       RecordState state = knowledge.stateAt(version).orElseGet(() -> decode(stored));
       readRetries.succeeded();
-      polls.wasRead(state);
+      polls.wasRead(state, part.isPresent() && part.get().session().isSweep());
       knowledge.wasRead(new KnownRecord(version, state, stamp));
       if (staleReads.mustReadAgain()) {
         polls.want();

@@ -2,12 +2,14 @@ package dev.incumbent.core.records;
 
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.LockNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -15,8 +17,24 @@ import java.util.function.Consumer;
  * while there is room, so that its lease need not be timed again and a rollback is detected.
  */
 final class RecordSyncs implements RecordSync.Listener {
-  /** How many inactive elections stay cached. */
+  /** How many inactive elections stay in a cache that has grown to twice that. */
   private static final int IDLE_KEPT = 1_000;
+
+  /** The same for wide groups, whose keys rarely return. */
+  private static final int WIDE_KEPT = 100;
+
+  /** Each has its own limit, so that idle keys displace no job. */
+  private enum Cache {
+    NARROW_KEYS,
+    WIDE_KEYS,
+    OTHERS;
+
+    static Cache of(ElectionName name) {
+      return LockNames.parse(name.value())
+          .map(it -> it.isWide() ? WIDE_KEYS : NARROW_KEYS)
+          .orElse(OTHERS);
+    }
+  }
 
   private static final long LEAST_WAIT_NANOS = 1_000_000;
 
@@ -41,7 +59,7 @@ final class RecordSyncs implements RecordSync.Listener {
   private final TreeMap<ElectionName, Long> seenTokens = new TreeMap<>();
 
   /** Raised after each scan, so that many active elections do not cause a scan per event. */
-  private int forgetAbove = 2 * IDLE_KEPT;
+  private int forgetAbove = 2 * WIDE_KEPT;
 
   RecordSyncs(RecordStep step, StoreCallTable calls, Consumer<RecordSync> accepted) {
     this.step = step;
@@ -64,7 +82,7 @@ final class RecordSyncs implements RecordSync.Listener {
   void saw(RecordState read) {
     if (byName.containsKey(read.name())) {
       byName.get(read.name()).saw(read.lastToken());
-    } else {
+    } else if (!LockNames.isWide(read.name())) {
       seenTokens.merge(read.name(), read.lastToken(), Math::max);
       if (seenTokens.size() > IDLE_KEPT) {
         seenTokens.pollFirstEntry();
@@ -121,10 +139,14 @@ final class RecordSyncs implements RecordSync.Listener {
     }
   }
 
-  /** Steps the marked syncs, so that each can start its next call, and returns them. */
-  List<RecordSync> settle() {
+  /**
+   * Steps the marked syncs, so that each can start its next call, and returns them.
+   *
+   * @param admitNext admits a waiting call, as {@link CallWindow#admitNext} does
+   */
+  List<RecordSync> settle(BooleanSupplier admitNext) {
     List<RecordSync> settled = new ArrayList<>();
-    while (!touched.isEmpty() || calls.window().admitNext()) {
+    while (!touched.isEmpty() || admitNext.getAsBoolean()) {
       RecordSync sync = touched.isEmpty() ? null : byName.get(touched.pollFirst());
       if (sync != null) {
         sync.step();
@@ -160,13 +182,27 @@ final class RecordSyncs implements RecordSync.Listener {
 
   private void forgetIdle() {
     if (byName.size() > forgetAbove) {
-      List<RecordSync> idle = all().stream().filter(it -> !it.isActive()).toList();
-      for (RecordSync sync : idle.subList(0, Math.max(0, idle.size() - IDLE_KEPT))) {
-        byName.remove(sync.name());
-        calls.window().updatePass(sync.name(), false);
-        set(sync.name(), OptionalLong.empty());
+      TreeMap<Cache, List<RecordSync>> idle = new TreeMap<>();
+      for (RecordSync sync : byName.values()) {
+        if (!sync.isActive()) {
+          idle.computeIfAbsent(Cache.of(sync.name()), any -> new ArrayList<>()).add(sync);
+        }
       }
-      forgetAbove = byName.size() + IDLE_KEPT;
+      idle.forEach(
+          (cache, syncs) -> {
+            int kept = cache == Cache.WIDE_KEYS ? WIDE_KEPT : IDLE_KEPT;
+            if (syncs.size() > 2 * kept) {
+              syncs.subList(0, syncs.size() - kept).forEach(this::forget);
+            }
+          });
+      forgetAbove = byName.size() + 2 * WIDE_KEPT;
     }
+  }
+
+  /** Drops an inactive sync. */
+  void forget(RecordSync sync) {
+    byName.remove(sync.name());
+    calls.window().updatePass(sync.name(), false);
+    set(sync.name(), OptionalLong.empty());
   }
 }

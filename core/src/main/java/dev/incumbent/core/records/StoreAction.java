@@ -80,8 +80,10 @@ public sealed interface StoreAction {
    * List a page of election names.
    *
    * @param ping whether only a reply is needed, not the names, so that any cheaper request will do
+   * @param heldLocks whether to list only the locks that are held ({@link LeaseStore#listHeld})
    */
-  record ListNames(long call, String prefix, String after, int limit, boolean ping)
+  record ListNames(
+      long call, String prefix, String after, int limit, boolean ping, boolean heldLocks)
       implements StoreAction {
     @Override
     public void match(Cases cases) {

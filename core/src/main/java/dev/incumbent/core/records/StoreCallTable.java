@@ -156,13 +156,18 @@ final class StoreCallTable {
 
   void list(String prefix, String after, int limit, Listing sink) {
     listings.put(++last, new Open<>(step.stamp(), StoreDenials.LIST, sink));
-    start(new StoreAction.ListNames(last, prefix, after, limit, false));
+    start(new StoreAction.ListNames(last, prefix, after, limit, false, false));
+  }
+
+  void listHeldLocks(String after, int limit, Listing sink) {
+    listings.put(++last, new Open<>(step.stamp(), StoreDenials.LIST, sink));
+    start(new StoreAction.ListNames(last, "", after, limit, false, true));
   }
 
   /** Makes a cheap call to check that the store responds. */
   void ping(Listing sink) {
     listings.put(++last, new Open<>(step.stamp(), "ping", sink));
-    start(new StoreAction.ListNames(last, "", "", 1, true));
+    start(new StoreAction.ListNames(last, "", "", 1, true, false));
   }
 
   /** A ping for a session that follows no record, which also notices a change of server. */

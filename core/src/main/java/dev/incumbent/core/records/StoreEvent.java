@@ -19,6 +19,8 @@ public sealed interface StoreEvent {
 
     void disconnected(Disconnected event);
 
+    void sweepRequested(SweepRequested event);
+
     void identified(Identified event);
 
     void read(Read event);
@@ -54,6 +56,14 @@ public sealed interface StoreEvent {
     @Override
     public void match(Cases cases) {
       cases.disconnected(this);
+    }
+  }
+
+  /** The client uses locks, and the store can list the held ones. */
+  record SweepRequested() implements StoreEvent {
+    @Override
+    public void match(Cases cases) {
+      cases.sweepRequested(this);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,7 +184,8 @@ final class StoreObservers {
     for (Subscription one : subscriptions.values()) {
       if (one.ofAll) {
         for (ElectionName name : names) {
-          if (!one.follows(name)) {
+          // Each key that was ever held would be polled from then on.
+          if (!one.follows(name) && !LockNames.isWide(name)) {
             follow(one, name);
           }
         }

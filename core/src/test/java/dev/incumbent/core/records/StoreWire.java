@@ -162,6 +162,10 @@ final class StoreWire implements StoreAction.Cases {
                 world.names().stream()
                     .filter(name -> name.value().startsWith(action.prefix()))
                     .filter(name -> name.value().compareTo(action.after()) > 0)
+                    .filter(
+                        name ->
+                            !action.heldLocks()
+                                || world.stored(name).orElseThrow().holder().endsWith("#lock"))
                     .limit(action.limit())
                     .toList());
     answer(world.nowNanos() + callMillis * StoreWorld.MILLI, answer);

@@ -182,8 +182,12 @@ final class StoreWorld {
 
   /** Puts the record to what it once was, or away. */
   void put(Optional<StoredRecord> record) {
-    before.put(ELECTION, stored());
-    record.ifPresentOrElse(it -> records.put(ELECTION, it), () -> records.remove(ELECTION));
+    put(ELECTION, record);
+  }
+
+  void put(ElectionName election, Optional<StoredRecord> record) {
+    before.put(election, stored(election));
+    record.ifPresentOrElse(it -> records.put(election, it), () -> records.remove(election));
   }
 
   boolean set(StoreAction.CompareAndSet action) {
