@@ -123,6 +123,12 @@ public enum Exercised {
   SHORT_LIVED_CALLERS,
   /** After a holder crashed, only an operator was left. */
   OPERATOR_ALONE,
+  /** A sweep ended the lease of a lock's holder. */
+  LOCK_SWEPT,
+  /**
+   * A failover lost the grant of a wide key, which another process then read for the first time.
+   */
+  WIDE_GRANT_LOST,
   /** A holder whose claim was rejected raised the floor. */
   FLOOR_RAISED,
   /** A node denied a client's requests for lack of a permission. */

@@ -90,6 +90,32 @@ class SourceMutationsTest {
   }
 
   @Test
+  void store_detectsAWideKeyThatIsGrantedRightAfterAFailover() throws Exception {
+    assertDetected(
+        1,
+        300,
+        "I7",
+        new SourceMutation(
+            "dev/incumbent/core/records/RecordKnowledge",
+            directory,
+            "LockNames.isWide(name)",
+            "false"));
+  }
+
+  @Test
+  void store_detectsASweepThatDoesNotWatch() throws Exception {
+    assertDetected(
+        1,
+        300,
+        "L-1",
+        new SourceMutation(
+            "dev/incumbent/core/records/LockSweep",
+            directory,
+            "!DeadProcessWatch.",
+            "DeadProcessWatch."));
+  }
+
+  @Test
   void store_detectsADelayOfOneTurnPerDeadWaiter() throws Exception {
     assertDetected(
         1,

@@ -10,6 +10,7 @@ import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.FencingStep;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.lab.simulation.SimEnvironment;
@@ -41,6 +42,9 @@ public final class SimApplication {
     /** Does not campaign. */
     OPERATOR
   }
+
+  /** The elections from this index on belong to a wide lock group. */
+  public static final int FIRST_WIDE = 100;
 
   private final SimEnvironment environment;
   private final SimClient client;
@@ -75,6 +79,9 @@ public final class SimApplication {
 
   /** An election's name as it is stored. The second has an accent, and so two Unicode forms. */
   public static ElectionName electionName(int index) {
+    if (index >= FIRST_WIDE) {
+      return new LockNames.Stripe("keys", index, true).election();
+    }
     return new ElectionName((index == 1 ? "\u00e9" : "e") + (index + 1));
   }
 
@@ -166,14 +173,15 @@ public final class SimApplication {
     }
   }
 
-  void campaign(int election) {
+  public void campaign(int election) {
     long candidacy = ++lastCandidacy;
     candidacies.put(candidacy, election);
     SimScenario.Shape shape = environment.scenario.shape();
     Operation.Campaign campaign =
         new Operation.Campaign(
             electionAsSpelled(election),
-            new CandidateName("c" + (number + 1)),
+            new CandidateName(
+                "c" + (number + 1) + (election < FIRST_WIDE ? "" : LockNames.CANDIDATE_SUFFIX)),
             shape.preferred() && number == 0 ? 5 : 1,
             revocation(candidacy),
             fences(electionName(election).value()),

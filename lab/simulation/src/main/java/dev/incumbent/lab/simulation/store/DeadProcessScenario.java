@@ -28,10 +28,11 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Each schedule starts with a holder, and a standby in a crash loop. Then the holder crashes,
  * and only one kind of process is left to clean up: a live standby, short-lived callers, or an
- * operator.
+ * operator. Then a sweep frees a lock, and a failover loses the grant of a wide key.
  */
 public final class DeadProcessScenario {
   private static final long STEP_MILLIS = 10;
+  private static final long SWEEP_MILLIS = 5_000;
 
   /** The allowance for the store calls and messages of one step. */
   private static final long SLACK_MILLIS = 250;
@@ -74,6 +75,10 @@ public final class DeadProcessScenario {
       case 1 -> callersTakeOver(skewMillis);
       case 2 -> operatorRevokes();
       default -> operatorRemoves();
+    }
+    if (!store.staleReads()) {
+      sweepFreesALock(skewMillis);
+      failoverLosesAWideGrant();
     }
     crashAll();
     world.processes.forEach(SimProcess::start);
@@ -183,6 +188,54 @@ public final class DeadProcessScenario {
           }
           return view().isEmpty();
         });
+  }
+
+  /** The holder stays alive behind a partition, so an early expiry violates I7. */
+  private void sweepFreesALock(long skewMillis) {
+    world.tally.count(Exercised.LOCK_SWEPT);
+    restartWithoutCampaigns();
+    ((PrivateNode) client(other).transport()).sweepLocks();
+    ElectionName key = acquire(holder, 0);
+    advance(random.between(0, 2 * SWEEP_MILLIS));
+    world.network.cut(holder.machine(), records().machine());
+    await(
+        "a sweep",
+        SWEEP_MILLIS + shape.ttlMillis() * 5 / 4 + skewMillis + pollsMillis(),
+        () -> records().read(key).orElseThrow().holder().isEmpty());
+    world.network.heal(holder.machine(), records().machine());
+  }
+
+  /** The other process has read only another key. If it does not wait, it violates I7. */
+  private void failoverLosesAWideGrant() {
+    world.tally.count(Exercised.WIDE_GRANT_LOST);
+    restartWithoutCampaigns();
+    acquire(other, 1);
+    int replicated = records().changeCount();
+    acquire(holder, 2);
+    world.network.cut(holder.machine(), records().machine());
+    records().failOver(replicated);
+    advance(random.between(0, shape.ttlMillis()));
+    acquire(other, 2);
+    crashAll();
+    world.network.heal(holder.machine(), records().machine());
+  }
+
+  private void restartWithoutCampaigns() {
+    crashAll();
+    holder.start(Role.OPERATOR);
+    other.start(Role.OPERATOR);
+  }
+
+  private ElectionName acquire(SimProcess process, int key) {
+    SimApplication application = client(process).application();
+    ElectionName name = SimApplication.electionName(SimApplication.FIRST_WIDE + key);
+    application.campaign(SimApplication.FIRST_WIDE + key);
+    await("a wide key", 20 * shape.ttlMillis(), () -> application.leads(name.value()));
+    return name;
+  }
+
+  private SimStore records() {
+    return (SimStore) world.coordinator;
   }
 
   /**

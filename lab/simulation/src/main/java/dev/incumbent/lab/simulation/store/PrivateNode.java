@@ -8,6 +8,7 @@ import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.SimScenario;
 import dev.incumbent.lab.simulation.check.ReplyCheck;
@@ -91,9 +92,16 @@ public final class PrivateNode implements SimTransport {
     return last != null && last.version() == version;
   }
 
-  /** Whether the host has ever seen the record, or seen that it does not exist. */
+  /**
+   * Whether the host has ever seen the record, or seen that it does not exist. For a wide key, any
+   * record counts (S-2).
+   */
   public boolean hasSeen(ElectionName name) {
-    return seen.containsKey(name);
+    return LockNames.isWide(name) ? !seen.isEmpty() : seen.containsKey(name);
+  }
+
+  void sweepLocks() {
+    deliver(new StoreEvent.SweepRequested());
   }
 
   private void recordSeen(@Nullable CallTarget call, Optional<StoredRecord> record) {
@@ -263,7 +271,8 @@ public final class PrivateNode implements SimTransport {
       Supplier<StoreEvent> execute =
           () ->
               new StoreEvent.Listed(
-                  action.call(), store.list(action.prefix(), action.after(), action.limit()));
+                  action.call(),
+                  store.list(action.prefix(), action.after(), action.limit(), action.heldLocks()));
       calls.send(new SimStoreCalls.Call(action.call(), false, execute, execute));
     }
 

@@ -3,6 +3,7 @@ package dev.incumbent.lab.simulation.store;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimCoordinator;
 import dev.incumbent.lab.simulation.SimEnvironment;
@@ -150,9 +151,12 @@ public final class SimStore implements SimCoordinator {
     return read(name);
   }
 
-  List<ElectionName> list(String prefix, String after, int limit) {
+  List<ElectionName> list(String prefix, String after, int limit, boolean heldLocks) {
     return records.keySet().stream()
         .filter(it -> it.value().startsWith(prefix) && it.value().compareTo(after) > 0)
+        .filter(
+            it ->
+                !heldLocks || read(it).orElseThrow().holder().endsWith(LockNames.CANDIDATE_SUFFIX))
         .limit(limit)
         .toList();
   }
