@@ -163,6 +163,11 @@ public final class RecordState {
     return state.summary(session).isPresent();
   }
 
+  /** The index of the session's last write; 0 if the record does not contain the session. */
+  public long lastWriteOf(SessionId session) {
+    return state.tables().session(session).map(SessionRecord::presentTerm).orElse(0L);
+  }
+
   /** The leadership that the session holds. */
   public Optional<ServerMessage.Held> heldBy(SessionId session) {
     return state.session(session).flatMap(view -> view.held().stream().findFirst());

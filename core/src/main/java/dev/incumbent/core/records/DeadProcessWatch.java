@@ -84,9 +84,7 @@ final class DeadProcessWatch {
 
   /** Whether a request that the waiters obstruct may cause a roll call. */
   boolean mayCallRoll(Asked asked) {
-    boolean joins =
-        asked.operation().filter(Operation.Campaign.class::isInstance).isPresent()
-            && !asked.isOnlyIfVacant();
+    boolean joins = asked.is(Operation.Campaign.class) && !asked.isOnlyIfVacant();
     return (joins || asked.isRemoval())
         && asked.sequence() != calledSequence
         && !session.isClosing();

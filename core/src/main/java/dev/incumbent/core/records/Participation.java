@@ -42,6 +42,7 @@ final class Participation {
   private final UnconfirmedWrites unconfirmed;
   private final DeadProcessWatch dead;
   private final SuccessorWindow window;
+  private final TurnRequests turns;
   private final ArrayDeque<Asked> asked = new ArrayDeque<>();
   private long renewalStamp;
   private long writtenStamp;
@@ -51,6 +52,7 @@ final class Participation {
     this.session = session;
     this.reported = new ReportedState(session);
     this.window = new SuccessorWindow(step);
+    this.turns = new TurnRequests(step, session.id());
     this.unconfirmed = new UnconfirmedWrites();
     this.dead = new DeadProcessWatch(step, session);
   }
@@ -61,6 +63,26 @@ final class Participation {
 
   ReportedState reported() {
     return reported;
+  }
+
+  TurnRequests turns() {
+    return turns;
+  }
+
+  /** Handles a read that shows another client's write. Returns the request to send, if any. */
+  Optional<TurnRequests.TurnRequest> overtaken(RecordState state) {
+    // A request that is rejected without a write would make the others wait in vain.
+    boolean mustWrite =
+        asked.stream().anyMatch(it -> !it.isOnlyIfVacant() && !it.isRemoval())
+            || !reported.missingIn(state).isEmpty();
+    return mustWrite && yieldsUntil(state).isEmpty() ? turns.lost(state) : Optional.empty();
+  }
+
+  /** Only campaigns yield to another client, and only if no other request waits behind them. */
+  private OptionalLong yieldsUntil(RecordState state) {
+    OptionalLong end = hasAsked() ? turns.deferral(asked.getFirst(), state) : OptionalLong.empty();
+    boolean may = end.isPresent() && asked.stream().allMatch(it -> it.is(Operation.Campaign.class));
+    return may ? end : OptionalLong.empty();
   }
 
   boolean isActive() {
@@ -80,7 +102,7 @@ final class Participation {
   void ask(Command command, long sequence, Optional<Operation> operation) {
     boolean pending = sequence > 0 && asked.stream().anyMatch(it -> it.sequence() == sequence);
     if (!pending) {
-      asked.add(new Asked(command, sequence, operation, step.stamp()));
+      asked.add(new Asked(command, sequence, operation, step.stamp(), step.nanos()));
     }
   }
 
@@ -141,6 +163,7 @@ final class Participation {
     OptionalLong rollCall = asked.isEmpty() ? OptionalLong.empty() : dead.wakeAt(asked.getFirst());
     OptionalLong deferred =
         asked.isEmpty() ? rollCall : MonotonicTimes.earlier(rollCall, window.wakeAt());
+    deferred = MonotonicTimes.earlier(deferred, yieldsUntil(known.state()));
     return MonotonicTimes.earlier(MonotonicTimes.earlier(decided, own), deferred);
   }
 
@@ -165,8 +188,13 @@ final class Participation {
   Optional<PendingWrite> next(KnownRecord known, ObservedDeadlines deadlines, WriteContext now) {
     while (true) {
       TakeoverOrder takeoverOrder = turn(known, deadlines, now.guardNanos());
+      boolean yields = yieldsUntil(known.state()).isPresent();
+      if (yields) {
+        // The other client may have written while this one did not follow the record.
+        now.readFirst().accept(asked.getFirst().stamp());
+      }
       Optional<Asked> first =
-          isDeferred(known, deadlines) ? Optional.empty() : ready(known, takeoverOrder);
+          yields || isDeferred(known, deadlines) ? Optional.empty() : ready(known, takeoverOrder);
       RecordEntry entry = withRoom(known, entry(known, deadlines, takeoverOrder, now, first));
       if (!isDue(known, takeoverOrder, now, entry)) {
         return Optional.empty();
@@ -391,6 +419,7 @@ final class Participation {
   void confirmed(PendingWrite write) {
     writtenStamp = Math.max(writtenStamp, write.stamp());
     unconfirmed.clear();
+    turns.resetLosses();
     write.rollCall().ifPresent(dead::calledRoll);
     write
         .asked()
@@ -425,6 +454,7 @@ final class Participation {
 
   private void settle(Asked it, OperationResult result) {
     asked.remove(it);
+    turns.resetLosses();
     if (it.operation().isPresent()) {
       dead.applied(it.operation().get(), result);
       window.applied(it.operation().get());

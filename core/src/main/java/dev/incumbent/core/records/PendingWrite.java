@@ -30,17 +30,21 @@ record PendingWrite(
    * A request of the client's session to one election.
    *
    * @param stamp the number of the event at which it arrived
+   * @param nanos when it arrived
    */
-  record Asked(Command command, long sequence, Optional<Operation> operation, long stamp) {
+  record Asked(
+      Command command, long sequence, Optional<Operation> operation, long stamp, long nanos) {
+    boolean is(Class<? extends Operation> kind) {
+      return kind.isInstance(operation.orElse(null));
+    }
+
     /** Whether it enlarges the record for as long as the candidacy lasts. */
     boolean enlarges() {
-      return operation
-          .filter(it -> it instanceof Operation.Campaign || it instanceof Operation.UpdateMetadata)
-          .isPresent();
+      return is(Operation.Campaign.class) || is(Operation.UpdateMetadata.class);
     }
 
     boolean isRemoval() {
-      return operation.filter(Operation.Remove.class::isInstance).isPresent();
+      return is(Operation.Remove.class);
     }
 
     /** Whether it is a campaign that must either win immediately or not join. */

@@ -175,6 +175,13 @@ public final class RecordCoordinator {
       syncs.changed(event.election());
     }
 
+    @Override
+    public void turnRequested(StoreEvent.TurnRequested event) {
+      var request = TurnRequests.TurnRequest.parse(event.text());
+      var part = request.flatMap(it -> syncs.find(it.election())).flatMap(RecordSync::part);
+      part.ifPresent(it -> it.turns().received(request.orElseThrow()));
+    }
+
     /**
      * Holders write immediately, so that standbys stop trusting a lost lock within the grace
      * period.

@@ -332,7 +332,11 @@ final class RecordSync {
       RecordState state = knowledge.stateAt(version).orElseGet(() -> decode(stored));
       readRetries.succeeded();
       polls.wasRead(state, part.isPresent() && part.get().session().isSweep());
+      boolean changed = knowledge.stateAt(version).isEmpty();
       knowledge.wasRead(new KnownRecord(version, state, stamp));
+      part.filter(it -> changed)
+          .flatMap(it -> it.overtaken(state))
+          .ifPresent(it -> step.act(new StoreAction.RequestTurn(calls.nextCall(), it.text())));
       if (staleReads.mustReadAgain()) {
         polls.want();
       }

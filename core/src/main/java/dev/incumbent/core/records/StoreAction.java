@@ -26,6 +26,8 @@ public sealed interface StoreAction {
 
     void probeLocks(ProbeLocks action);
 
+    void requestTurn(RequestTurn action);
+
     void log(Log action);
 
     void reportDenial(ReportDenial action);
@@ -100,6 +102,14 @@ public sealed interface StoreAction {
     @Override
     public void match(Cases cases) {
       cases.probeLocks(this);
+    }
+  }
+
+  /** Deliver a {@link StoreEvent.TurnRequested} to all clients, if the store can. */
+  record RequestTurn(long call, String text) implements StoreAction {
+    @Override
+    public void match(Cases cases) {
+      cases.requestTurn(this);
     }
   }
 

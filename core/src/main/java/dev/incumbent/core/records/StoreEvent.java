@@ -33,6 +33,8 @@ public sealed interface StoreEvent {
 
     void changed(Changed event);
 
+    void turnRequested(TurnRequested event);
+
     void lockChanged(LockChanged event);
 
     void locksProbed(LocksProbed event);
@@ -142,6 +144,14 @@ public sealed interface StoreEvent {
     @Override
     public void match(Cases cases) {
       cases.changed(this);
+    }
+  }
+
+  /** A client, possibly this one, performed a {@link StoreAction.RequestTurn}. */
+  record TurnRequested(String text) implements StoreEvent {
+    @Override
+    public void match(Cases cases) {
+      cases.turnRequested(this);
     }
   }
 

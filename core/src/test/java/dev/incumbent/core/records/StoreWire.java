@@ -46,6 +46,7 @@ final class StoreWire implements StoreAction.Cases {
   private long lists;
   private Function<StoreAction, Optional<StoreEvent>> rejection = action -> Optional.empty();
   private long probes;
+  private long turnRequests;
   private long timeouts;
   private OptionalLong connectionFreeNanos = OptionalLong.empty();
   private Optional<Optional<StoredRecord>> old = Optional.empty();
@@ -186,6 +187,18 @@ final class StoreWire implements StoreAction.Cases {
               action.call(), Optional.of(new LivenessLocks.Probe(world.server().orElse(""), held)));
         };
     call(new StoreEvent.Failed(action.call(), refused()), probe, probe);
+  }
+
+  long turnRequests() {
+    return turnRequests;
+  }
+
+  @Override
+  public void requestTurn(StoreAction.RequestTurn action) {
+    turnRequests++;
+    world.at(
+        world.nowNanos() + callMillis * StoreWorld.MILLI / 2,
+        () -> world.push(new StoreEvent.TurnRequested(action.text())));
   }
 
   @Override

@@ -204,10 +204,13 @@ final class StoreWorld {
     }
     before.put(action.election(), now);
     records.put(action.election(), action.next());
-    if (notifies) {
-      StoreEvent changed = new StoreEvent.Changed(action.election());
-      clients.forEach(client -> at(nowNanos + MILLI, () -> client.on(changed)));
-    }
+    push(new StoreEvent.Changed(action.election()));
     return true;
+  }
+
+  void push(StoreEvent event) {
+    if (notifies) {
+      clients.forEach(client -> at(nowNanos + MILLI, () -> client.on(event)));
+    }
   }
 }

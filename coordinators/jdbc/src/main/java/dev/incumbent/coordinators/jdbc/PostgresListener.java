@@ -4,6 +4,7 @@ import dev.incumbent.election.ElectionName;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.function.Consumer;
@@ -16,7 +17,7 @@ import org.postgresql.PGNotification;
  * ({@link AdvisoryLocks}). Polling finds the notifications missed while it reconnects. It does not
  * listen behind a pooler, which would pass the listening server connection on to another program.
  *
- * <p>Threads: the connection's thread calls the consumer.
+ * <p>Threads: the connection's thread calls the consumers.
  */
 final class PostgresListener {
   private static final Logger LOG = System.getLogger(PostgresListener.class.getName());
@@ -24,30 +25,40 @@ final class PostgresListener {
   /** After this long without a notification, a query checks that the server is still alive. */
   private static final int SILENCE_MILLIS = 5_000;
 
+  /** Versions before 0.7 do not listen on this channel. */
+  private static final String TURNS = "incumbent_turn";
+
   private final JdbcAddress address;
   private final DedicatedConnection dedicated;
   private final AdvisoryLocks locks;
   private final Consumer<ElectionName> changed;
+  private final Consumer<String> turns;
 
-  private PostgresListener(
+  PostgresListener(
       JdbcAddress address,
       StoreTimeouts timeouts,
       AdvisoryLocks locks,
-      Consumer<ElectionName> changed) {
+      Consumer<ElectionName> changed,
+      Consumer<String> turns) {
     this.locks = locks;
     this.address = address;
     this.dedicated = new DedicatedConnection(address, timeouts, "listener");
     this.changed = changed;
+    this.turns = turns;
   }
 
-  static PostgresListener start(
-      JdbcAddress address,
-      StoreTimeouts timeouts,
-      AdvisoryLocks locks,
-      Consumer<ElectionName> changed) {
-    PostgresListener listener = new PostgresListener(address, timeouts, locks, changed);
-    listener.dedicated.start(listener::listen);
-    return listener;
+  PostgresListener start() {
+    dedicated.start(this::listen);
+    return this;
+  }
+
+  /** Requests a turn. It locks no row, and its commit waits for no disk or standby. */
+  static boolean send(Connection connection, String payload) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement("SELECT pg_notify(?, ?)")) {
+      statement.setString(1, TURNS);
+      statement.setString(2, payload);
+      return statement.execute();
+    }
   }
 
   void resume() {
@@ -68,7 +79,7 @@ final class PostgresListener {
         return;
       }
       boolean locked = locks.acquire(connection);
-      statement.execute("LISTEN " + PostgresStoreDialect.CHANNEL);
+      statement.execute("LISTEN " + TURNS + ";LISTEN " + PostgresStoreDialect.CHANNEL);
       dedicated.markEstablished();
       int waitMillis = DedicatedConnection.FIRST_RETRY_MILLIS;
       for (; !locked; waitMillis = Math.min(2 * waitMillis, SILENCE_MILLIS)) {
@@ -92,7 +103,11 @@ final class PostgresListener {
     }
     for (PGNotification one : notifications) {
       try {
-        changed.accept(new ElectionName(one.getParameter()));
+        if (one.getName().equals(TURNS)) {
+          turns.accept(one.getParameter());
+        } else {
+          changed.accept(new ElectionName(one.getParameter()));
+        }
       } catch (IllegalArgumentException e) {
         LOG.log(Level.DEBUG, "ignoring a notification that is not from Incumbent", e);
       }

@@ -39,6 +39,8 @@ public final class SimApplication {
     CANDIDATE,
     /** Campaigns once in the first election, and only if that is vacant. */
     CALLER,
+    /** Campaigns in the first election, and rejoins it immediately, as a busy lock's user does. */
+    CONTENDER,
     /** Does not campaign. */
     OPERATOR
   }
@@ -155,7 +157,7 @@ public final class SimApplication {
       requestPipes.add(environment.network.pipe(client.machine(), storage));
       replyPipes.add(environment.network.pipe(storage, client.machine()));
     }
-    if (role == Role.CALLER) {
+    if (role == Role.CALLER || role == Role.CONTENDER) {
       campaign(0);
     }
     if (role != Role.CANDIDATE) {
@@ -260,6 +262,8 @@ public final class SimApplication {
     if (election != null && !closing && role == Role.CANDIDATE) {
       long backoffMillis = client.random().chance(50) ? 0 : client.random().between(20, 400);
       client.machine().after(backoffMillis * Scheduler.MILLI, () -> campaign(election));
+    } else if (election != null && !closing && role == Role.CONTENDER) {
+      campaign(election);
     }
   }
 

@@ -13,6 +13,7 @@ public final class SimNetwork {
   private final Scheduler scheduler;
   private final SeededRandom random;
   private final boolean[][] cut;
+  private final long[] distanceNanos;
   private final List<Pipe> pipes = new ArrayList<>();
   private long maxDelayNanos = 3 * Scheduler.MILLI;
 
@@ -20,6 +21,7 @@ public final class SimNetwork {
     this.scheduler = scheduler;
     this.random = random;
     cut = new boolean[machines][machines];
+    distanceNanos = new long[machines];
   }
 
   /** One direction of a connection between two machines. */
@@ -44,7 +46,12 @@ public final class SimNetwork {
         buffered.add(onArrival);
         return;
       }
-      lastArrivalNanos = Math.max(lastArrivalNanos, scheduler.now() + delayNanos());
+      transmit(onArrival);
+    }
+
+    private void transmit(Runnable onArrival) {
+      long nanos = delayNanos() + distanceNanos[from.number()] + distanceNanos[to.number()];
+      lastArrivalNanos = Math.max(lastArrivalNanos, scheduler.now() + nanos);
       to.at(lastArrivalNanos, () -> arrive(onArrival));
     }
 
@@ -65,9 +72,7 @@ public final class SimNetwork {
 
     private void flush() {
       while (!buffered.isEmpty() && !cut[from.number()][to.number()]) {
-        Runnable next = buffered.remove();
-        lastArrivalNanos = Math.max(lastArrivalNanos, scheduler.now() + delayNanos());
-        to.at(lastArrivalNanos, () -> arrive(next));
+        transmit(buffered.remove());
       }
     }
   }
@@ -82,6 +87,11 @@ public final class SimNetwork {
   public long delayNanos() {
     long nanos = random.between(Scheduler.MILLI / 10, maxDelayNanos);
     return random.nextLong(64) == 0 ? nanos * 20 : nanos;
+  }
+
+  /** Adds that latency to every message from or to the machine. */
+  public void setDistance(SimMachine machine, long nanos) {
+    distanceNanos[machine.number()] = nanos;
   }
 
   public void setMaxDelay(long nanos) {

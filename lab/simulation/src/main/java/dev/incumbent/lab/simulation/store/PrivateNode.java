@@ -283,6 +283,11 @@ public final class PrivateNode implements SimTransport {
     }
 
     @Override
+    public void requestTurn(StoreAction.RequestTurn action) {
+      calls.broadcast(new StoreEvent.TurnRequested(action.text()));
+    }
+
+    @Override
     public void reportDenial(StoreAction.ReportDenial action) {
       client.deliver(new ClientEvent.Denied(action.cause()));
     }

@@ -1,6 +1,7 @@
 package dev.incumbent.lab.simulation.store;
 
 import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.internal.LockNames;
@@ -176,8 +177,12 @@ public final class SimStore implements SimCoordinator {
     if (!environment.mutation.retainsRecord(write.next())) {
       records.remove(name);
     }
-    List.copyOf(watchers).forEach(it -> it.notifyOfChange(name));
+    push(new StoreEvent.Changed(name));
     return true;
+  }
+
+  void push(StoreEvent event) {
+    List.copyOf(watchers).forEach(it -> it.push(event));
   }
 
   private void put(ElectionName name, Optional<StoredRecord> next) {

@@ -1,7 +1,6 @@
 package dev.incumbent.lab.simulation.store;
 
 import dev.incumbent.core.records.StoreEvent;
-import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.lab.simulation.Exercised;
@@ -69,12 +68,17 @@ final class SimStoreCalls {
     replyPipes.forEach(SimNetwork.Pipe::close);
   }
 
-  /** Sends a change notification if the store supports them. One in ten is lost. */
-  void notifyOfChange(ElectionName name) {
+  /** Sends a notification if the store supports them. One in ten is lost. */
+  void push(StoreEvent event) {
     SimScenario.StoreShape shape = environment.scenario.shape().store().orElseThrow();
     if (shape.pushesChanges() && !store.random().chance(10)) {
-      replyPipes.get(0).send(() -> replyHandler.accept(new StoreEvent.Changed(name)));
+      replyPipes.get(0).send(() -> replyHandler.accept(event));
     }
+  }
+
+  /** Has the store push an event to every process. */
+  void broadcast(StoreEvent event) {
+    requestPipes.get(0).send(() -> store.push(event));
   }
 
   void send(Call call) {

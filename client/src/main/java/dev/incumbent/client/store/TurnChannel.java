@@ -1,0 +1,13 @@
+package dev.incumbent.client.store;
+
+import dev.incumbent.election.ElectionName;
+import java.util.function.Consumer;
+
+/** A store that can pass a request for a turn to all its clients without writing a record (K-4). */
+public interface TurnChannel {
+  /** Sends the text at most once. Blocks and fails like a read. */
+  void requestTurn(String text);
+
+  /** Is called instead of {@code LeaseStore.onChange}, and also delivers the requests. */
+  void onChange(Consumer<ElectionName> changed, Consumer<String> turnRequested);
+}

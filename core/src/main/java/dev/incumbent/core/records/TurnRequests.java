@@ -1,0 +1,92 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.records.PendingWrite.Asked;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.session.SessionId;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * Lets a distant client write to a record that changes faster than its round trip (K-4). After
+ * losing several races, it requests a turn outside the record. The others then defer their new
+ * campaigns until it has written. Requests are hints: they may be lost, late or repeated.
+ */
+final class TurnRequests {
+  /** The longest that a request counts, and the longest that a campaign is deferred. */
+  static final long NANOS = 500_000_000;
+
+  private static final int LOSSES = 3;
+
+  /** Precedes each request, so that ordinary contention between near clients causes none. */
+  private static final long PATIENCE_NANOS = 100_000_000;
+
+  /** It is served once the index of the session's last write is no longer {@code lastWrite}. */
+  record TurnRequest(SessionId session, long lastWrite, ElectionName election) {
+    String text() {
+      return session.high() + " " + session.low() + " " + lastWrite + " " + election;
+    }
+
+    static Optional<TurnRequest> parse(String text) {
+      String[] parts = text.split(" ", 4);
+      try {
+        SessionId id = new SessionId(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+        ElectionName election = new ElectionName(parts[3]);
+        return Optional.of(new TurnRequest(id, Long.parseLong(parts[2]), election));
+      } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  private record Heard(long lastWrite, long endNanos) {}
+
+  private final RecordStep step;
+  private final SessionId own;
+  private final TreeMap<SessionId, Heard> heard = new TreeMap<>();
+  private long losses;
+  private long requestAtNanos;
+
+  TurnRequests(RecordStep step, SessionId own) {
+    this.step = step;
+    this.own = own;
+  }
+
+  /** Counts a write by another client while this one had to write. Returns the request to send. */
+  Optional<TurnRequest> lost(RecordState state) {
+    boolean due = ++losses >= LOSSES && requestAtNanos - step.nanos() <= 0;
+    if (due || losses == 1) {
+      requestAtNanos = step.nanos() + PATIENCE_NANOS;
+    }
+    return due && step.capabilities().pushes()
+        ? Optional.of(new TurnRequest(own, state.lastWriteOf(own), state.name()))
+        : Optional.empty();
+  }
+
+  void resetLosses() {
+    losses = 0;
+  }
+
+  void received(TurnRequest request) {
+    heard.values().removeIf(it -> it.endNanos() - step.nanos() <= 0);
+    if (!request.session().equals(own)) {
+      heard.put(request.session(), new Heard(request.lastWrite(), step.nanos() + NANOS));
+    }
+  }
+
+  /** When to review a campaign that is deferred; empty if it is not. */
+  OptionalLong deferral(Asked campaign, RecordState state) {
+    long limitNanos = campaign.nanos() + NANOS;
+    if (heard.isEmpty() || losses >= LOSSES || limitNanos - step.nanos() <= 0) {
+      return OptionalLong.empty();
+    }
+    heard.entrySet().removeIf(it -> state.lastWriteOf(it.getKey()) > it.getValue().lastWrite());
+    return heard.entrySet().stream()
+        .filter(it -> state.lastWriteOf(it.getKey()) == it.getValue().lastWrite())
+        .mapToLong(it -> it.getValue().endNanos())
+        .filter(end -> end - step.nanos() > 0)
+        .map(end -> end - limitNanos < 0 ? end : limitNanos)
+        .findFirst();
+  }
+}

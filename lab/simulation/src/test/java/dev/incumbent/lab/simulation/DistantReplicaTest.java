@@ -1,0 +1,91 @@
+package dev.incumbent.lab.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.core.records.StoreAction;
+import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.lab.simulation.SimScenario.Shape;
+import dev.incumbent.lab.simulation.SimScenario.StoreShape;
+import dev.incumbent.lab.simulation.client.SimApplication.Role;
+import dev.incumbent.lab.simulation.client.SimLeadership;
+import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replicas at different distances from a store take one lock as often as they can (K-4). */
+final class DistantReplicaTest {
+  private static final int TURNS = 3;
+
+  private static final Mutation NO_REQUESTS =
+      new Mutation() {
+        @Override
+        public List<StoreAction> privateNodeActions(StoreEvent event, List<StoreAction> actions) {
+          return actions.stream().filter(it -> !(it instanceof StoreAction.RequestTurn)).toList();
+        }
+      };
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0 30", "0 120", "0 200", "0 0 60", "0 30 120"})
+  void k4_everyReplicaGetsItsTurns(String roundTripMillis) {
+    long[] millis = Arrays.stream(roundTripMillis.split(" ")).mapToLong(Long::parseLong).toArray();
+
+    assertThat(Arrays.stream(turns(Mutation.NONE, 20_000, millis))).allMatch(it -> it >= TURNS);
+  }
+
+  @Test
+  void distantReplicaStarvesWithoutRequests() {
+    int[] turns = turns(NO_REQUESTS, 2_000, 0, 120);
+
+    assertThat(turns[0]).isGreaterThan(50);
+    assertThat(turns[1]).isZero();
+  }
+
+  /** Counts each replica's acquisitions, until all have had enough or the time is up. */
+  private static int[] turns(Mutation mutation, long limitMillis, long... roundTripMillis) {
+    SimWorld world = start(mutation, roundTripMillis);
+    int[] turns = new int[roundTripMillis.length];
+    for (long now = 0;
+        now < limitMillis && Arrays.stream(turns).anyMatch(it -> it < TURNS);
+        now += 5) {
+      world.runUntil(now * Scheduler.MILLI);
+      for (int i = 0; i < turns.length; i++) {
+        var application = Objects.requireNonNull(world.processes.get(i).client()).application();
+        for (SimLeadership leadership : List.copyOf(application.leaderships())) {
+          if (leadership.isLeading()) {
+            turns[i]++;
+            leadership.onWorkReturned();
+          }
+        }
+      }
+    }
+    return turns;
+  }
+
+  private static SimWorld start(Mutation mutation, long[] roundTripMillis) {
+    var store = Optional.of(new StoreShape(true, 1_000, false));
+    int processes = roundTripMillis.length;
+    Shape shape =
+        new Shape(
+            3, processes, 1, 10_000, 0, true, false, false, 0, 0, store, false, false, false, 1,
+            false);
+    SimWorld world =
+        new SimWorld(
+            new SimScenario(Long.getLong("seeds.from", 1), shape, List.of()), mutation, false);
+    world.faultFree = true;
+    world.network.setMaxDelay(Scheduler.MILLI / 4);
+    world.storage.machine().start();
+    world.coordinator.start();
+    for (int i = 0; i < processes; i++) {
+      SimProcess process = world.processes.get(i);
+      world.network.setDistance(process.machine(), roundTripMillis[i] * Scheduler.MILLI / 2);
+      process.start(Role.CONTENDER);
+    }
+    return world;
+  }
+}
