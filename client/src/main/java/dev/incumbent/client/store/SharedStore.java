@@ -45,7 +45,13 @@ final class SharedStore {
     if (first) {
       LivenessLockCalls.start(store, this::lockChanged);
       reportIdleness();
-      store.onChange(election -> tellAll(new StoreEvent.Changed(election)));
+      if (store instanceof TurnChannel channel) {
+        channel.onChange(
+            election -> tellAll(new StoreEvent.Changed(election)),
+            text -> tellAll(new StoreEvent.TurnRequested(text)));
+      } else {
+        store.onChange(election -> tellAll(new StoreEvent.Changed(election)));
+      }
     }
   }
 

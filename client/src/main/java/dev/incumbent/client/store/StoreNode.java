@@ -259,6 +259,18 @@ final class StoreNode implements Transport {
     }
 
     @Override
+    public void requestTurn(StoreAction.RequestTurn action) {
+      if (setup.store() instanceof TurnChannel channel) {
+        calls.read(
+            action.call(),
+            () -> {
+              channel.requestTurn(action.text());
+              return CompletableFuture.completedStage(new StoreEvent.Woken());
+            });
+      }
+    }
+
+    @Override
     public void reportDenial(StoreAction.ReportDenial action) {
       client.accept(new ClientEvent.Denied(action.cause()));
     }

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.client.store.TurnChannel;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
@@ -62,7 +63,7 @@ import java.util.function.Supplier;
  *
  * <p>Threads: thread-safe. A call blocks for at most its {@link StoreTimeouts}.
  */
-final class JdbcLeaseStore implements LeaseStore {
+final class JdbcLeaseStore implements LeaseStore, TurnChannel {
   /** Two, so that a connection that hangs does not delay the next renewal. */
   private static final int MOST_OF_POOL = 2;
 
@@ -371,9 +372,27 @@ final class JdbcLeaseStore implements LeaseStore {
   }
 
   @Override
+  public void requestTurn(String text) {
+    String payload = clusterId() + text;
+    var unused = reading(it -> PostgresListener.send(it.connection(), payload), "the elections");
+  }
+
+  @Override
   public void onChange(Consumer<ElectionName> changed) {
+    onChange(changed, text -> {});
+  }
+
+  @Override
+  public void onChange(Consumer<ElectionName> changed, Consumer<String> turnRequested) {
+    // The stores in all schemas of a database share the channel.
+    Consumer<String> turns =
+        it ->
+            cluster
+                .filter(it::startsWith)
+                .map(id -> it.substring(id.length()))
+                .ifPresent(turnRequested);
     if (capabilities.pushes()) {
-      PostgresListener started = PostgresListener.start(address, timeouts, advisoryLocks, changed);
+      var started = new PostgresListener(address, timeouts, advisoryLocks, changed, turns).start();
       listener.getAndSet(Optional.of(started)).ifPresent(PostgresListener::close);
     }
   }
