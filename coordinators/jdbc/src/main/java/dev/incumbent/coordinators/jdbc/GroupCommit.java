@@ -123,10 +123,12 @@ final class GroupCommit {
   /** Omits the elections whose bodies exceed their share of the reply. */
   private Map<ElectionName, Sighting> readAll(Connection connection, List<ElectionName> names)
       throws SQLException {
-    String sql = statements.read(names.size(), MAX_REPLY_BYTES / names.size());
+    // A power of two, because the server may keep a plan for each size.
+    int slots = Integer.highestOneBit(2 * names.size() - 1);
+    String sql = statements.read(slots, MAX_REPLY_BYTES / slots);
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < names.size(); i++) {
-        statement.setString(i + 1, names.get(i).value());
+      for (int i = 0; i < slots; i++) {
+        statement.setString(i + 1, names.get(i % names.size()).value());
       }
       try (ResultSet rows = statement.executeQuery()) {
         Sighting absent = new Sighting(Optional.empty(), store.firstRow(rows, ""));
