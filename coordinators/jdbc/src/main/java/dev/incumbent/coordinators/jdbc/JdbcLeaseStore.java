@@ -555,6 +555,9 @@ final class JdbcLeaseStore implements LeaseStore, TurnChannel {
         throw replaced();
       }
       oldSnapshot.opened(connection);
+      if (dialect instanceof PostgresStoreDialect) {
+        PostgresConnections.keepPlans(connection, address.url());
+      }
       return new PooledConnection(connection, place);
     } catch (SQLException | RuntimeException | Error e) {
       DriverConnections.discard(connection);

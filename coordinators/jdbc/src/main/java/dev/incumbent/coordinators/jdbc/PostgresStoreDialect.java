@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * announces the change with {@code pg_notify}.
  *
  * <p>A pooler may give each transaction a different server connection, shared with other programs.
- * Nothing therefore outlives its transaction: statements are unnamed, and settings are local to the
+ * There, nothing outlives its transaction: statements are unnamed, and settings are local to the
  * statement that sets them.
  *
  * <p>Source: PostgreSQL's "Transaction Isolation", "INSERT" (ON CONFLICT), "NOTIFY", {@code
