@@ -2,6 +2,8 @@ package dev.incumbent.core.machine;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionEvent;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.EndReason;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,7 +51,38 @@ final class RecordLength {
           RecordLength::fewerMarks,
           RecordLength::fewerPredecessors);
 
+  /** How many events, ordinary ends and idle sessions a lock's record keeps. */
+  static final int LOCK_KEPT = 4;
+
+  /** Enough for one run, with standbys that join and leave. */
+  private static final int JOB_EVENTS_KEPT = 8;
+
   private RecordLength() {}
+
+  /**
+   * Trims a {@linkplain RecordState#isBrief brief} election, whose record is rewritten often. Only
+   * a lock's ordinary ends are dropped, and only from the old end, so the history has no gaps.
+   */
+  static RecordState brief(RecordState record) {
+    RecordState.Extras extras = record.extras();
+    List<ElectionEvent> events = extras.events();
+    int dropped = Math.max(0, events.size() - (record.isLock() ? LOCK_KEPT : JOB_EVENTS_KEPT));
+    while (dropped > 0 && events.get(dropped - 1).position().index() == record.index()) {
+      dropped--; // An observer that is up to date needs every event of this write.
+    }
+    RecordState shorter = record.with(extras.trimmed(newest(extras.marks()), dropped));
+    List<ElectionView.Past> ends = election(record).map(ElectionRecord::history).orElse(List.of());
+    int kept = ends.size();
+    while (kept > LOCK_KEPT
+        && ends.get(kept - 1).reason() == EndReason.RESIGNED
+        && RecordState.isLock(ends.get(kept - 1).candidate())) {
+      kept--;
+    }
+    return kept == ends.size()
+        ? shorter
+        : shorter.with(
+            record.state().tables().with(election(record).orElseThrow().withHistoryKept(kept)));
+  }
 
   /**
    * Trims the record for a renewal. It drops the events from before the last {@value #MARKS_KEPT}
@@ -59,17 +92,10 @@ final class RecordLength {
   static RecordState steady(RecordState record) {
     RecordState.Extras extras = record.extras();
     long oldest = record.index() - MARKS_KEPT;
-    List<ElectionEvent> events = new ArrayList<>();
-    long forgottenUpTo = extras.forgottenUpTo();
-    for (ElectionEvent event : extras.events()) {
-      if (event.position().index() > oldest) {
-        events.add(event);
-      } else {
-        forgottenUpTo = event.position().index();
-      }
-    }
-    List<RecordState.Mark> marks = events.isEmpty() ? newest(extras.marks()) : extras.marks();
-    return record.with(new RecordState.Extras(extras.reserved(), marks, events, forgottenUpTo));
+    int dropped =
+        (int) extras.events().stream().filter(it -> it.position().index() <= oldest).count();
+    boolean noneLeft = dropped == extras.events().size();
+    return record.with(extras.trimmed(noneLeft ? newest(extras.marks()) : extras.marks(), dropped));
   }
 
   /**
@@ -124,18 +150,10 @@ final class RecordLength {
 
   private static Optional<RecordState> fewerEvents(RecordState record) {
     RecordState.Extras extras = record.extras();
-    List<ElectionEvent> events = extras.events();
-    if (events.isEmpty()) {
-      return Optional.empty();
-    }
-    int dropped = (events.size() + 1) / 2;
-    return Optional.of(
-        record.with(
-            new RecordState.Extras(
-                extras.reserved(),
-                extras.marks(),
-                events.subList(dropped, events.size()),
-                events.get(dropped - 1).position().index())));
+    int dropped = (extras.events().size() + 1) / 2;
+    return dropped == 0
+        ? Optional.empty()
+        : Optional.of(record.with(extras.trimmed(extras.marks(), dropped)));
   }
 
   private static Optional<RecordState> fewerNotes(RecordState record) {
@@ -202,12 +220,7 @@ final class RecordLength {
     return marks.size() <= MARKS_KEPT
         ? Optional.empty()
         : Optional.of(
-            record.with(
-                new RecordState.Extras(
-                    extras.reserved(),
-                    marks.subList(marks.size() - kept, marks.size()),
-                    extras.events(),
-                    extras.forgottenUpTo())));
+            record.with(extras.trimmed(marks.subList(marks.size() - kept, marks.size()), 0)));
   }
 
   /** The newest markers, which are never dropped. */

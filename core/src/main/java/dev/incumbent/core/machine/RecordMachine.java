@@ -70,7 +70,8 @@ final class RecordMachine {
     storeHints();
     forgetIdle();
     RecordState.Mark mark = new RecordState.Mark(transaction.index(), entry.randomLow());
-    RecordState after = after(mark, results, reserved);
+    RecordState whole = after(mark, results, reserved);
+    RecordState after = whole.isBrief() ? RecordLength.brief(whole) : whole;
     return new RecordWrite(
         entry.asked().isEmpty() ? RecordLength.steady(after) : after, mark, results);
   }
@@ -232,7 +233,8 @@ final class RecordMachine {
   private void forgetIdle() {
     List<SessionRecord> idle = RecordLength.idle(transaction.tables());
     idle.removeIf(session -> session.id().equals(entry.writer().session()));
-    for (SessionRecord old : idle.subList(0, Math.max(0, idle.size() - IDLE_SESSIONS_KEPT))) {
+    int kept = before.isLock() ? RecordLength.LOCK_KEPT : IDLE_SESSIONS_KEPT;
+    for (SessionRecord old : idle.subList(0, Math.max(0, idle.size() - kept))) {
       transaction.removeSession(old.id());
     }
   }

@@ -12,6 +12,7 @@ import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
@@ -68,6 +69,12 @@ public final class RecordState {
     Extras {
       marks = List.copyOf(marks);
       events = List.copyOf(events);
+    }
+
+    /** Returns a copy with these markers, and without that many of the oldest events. */
+    Extras trimmed(List<Mark> kept, int dropped) {
+      long upTo = dropped == 0 ? forgottenUpTo : events.get(dropped - 1).position().index();
+      return new Extras(reserved, kept, events.subList(dropped, events.size()), upTo);
     }
   }
 
@@ -129,6 +136,25 @@ public final class RecordState {
 
   public ElectionName name() {
     return name;
+  }
+
+  /** Whether it is a lock's or a job's, whose leaderships last for one call or run. */
+  public boolean isBrief() {
+    return name.value().startsWith("job/") || isLock();
+  }
+
+  /** Whether the current or else the last holder is a lock's candidate. */
+  boolean isLock() {
+    Optional<ElectionRecord> election = state.tables().election(name);
+    List<ElectionView.Past> ends = election.map(ElectionRecord::history).orElse(List.of());
+    return election
+        .flatMap(ElectionRecord::holder)
+        .map(grant -> isLock(grant.candidate().name()))
+        .orElse(!ends.isEmpty() && isLock(ends.get(0).candidate()));
+  }
+
+  static boolean isLock(CandidateName candidate) {
+    return candidate.value().endsWith(LockNames.CANDIDATE_SUFFIX);
   }
 
   /** The number of writes so far; 0 if there is no record. */

@@ -39,6 +39,7 @@ final class StoreClient {
   private final StoreWire wire;
   private final SessionId session;
   private long sequence;
+  private long acknowledged;
   private long renewal;
   private long renewEveryMillis;
   private boolean running = true;
@@ -221,8 +222,7 @@ final class StoreClient {
     return campaign(new ElectionName(election), name, 0, false);
   }
 
-  private long campaign(
-      ElectionName election, String candidate, int priority, boolean onlyIfVacant) {
+  long campaign(ElectionName election, String candidate, int priority, boolean onlyIfVacant) {
     return request(
         new Operation.Campaign(
             election,
@@ -255,7 +255,12 @@ final class StoreClient {
 
   /** The same request once more. */
   void again(long number, Operation operation) {
-    send(new ClientMessage.Request(session, number, 0, operation));
+    send(new ClientMessage.Request(session, number, acknowledged, operation));
+  }
+
+  /** Lets the record drop the replies to all requests so far. */
+  void acknowledge() {
+    acknowledged = sequence;
   }
 
   void send(ClientMessage message) {

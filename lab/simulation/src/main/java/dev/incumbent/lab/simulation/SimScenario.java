@@ -2,6 +2,8 @@ package dev.incumbent.lab.simulation;
 
 import dev.incumbent.core.access.Permission;
 import dev.incumbent.core.access.Principal;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lease.LeaseTimings;
@@ -90,6 +92,12 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
    * @param staleReads whether a read may return any earlier version of the record
    */
   public record StoreShape(boolean pushesChanges, long pollMillis, boolean staleReads) {}
+
+  /** The name of a process's candidates. In a third of the seeds on a store, they are a lock's. */
+  public CandidateName candidate(long number) {
+    boolean isLock = shape.store().isPresent() && seed % 3 == 1;
+    return new CandidateName("c" + number + (isLock ? LockNames.CANDIDATE_SUFFIX : ""));
+  }
 
   /** Generates the scenario of a seed. */
   public static SimScenario of(long seed) {

@@ -182,8 +182,9 @@ public final class SimApplication {
     Operation.Campaign campaign =
         new Operation.Campaign(
             electionAsSpelled(election),
-            new CandidateName(
-                "c" + (number + 1) + (election < FIRST_WIDE ? "" : LockNames.CANDIDATE_SUFFIX)),
+            election < FIRST_WIDE
+                ? environment.scenario.candidate(number + 1L)
+                : new CandidateName("c" + (number + 1) + LockNames.CANDIDATE_SUFFIX),
             shape.preferred() && number == 0 ? 5 : 1,
             revocation(candidacy),
             fences(electionName(election).value()),

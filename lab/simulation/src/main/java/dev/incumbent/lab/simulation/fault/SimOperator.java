@@ -86,7 +86,7 @@ final class SimOperator {
 
   private void handOver(SimClient client, ElectionName election, SimFault fault) {
     int successorNumber = 1 + fault.detail() / 2 % world.processes.size();
-    CandidateName successor = new CandidateName("c" + successorNumber);
+    CandidateName successor = world.scenario.candidate(successorNumber);
     world.tally.count(Exercised.HANDOVER);
     if (fault.detail() % 2 == 0) {
       client

@@ -142,7 +142,8 @@ public final class AdminWorkload {
     if (!environment.faultFree && !client.application().candidacies().isEmpty()) {
       long candidacy = client.application().candidacies().firstKey();
       CandidateName successor =
-          new CandidateName("c" + random.between(1, environment.scenario.shape().processes()));
+          environment.scenario.candidate(
+              random.between(1, environment.scenario.shape().processes()));
       long millis = random.between(1, 2 * environment.scenario.shape().ttlMillis());
       environment.tally.count(Exercised.HANDOVER_LATER);
       long call = client.application().calls().nextCallId();
