@@ -45,6 +45,21 @@ public interface Coordinator extends AutoCloseable {
   }
 
   /**
+   * Reserves the session in which candidacies with this TTL campaign. Never blocks.
+   *
+   * @throws IllegalArgumentException if this client would ignore that TTL
+   * @throws dev.incumbent.error.RejectedException if it would be the fifth different TTL
+   */
+  default void requireTtl(Duration longerTtl) {
+    throw new IllegalArgumentException("This client supports only its own TTL. Remove the lease.");
+  }
+
+  /** Like {@link #elections()}, but stale reads return what the session with that TTL knows. */
+  default Elections electionsWithTtl(Duration longerTtl) {
+    return elections();
+  }
+
+  /**
    * Returns the shortest interval at which periodic reads should be repeated. It is a fifth of the
    * TTL if the store bills each request, and zero otherwise. Never blocks.
    */

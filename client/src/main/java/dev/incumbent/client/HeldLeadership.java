@@ -48,6 +48,7 @@ final class HeldLeadership implements Leadership, FencedLeadership {
   private volatile SharedLease lease;
   private volatile Optional<ClientEvent.StatedEnd> statedEnd = Optional.empty();
   private volatile String note = "";
+  private volatile Consumer<StopSignal.Cause> stopListener = cause -> {};
 
   /** Present once the work has finished by itself. It reports a late task, and returns the text. */
   private volatile Optional<Supplier<String>> onOutlived = Optional.empty();
@@ -80,6 +81,17 @@ final class HeldLeadership implements Leadership, FencedLeadership {
       end();
     }
     signal.set(cause);
+    stopListener.accept(cause);
+  }
+
+  @Override
+  public void signalStop(StopSignal.Cause cause) {
+    signal.set(cause);
+  }
+
+  @Override
+  public void onStop(Consumer<StopSignal.Cause> listener) {
+    stopListener = listener;
   }
 
   /** Ends the validity permanently. */

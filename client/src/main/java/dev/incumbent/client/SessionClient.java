@@ -57,6 +57,7 @@ public final class SessionClient implements AutoCloseable {
 
   private static final int MAX_LONGER_SESSIONS = 4;
 
+  final Duration ttl;
   private final Map<Duration, SessionClient> longer = new ConcurrentSkipListMap<>();
   private final Function<Duration, SessionClient> startLonger;
   private final SlowCallbacks slow = new SlowCallbacks();
@@ -79,6 +80,7 @@ public final class SessionClient implements AutoCloseable {
       Transport.Factory transports,
       Optional<ClientCandidacies.Common> inherited) {
     this.clocks = clocks;
+    ttl = settings.timings().ttl();
     loop = new SerialLoop<>(new ProtocolTurns(), clocks);
     calls = new PendingCalls(settings.label(), loop::tell);
     observers = new ClientObservers(loop::tell, slow);

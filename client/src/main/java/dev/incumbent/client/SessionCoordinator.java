@@ -146,9 +146,31 @@ public final class SessionCoordinator implements Coordinator {
   public Candidacy campaign(CampaignConfig config, LeaderTask task, Duration longerTtl) {
     Objects.requireNonNull(config, "config");
     Objects.requireNonNull(task, "task");
+    return session(longerTtl).campaign(config, task);
+  }
+
+  private SessionClient session(Duration longerTtl) {
     Objects.requireNonNull(longerTtl, "longerTtl");
     boolean extend = defaultTtl.filter(it -> it.compareTo(longerTtl) < 0).isPresent();
-    return (extend ? client.withLongerTtl(longerTtl) : client).campaign(config, task);
+    return extend ? client.withLongerTtl(longerTtl) : client;
+  }
+
+  @Override
+  public void requireTtl(Duration longerTtl) {
+    if (!session(longerTtl).ttl.equals(longerTtl)) {
+      String why =
+          defaultTtl.isPresent()
+              ? "is longer. Use a lease of at least that"
+              : "was set for all elections. Remove the lease, or withTtl or incumbent.ttl";
+      throw new IllegalArgumentException(
+          "The lease of %d ms would be ignored, because the client's TTL of %d ms %s."
+              .formatted(longerTtl.toMillis(), client.ttl.toMillis(), why));
+    }
+  }
+
+  @Override
+  public Elections electionsWithTtl(Duration longerTtl) {
+    return new SessionElections(session(longerTtl));
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.kit.store.InMemoryLeaseStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,10 @@ final class MemoryCoordinator implements Coordinator {
     var unused = candidacy.finished().whenComplete((end, no) -> candidacies.remove(candidacy));
     return candidacy;
   }
+
+  /** The test chooses the TTL, whichever lease the code under test asks for. */
+  @Override
+  public void requireTtl(Duration longerTtl) {}
 
   @Override
   public Elections elections() {
