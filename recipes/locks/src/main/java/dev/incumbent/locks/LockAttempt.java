@@ -3,16 +3,22 @@ package dev.incumbent.locks;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.threads.internal.Daemon;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -34,25 +40,37 @@ final class LockAttempt implements AsyncLeaderTask {
   /** A candidacy without a caller stays this long, and then for two of the holder's leases. */
   private static final long WATCH_MILLIS = 5_000;
 
-  private static final ScheduledExecutorService TIMER =
+  /** How long a body that has lost its lease still excludes the client's other callers (K-11). */
+  private static final long LOST_BODY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The interval of checks for what no event reports. */
+  static final long POLL_MILLIS = 100;
+
+  static final ScheduledExecutorService TIMER =
       Daemon.timer(work -> Daemon.thread("incumbent-lock-timer", work));
 
   /** Closing a candidacy waits for the coordinator, which a caller must not do. */
   private static final Executor CLOSERS =
       Daemon.pool(8, work -> Daemon.thread("incumbent-lock-closer", work));
 
+  final long startNanos = System.nanoTime();
   private final LockConfig config;
   private final CampaignConfig campaign;
   private final CompletableFuture<Optional<Leadership>> granted = new CompletableFuture<>();
   private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
   private volatile @Nullable Candidacy candidacy;
+  private volatile OptionalLong lostNanos = OptionalLong.empty();
 
-  // Guarded by this.
-  private State state = State.WANTED;
+  /** Opens when the next local caller need not wait for this attempt's body any longer. */
+  private final CountDownLatch vacated = new CountDownLatch(1);
+
+  // Changed under this lock.
+  private volatile State state = State.WANTED;
   private @Nullable Leadership leadership;
   private @Nullable Future<?> timer;
   private long departures;
+  private @Nullable LockTarget caller;
 
   private enum State {
     /** A caller waits for the grant, or has it. */
@@ -63,15 +81,16 @@ final class LockAttempt implements AsyncLeaderTask {
     SPENT
   }
 
-  LockAttempt(LockConfig config, LockTarget target, boolean once) {
+  LockAttempt(LockConfig config, LockTarget target, boolean once, int generation) {
     this.config = config;
-    campaign = config.campaign(target, once);
+    campaign = config.campaign(target, once, generation);
+    caller = target;
   }
 
   /** Campaigns. The result completes when the same candidate can campaign again. */
   CompletionStage<?> start() {
     try {
-      Candidacy started = config.coordinator().campaign(campaign, this);
+      Candidacy started = config.coordinator().campaign(campaign, this, config.lease());
       candidacy = started;
       var unused = started.finished().whenComplete((end, failure) -> finish(failure));
     } catch (RuntimeException | Error e) {
@@ -105,36 +124,110 @@ final class LockAttempt implements AsyncLeaderTask {
       return CompletableFuture.completedStage(grant);
     }
     leadership = grant;
+    if (grant instanceof FencedLeadership own) {
+      own.onStop(cause -> stopped(grant, cause));
+    }
     granted.complete(Optional.of(grant));
     return released;
   }
 
-  /** Returns whether a new caller now waits for this attempt. If not, the attempt will end. */
-  boolean adopt(LockConfig wanted, LockTarget target, boolean once) {
-    // A single attempt needs an answer, which a place in the queue does not give.
-    boolean fits =
-        (campaign.onlyIfVacant() || !once)
-            && wanted.fences().equals(config.fences())
-            && wanted.maxHold().equals(config.maxHold());
-    synchronized (this) {
-      if (state != State.WATCHING) {
-        return false;
+  /** A withdrawal after the loss is only the client's own abandonment, and not a revocation. */
+  private void stopped(Leadership grant, Cause cause) {
+    boolean isValid = !grant.remaining().isZero();
+    if (cause == Cause.CLOSING || (cause == Cause.WITHDRAWN && isValid)) {
+      vacate();
+    } else if (!isValid && lostNanos.isEmpty()) {
+      lostNanos = OptionalLong.of(System.nanoTime());
+    }
+  }
+
+  void vacate() {
+    vacated.countDown();
+  }
+
+  boolean isVacated() {
+    return vacated.getCount() == 0;
+  }
+
+  /** Whether a caller has the grant, valid or not, and has not returned. */
+  synchronized boolean isHeld() {
+    return leadership != null && caller != null;
+  }
+
+  /** What the present caller wants or holds. */
+  synchronized Optional<LockTarget> caller() {
+    return Optional.ofNullable(caller).filter(it -> isHeld() || state == State.WANTED);
+  }
+
+  /** Waits until no body of this attempt excludes the next caller (K-11). */
+  void awaitVacated(long deadlineNanos) throws InterruptedException, TimeoutException {
+    while (isHeld() && !isVacated() && !config.isClosed()) {
+      long now = System.nanoTime();
+      if (now - lostNanos.orElse(now) > LOST_BODY_NANOS) {
+        return;
+      } else if (deadlineNanos - now <= 0) {
+        throw new TimeoutException();
       }
-      enter(fits ? State.WANTED : State.SPENT);
+      var unused =
+          vacated.await(
+              Math.min(deadlineNanos - now, POLL_MILLIS * 1_000_000), TimeUnit.NANOSECONDS);
     }
-    if (fits) {
-      var unused = Objects.requireNonNull(candidacy).updateMetadata(target.metadata());
-    } else {
-      close();
+  }
+
+  /**
+   * Returns whether a new caller now waits for this attempt. If not, the attempt will end. It stays
+   * in the queue of a held election, since leaving and joining would be two writes (K-10).
+   */
+  boolean adopt(LockConfig wanted, LockTarget target, boolean once, long deadlineNanos)
+      throws InterruptedException, TimeoutException {
+    // A single attempt needs an answer, which a place in the queue does not give.
+    if (once && !campaign.onlyIfVacant() && state == State.WATCHING) {
+      var held =
+          config
+              .find(campaign.election(), Freshness.LINEARIZABLE)
+              .thenApply(
+                  read ->
+                      read.value()
+                          .filter(it -> !it.stalled())
+                          .flatMap(this::findRival)
+                          .isPresent());
+      if (await(held.exceptionally(failure -> false), deadlineNanos) && state == State.WATCHING) {
+        throw new TimeoutException();
+      }
+      endWatch(departures);
     }
-    return fits;
+    synchronized (this) {
+      boolean fits =
+          state == State.WATCHING
+              && wanted.fences().equals(config.fences())
+              && wanted.maxHold().equals(config.maxHold())
+              && wanted.lease().equals(config.lease());
+      if (fits) {
+        enter(State.WANTED);
+        caller = target;
+      }
+      return fits;
+    }
+  }
+
+  /** Returns the holder, unless that may be this attempt, which is claiming its fences. */
+  Optional<ElectionView.Holder> findRival(Elections.Listed election) {
+    return election
+        .view()
+        .holder()
+        .filter(it -> it.promoted() || !it.candidate().equals(campaign.candidate()));
   }
 
   /** Returns the grant, or empty if the candidacy has ended without one. */
-  Optional<Leadership> awaitGrant(long deadlineNanos)
+  Optional<Leadership> awaitGrant(LockTarget target, long deadlineNanos)
       throws InterruptedException, TimeoutException {
     try {
-      return granted.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      var grant = granted.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      // Only now, so that a caller that times out writes nothing (K-10).
+      if (grant.isPresent() && departures > 0 && !target.metadata().equals(campaign.metadata())) {
+        var unused = Objects.requireNonNull(candidacy).updateMetadata(target.metadata());
+      }
+      return grant;
     } catch (InterruptedException | TimeoutException e) {
       leave();
       throw e;
@@ -149,8 +242,14 @@ final class LockAttempt implements AsyncLeaderTask {
   }
 
   void awaitEnd(long deadlineNanos) throws InterruptedException, TimeoutException {
+    await(ended, deadlineNanos);
+  }
+
+  /** For a future that cannot fail. */
+  static <T extends @Nullable Object> T await(Future<T> future, long deadlineNanos)
+      throws InterruptedException, TimeoutException {
     try {
-      ended.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     }
@@ -161,6 +260,7 @@ final class LockAttempt implements AsyncLeaderTask {
     Leadership held;
     synchronized (this) {
       held = leadership;
+      caller = null;
       if (held == null && state == State.WANTED) {
         state = State.WATCHING;
         long departure = ++departures;
@@ -170,6 +270,7 @@ final class LockAttempt implements AsyncLeaderTask {
       state = State.SPENT;
     }
     boolean wouldRejoin = held != null && held.stopSignal().cause().isPresent();
+    vacate();
     released.complete(null);
     if (wouldRejoin) {
       close();
@@ -178,8 +279,8 @@ final class LockAttempt implements AsyncLeaderTask {
 
   private void watchHolder(long departure) {
     var unused =
-        CompletableFuture.completedStage(config.coordinator().elections())
-            .thenCompose(it -> it.find(campaign.election(), Freshness.STALE))
+        config
+            .find(campaign.election(), Freshness.STALE)
             .thenApply(read -> read.value().flatMap(it -> it.view().holder()))
             .thenApply(holder -> holder.map(it -> 2 * it.ttlMillis()).orElse(WATCH_MILLIS))
             .exceptionally(failure -> WATCH_MILLIS)
@@ -199,8 +300,8 @@ final class LockAttempt implements AsyncLeaderTask {
     }
   }
 
-  /** Ends the candidacy in the background, which sets a holder's stop signal. */
-  void close() {
+  /** Ends the candidacy in the background. */
+  private void close() {
     CLOSERS.execute(Objects.requireNonNull(candidacy)::close);
   }
 }

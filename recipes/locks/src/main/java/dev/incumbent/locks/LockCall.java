@@ -1,10 +1,8 @@
 package dev.incumbent.locks;
 
-import dev.incumbent.election.Coordinator;
-import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Observation;
 import dev.incumbent.election.StopSignal;
-import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.Failure;
@@ -16,9 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +56,7 @@ final class LockCall {
     for (LockCall call = outer; call != null; call = call.outer) {
       if (call.config.coordinator().equals(config.coordinator())
           && call.config.name().equals(config.name())
+          && call.config.width().isWide == config.width().isWide
           && call.isNamed() == isNamed()) {
         return reenter(call, body);
       }
@@ -72,8 +69,10 @@ final class LockCall {
     }
     try {
       acquire();
-      forwardStopSignals();
-      return runBody(body);
+      Observation following = LockFollower.start(holds);
+      try (following) {
+        return runBody(body);
+      }
     } finally {
       release();
     }
@@ -122,73 +121,41 @@ final class LockCall {
   private void acquire() throws InterruptedException {
     long waitNanos = wait.isZero() ? ONE_ATTEMPT_NANOS : TimeUnit.NANOSECONDS.convert(wait);
     long deadlineNanos = startNanos + Math.min(waitNanos, Long.MAX_VALUE / 2);
-    LockTarget target = targets.get(0);
     try {
+      if (!isNamed() && !config.width().isUnambiguous(config, deadlineNanos)) {
+        throw new RejectedException(
+            Failure.of(
+                FailureCode.REJECTED,
+                "Lock group '%s' is already used with the other width, whose holders would not exclude this one. Keep that width, or give the group a new name."
+                    .formatted(config.name())));
+      }
       while (holds.size() < targets.size()) {
-        target = targets.get(holds.size());
+        LockTarget target = targets.get(holds.size());
         holds.add(LockQueue.acquire(config, target, wait.isZero(), deadlineNanos));
         // A signal keeps its first cause, so a maximum hold hides a later loss.
-        if (isExpired() || holds.stream().anyMatch(it -> isEnding(it.leadership()))) {
+        if (isExpired() || holds.stream().anyMatch(LockCall::isEnding)) {
           release();
         }
       }
-    } catch (TimeoutException e) {
+    } catch (LockTimeoutException e) {
       Duration waited = since(startNanos);
       config.timeouts().incrementAndGet();
       tell(it -> it.timedOut(config.name(), waited));
       throw new LockTimeoutException(
+          e.reason(),
           "Could not acquire %s in %d ms, so its body did not run. %s"
-              .formatted(this, waited.toMillis(), explainTimeout(target, e)));
+              .formatted(this, waited.toMillis(), e.getMessage()));
     }
-  }
-
-  /** The body sees only the last key's signal, which has its own maximum hold. */
-  private void forwardStopSignals() {
-    LockAttempt last = holds.get(holds.size() - 1).attempt();
-    for (LockQueue.Hold hold : holds.subList(0, holds.size() - 1)) {
-      var unused =
-          hold.leadership()
-              .stopSignal()
-              .asStage()
-              .thenAccept(
-                  cause -> {
-                    if (endsLease(cause)) {
-                      last.close();
-                    }
-                  });
-    }
-  }
-
-  private static boolean isEnding(Leadership lock) {
-    return lock.stopSignal().cause().filter(LockCall::endsLease).isPresent();
   }
 
   /** After a maximum hold, the lease is still renewed. */
-  private static boolean endsLease(StopSignal.Cause cause) {
-    return cause != StopSignal.Cause.HANDOVER;
-  }
-
-  private String explainTimeout(LockTarget target, TimeoutException timeout) {
-    Coordinator coordinator = config.coordinator();
-    CoordinatorHealth health = coordinator.health();
-    String election = target.election().value();
-    if (health.state() != CoordinatorHealth.State.AVAILABLE) {
-      return "The coordinator is not available: " + health.why();
-    }
-    return Optional.ofNullable(timeout.getMessage())
-        .or(
-            () ->
-                coordinator.problems().stream()
-                    .filter(it -> it.kind() == WorkProblem.Kind.CANNOT_CLAIM)
-                    .filter(it -> it.name().equals(election))
-                    .map(WorkProblem::cause)
-                    .findFirst())
-        .map(cause -> "The last attempt failed: " + cause)
-        .orElse(
-            "Election '%s' may have another holder%s. Try again later."
-                .formatted(
-                    election,
-                    config.fences().isEmpty() ? "" : ", or its fence may not be responding"));
+  private static boolean isEnding(LockQueue.Hold hold) {
+    return hold.attempt().isVacated()
+        || hold.leadership()
+            .stopSignal()
+            .cause()
+            .filter(it -> it != StopSignal.Cause.HANDOVER)
+            .isPresent();
   }
 
   private <T extends @Nullable Object, E extends Exception> T runBody(LockBody<T, E> body)
@@ -260,7 +227,7 @@ final class LockCall {
 
   private void release() {
     while (!holds.isEmpty()) {
-      holds.remove(holds.size() - 1).release();
+      holds.remove(holds.size() - 1).attempt().leave();
     }
   }
 

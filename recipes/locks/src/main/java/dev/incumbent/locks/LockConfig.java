@@ -3,13 +3,20 @@ package dev.incumbent.locks;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Read;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.Fence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -24,13 +31,23 @@ record LockConfig(
     CandidateName candidate,
     List<Fence> fences,
     Optional<Duration> maxHold,
+    Duration lease,
+    LockWidth width,
     BooleanSupplier inTransaction,
     List<LockListener> listeners,
     AtomicLong timeouts) {
 
-  CampaignConfig campaign(LockTarget target, boolean onlyIfVacant) {
+  /** Each generation has its own name, because a stuck body keeps the previous one in use. */
+  CampaignConfig campaign(LockTarget target, boolean onlyIfVacant, int generation) {
+    CandidateName holder = candidate;
+    if (generation > 0) {
+      // Keeps at most 230 bytes, so that the longest name stays valid.
+      String stem =
+          candidate.value().replaceFirst("(?s)^(\\p{ASCII}{58,230}|.{0,57}).*#lock$", "$1");
+      holder = new CandidateName(stem + "~" + generation + LockNames.CANDIDATE_SUFFIX);
+    }
     CampaignConfig.Builder campaign =
-        CampaignConfig.of(target.election(), candidate)
+        CampaignConfig.of(target.election(), holder)
             .fencedBy(fences.toArray(Fence[]::new))
             // A lock often guards effects that no fence sees.
             .revocation(Revocation.AFTER_LEASE)
@@ -38,6 +55,17 @@ record LockConfig(
             .finishAfterLoss();
     maxHold.ifPresent(campaign::maxTenure);
     return (onlyIfVacant ? campaign.onlyIfVacant() : campaign).build();
+  }
+
+  /** On a store, a stale read of an election in which a lock has campaigned makes no request. */
+  CompletableFuture<Read<Optional<Elections.Listed>>> find(
+      ElectionName election, Freshness freshness) {
+    return CompletableFuture.completedFuture(lease)
+        .thenCompose(it -> coordinator.electionsWithTtl(it).find(election, freshness));
+  }
+
+  boolean isClosed() {
+    return coordinator.health().state() == CoordinatorHealth.State.CLOSED;
   }
 
   /** Also asks the fences of the thread's leaderships, such as a transactional job's. */

@@ -24,26 +24,22 @@ final class LockQueue {
 
   private record Id(Coordinator coordinator, ElectionName election) {}
 
-  /** An acquired election. It must be released exactly once. */
-  record Hold(LockQueue queue, LockAttempt attempt, Leadership leadership) {
-    void release() {
-      try {
-        attempt.leave();
-      } finally {
-        queue.turn.release();
-        queue.unuse();
-      }
-    }
-  }
+  /** An acquired election, which {@link LockAttempt#leave} releases. */
+  record Hold(LockAttempt attempt, Leadership leadership) {}
 
   private final Id id;
+
+  /** The right to be the next holder. A body does not keep it, since it may never return. */
   private final Semaphore turn = new Semaphore(1, true);
 
   /** Guarded by the entry in {@link #IN_USE}. */
   private int users;
 
-  /** Guarded by {@link #turn}. */
-  private @Nullable LockAttempt latest;
+  // Changed only by the thread that has the turn.
+  private volatile @Nullable LockAttempt latest;
+  private int generation;
+
+  private final TimeoutDiagnosis diagnosis = new TimeoutDiagnosis();
 
   private LockQueue(Id id) {
     this.id = id;
@@ -53,25 +49,26 @@ final class LockQueue {
    * Waits for this thread's turn, and then for a grant.
    *
    * @param once whether to give up if the election has a holder
-   * @throws TimeoutException with a message only if the attempt has failed
+   * @throws LockTimeoutException with only the explanation as its message
    */
   static Hold acquire(LockConfig config, LockTarget target, boolean once, long deadlineNanos)
-      throws InterruptedException, TimeoutException {
+      throws InterruptedException {
     LockQueue queue = use(new Id(config.coordinator(), target.election()));
-    boolean hasTurn = false;
+    Optional<LockTarget> ahead = Optional.ofNullable(queue.latest).flatMap(LockAttempt::caller);
     try {
-      hasTurn =
-          queue.turn.tryAcquire(once ? 0 : deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-      if (!hasTurn) {
+      if (!queue.turn.tryAcquire(
+          once ? 0 : deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         throw new TimeoutException();
       }
-      return queue.campaign(config, target, once, deadlineNanos);
-    } catch (Throwable failure) {
-      if (hasTurn) {
+      try {
+        return queue.campaign(config, target, once, deadlineNanos);
+      } finally {
         queue.turn.release();
       }
+    } catch (TimeoutException e) {
+      throw queue.diagnosis.explain(config, target, queue.latest, ahead, e);
+    } finally {
       queue.unuse();
-      throw failure;
     }
   }
 
@@ -79,19 +76,24 @@ final class LockQueue {
       throws InterruptedException, TimeoutException {
     while (true) {
       LockAttempt attempt = latest;
-      boolean isNew = attempt == null || !attempt.adopt(config, target, once);
+      boolean isNew = attempt == null || !attempt.adopt(config, target, once, deadlineNanos);
       if (attempt == null || isNew) {
         if (attempt != null) {
-          attempt.awaitEnd(deadlineNanos);
+          attempt.awaitVacated(once ? System.nanoTime() : deadlineNanos);
+          if (attempt.isHeld()) {
+            generation++;
+          } else {
+            attempt.awaitEnd(deadlineNanos);
+          }
         }
-        attempt = new LockAttempt(config, target, once);
+        attempt = new LockAttempt(config, target, once, generation);
         latest = attempt;
         use(id);
         var unused = attempt.start().thenRun(this::unuse);
       }
-      Optional<Leadership> granted = attempt.awaitGrant(deadlineNanos);
+      Optional<Leadership> granted = attempt.awaitGrant(target, deadlineNanos);
       if (granted.isPresent()) {
-        return new Hold(this, attempt, granted.get());
+        return new Hold(attempt, granted.get());
       }
       if ((once && isNew) || deadlineNanos - System.nanoTime() <= 0) {
         throw new TimeoutException();

@@ -6,6 +6,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ThisHost;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,16 +22,22 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of fenced locks, one for each key. A holder that was paused beyond its lease cannot write
- * through the fence after the next holder has started.
+ * A group of locks that all replicas share, one for each key. Use it where two requests must not
+ * work on the same order or account at once.
  *
  * <pre>{@code
- * Locks orders = Locks.builder(incumbent, "orders").fencedBy(database.fence()).build();
+ * Locks orders = Locks.builder(incumbent, "orders").wide().fencedBy(database.fence()).build();
  * Receipt receipt = orders.call(orderId, Duration.ofSeconds(2), lock -> charge(orderId));
  * }</pre>
  *
- * <p>Guarantees: K-1 to K-9. Not guaranteed: that unrelated keys never wait for each other, because
- * they share 256 elections; anything about effects that bypass the fence after the lease has ended.
+ * <p>A second call for that order waits until {@code charge} returns, or times out after 2 s. The
+ * lock's lease is renewed meanwhile. If the holder crashes or pauses for longer than the lease, the
+ * next caller gets the lock, and the fence rejects the old holder's writes. Inside a job, a
+ * leader's work or another lock, the lock gets their stop signal, and is abandoned when they end.
+ *
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#K-1">K-1 to K-12</a>. Not guaranteed: that
+ * unrelated keys never wait for each other (see {@link Builder#wide}); anything about effects that
+ * bypass the fence after the lease has ended, such as a request to a payment provider.
  *
  * <p>Threads: thread-safe. It needs no closing, and works until the coordinator is closed.
  */
@@ -57,7 +64,7 @@ public final class Locks {
 
   /** Returns the election that a key shares with other keys. It will not change. */
   public ElectionName electionOf(Object key) {
-    return LockNames.stripeOf(name(), LockNames.keyText(key)).election();
+    return LockNames.stripeOf(name(), LockNames.keyText(key), config.width().isWide).election();
   }
 
   /**
@@ -72,7 +79,8 @@ public final class Locks {
    * @throws InterruptedException if the wait was interrupted; the body did not run
    * @throws LockExpiredException if the body returned after the lease had ended
    * @throws dev.incumbent.error.RejectedException if this thread is in a transaction or holds
-   *     another key of the group, or the coordinator refused; the body did not run
+   *     another key of the group, the group has the other width, or the coordinator refused; the
+   *     body did not run
    * @throws dev.incumbent.error.LeadershipLostException if a lock or leadership around this call
    *     has ended; the body did not run
    * @throws dev.incumbent.error.UnavailableException if the coordinator is closed
@@ -96,7 +104,7 @@ public final class Locks {
     SortedMap<Integer, LockTarget> targets = new TreeMap<>();
     for (Object key : keys) {
       String text = LockNames.keyText(key);
-      LockNames.Stripe stripe = LockNames.stripeOf(name(), text);
+      LockNames.Stripe stripe = LockNames.stripeOf(name(), text, config.width().isWide);
       targets
           .computeIfAbsent(
               stripe.number(), any -> new LockTarget(stripe.election(), new ArrayList<>()))
@@ -111,12 +119,17 @@ public final class Locks {
 
   /** Configures a group or a named lock. Not thread-safe. */
   public static final class Builder {
+    private static final Duration DEFAULT_LEASE = Duration.ofSeconds(10);
+
     private final Coordinator coordinator;
     private final String name;
     private final List<LockListener> listeners = new ArrayList<>();
     private String candidate = ThisHost.process();
     private List<Fence> fences = List.of();
     private Optional<Duration> maxHold = Optional.empty();
+    private Optional<Duration> lease = Optional.empty();
+    private boolean wide;
+    private boolean sweep = true;
     private BooleanSupplier inTransaction = () -> false;
 
     private Builder(Coordinator coordinator, String name) {
@@ -139,6 +152,36 @@ public final class Locks {
      */
     public Builder maxHold(Duration value) {
       maxHold = Optional.of(value);
+      return this;
+    }
+
+    /**
+     * Sets the lease, from the client's TTL to 1 h. A longer one survives a longer stall of the
+     * coordinator, but a crashed holder blocks its key for as long. Default: 10 s, unless the
+     * client's TTL is longer or was set. If it was set, any other lease is rejected. A client
+     * supports four different leases, including the defaults of locks and jobs.
+     */
+    public Builder lease(Duration value) {
+      lease = Optional.of(LeaseTimings.ofTtl(value).ttl());
+      return this;
+    }
+
+    /**
+     * Spreads the keys over 65,536 elections instead of 256, so that unrelated keys rarely wait for
+     * each other. It needs a SQL store or the test coordinator. Use it only for a new name: the two
+     * widths do not exclude each other, so a call is rejected if the name has the other one.
+     */
+    public Builder wide() {
+      wide = true;
+      return this;
+    }
+
+    /**
+     * Sets whether the client queries a SQL store every 5 s, to free the locks of dead holders
+     * before they are needed. Default: true. To let a database sleep, turn it off for every lock.
+     */
+    public Builder sweep(boolean value) {
+      sweep = value;
       return this;
     }
 
@@ -166,18 +209,24 @@ public final class Locks {
     }
 
     /**
-     * Returns a group of locks on keys, without contacting the coordinator.
+     * Returns a group of locks on keys, without waiting for the coordinator.
      *
      * @throws IllegalArgumentException if a fence has no {@linkplain Fence#hasScopePerElection
-     *     scope per election}, or a setting is out of range
+     *     scope per election}, or a setting is out of range or not supported
      */
     public Locks build() {
+      if (wide && !coordinator.supportsWideLocks()) {
+        throw new IllegalArgumentException(
+            "Lock group '"
+                + name
+                + "' cannot be wide on this coordinator. Use a SQL database as the coordinator, or remove 'wide'.");
+      }
       for (Fence fence : fences) {
         if (!fence.hasScopePerElection()) {
           throw new IllegalArgumentException(
-              ("Fence '%s' serves one election, but the keys of '%s' use %d. Use the fence of a"
+              ("Fence '%s' serves one election, but the keys of '%s' use many. Use the fence of a"
                       + " FencedDataSource, or a named lock without keys.")
-                  .formatted(fence.name(), name, LockNames.STRIPES));
+                  .formatted(fence.name(), name));
         }
       }
       return new Locks(config());
@@ -190,7 +239,11 @@ public final class Locks {
      *     out of range
      */
     public NamedLock buildNamed() {
-      if (LockNames.parse(name).isPresent()) {
+      if (wide) {
+        throw new IllegalArgumentException(
+            "Lock '" + name + "' has no keys, so it cannot be wide. Add a key, or remove 'wide'.");
+      }
+      if (LockNames.parse(name).filter(it -> !it.isWide()).isPresent()) {
         throw new IllegalArgumentException(
             "Lock name '" + name + "' is reserved for the keys of a group. Choose another name.");
       }
@@ -208,11 +261,17 @@ public final class Locks {
               holder,
               fences,
               maxHold,
+              lease.orElse(DEFAULT_LEASE),
+              new LockWidth(coordinator, wide),
               inTransaction,
               List.copyOf(listeners),
               new AtomicLong());
       // Validates the settings now, instead of in the first call.
-      var unused = config.campaign(new LockTarget(new ElectionName(name), List.of()), false);
+      var unused = config.campaign(new LockTarget(new ElectionName(name), List.of()), false, 0);
+      lease.ifPresent(coordinator::requireTtl);
+      if (sweep) {
+        coordinator.sweepLocks();
+      }
       return config;
     }
   }

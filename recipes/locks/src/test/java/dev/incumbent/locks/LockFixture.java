@@ -71,7 +71,7 @@ abstract class LockFixture {
   }
 
   static Locks orders(Incumbent client) {
-    return Locks.builder(client, "orders").build();
+    return Locks.builder(client, "orders").sweep(false).build();
   }
 
   /** Another key in the same election. */

@@ -68,12 +68,12 @@ class LockStressTest {
   @Test
   void k10_callersThatTimeOutAddNoWorkForTheStore() throws Exception {
     MemoryRecords records = new MemoryRecords();
-    ClientConfig config = ClientConfig.of("test").withTtl(LONG);
+    ClientConfig config = ClientConfig.of("test").withDefaultTtl(LONG.dividedBy(2));
     try (StressReplica holder = new StressReplica(records, "holder", config);
         StressReplica waiter = new StressReplica(records, "waiter", config)) {
-      Locks held = holder.locks("orders").build();
-      Locks plain = waiter.locks("orders").build();
-      Locks limited = waiter.locks("orders").maxHold(LONG).build();
+      Locks held = holder.locks("orders").lease(LONG).build();
+      Locks plain = waiter.locks("orders").lease(LONG).build();
+      Locks limited = waiter.locks("orders").lease(LONG).maxHold(LONG).build();
       plain.call(2, LONG, lock -> lock);
       LockBody<Object, Exception> body =
           lock -> {

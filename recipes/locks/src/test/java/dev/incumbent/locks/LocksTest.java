@@ -203,6 +203,7 @@ class LocksTest extends LockFixture {
     Holder dead = hold(orders(connect(Duration.ofSeconds(7))), 1);
     Runnable wake = coordinator.cutOff(dead.lock().election().value());
     Locks caller = orders(connect(Duration.ofSeconds(3)));
+    caller.call(2, LONG, lock -> lock);
 
     assertThatThrownBy(() -> caller.call(1, SHORT, LockFixture::neverRuns))
         .isInstanceOf(LockTimeoutException.class);
@@ -241,15 +242,25 @@ class LocksTest extends LockFixture {
   void k6_theNextCallerTakesOverTheWatchWithItsOwnKey() throws Exception {
     Holder holder = hold(other, 1);
     long neighbour = neighbourOf(orders, 1);
+    orders.call(2, LONG, lock -> lock);
     assertThatThrownBy(() -> orders.call(1, SHORT, LockFixture::neverRuns))
         .isInstanceOf(LockTimeoutException.class);
 
-    Call<Leadership> next = start(() -> orders.call(neighbour, LONG, lock -> lock));
+    Await.until(() -> view(holder.lock().election()).queue().size() == 1);
+    LockBody<Leadership, RuntimeException> body =
+        lock -> {
+          Await.until(
+              () ->
+                  view(lock.election())
+                      .holder()
+                      .orElseThrow()
+                      .metadata()
+                      .equals(LockNames.metadata("" + neighbour)));
+          return lock;
+        };
 
-    Await.until(
-        () ->
-            view(holder.lock().election()).queue().stream()
-                .anyMatch(it -> it.metadata().equals(LockNames.metadata("" + neighbour))));
+    Call<Leadership> next = start(() -> orders.call(neighbour, LONG, body)).awaitBlocked();
+
     holder.finish();
     assertThat(next.answer().token().value()).isEqualTo(holder.lock().token().value() + 1);
   }
@@ -346,9 +357,9 @@ class LocksTest extends LockFixture {
 
     assertThat(Await.answer(holder.lock().stopSignal().asStage())).isEqualTo(Cause.CLOSING);
     assertThatThrownBy(remote::answer).hasCauseInstanceOf(UnavailableException.class);
+    assertThatThrownBy(local::answer).hasCauseInstanceOf(UnavailableException.class);
     assertThat(closing.result()).isNotDone();
     assertThat(holder.finish()).isEqualTo("done");
-    assertThatThrownBy(local::answer).hasCauseInstanceOf(UnavailableException.class);
     closing.answer();
     assertThat(view(holder.lock().election()).holder()).isEmpty();
     Await.until(() -> LockQueue.count(replica.coordinator()) == 0);

@@ -9,10 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
-import dev.incumbent.election.Elections;
-import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.RejectedException;
@@ -30,6 +27,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -50,6 +48,8 @@ final class StressRun implements AutoCloseable {
   private static final Duration RECOVERY = Duration.ofSeconds(40);
 
   private final Random random;
+  private final boolean wide;
+  private final boolean ownSession;
   private final MemoryRecords records = new MemoryRecords();
   private final StressChecker checker = new StressChecker();
   private final StressReplica operator =
@@ -60,9 +60,12 @@ final class StressRun implements AutoCloseable {
   private final CompletableFuture<Object> unstuck = new CompletableFuture<>();
   private final List<Long> keys;
   private volatile boolean faultsEnded;
+  private int retries;
 
   StressRun(long seed) {
     random = new Random(seed);
+    wide = seed % 2 == 0;
+    ownSession = seed / 2 % 2 == 0;
     while (replicas.size() < REPLICAS) {
       replicas.add(connect());
     }
@@ -71,17 +74,20 @@ final class StressRun implements AutoCloseable {
 
   private StressReplica connect() {
     String name = "replica-" + started.size();
-    StressReplica replica = new StressReplica(records, name, ClientConfig.of(name).withTtl(LEASE));
+    ClientConfig config =
+        ClientConfig.of(name).withDefaultTtl(LEASE.minusMillis(ownSession ? 100 : 0));
+    StressReplica replica = new StressReplica(records, name, config);
     started.add(replica);
     return replica;
   }
 
   private Locks orders(StressReplica replica) {
-    return replica.locks("orders").fencedBy(checker).build();
+    Locks.Builder builder = replica.locks("orders").fencedBy(checker).lease(LEASE);
+    return (wide ? builder.wide() : builder).build();
   }
 
   private NamedLock backup(StressReplica replica) {
-    return replica.locks("backup").fencedBy(checker).buildNamed();
+    return replica.locks("backup").fencedBy(checker).lease(LEASE).buildNamed();
   }
 
   void run() throws Exception {
@@ -100,7 +106,8 @@ final class StressRun implements AutoCloseable {
                 || callers.stream().anyMatch(it -> it.result().isDone()));
     faultsEnded = true;
     awaitAll(callers);
-    revokeAStuckBody();
+    endAStuckBody(false);
+    endAStuckBody(true);
     acquireEverything();
     unstuck.complete("done");
     awaitAll(background);
@@ -140,8 +147,7 @@ final class StressRun implements AutoCloseable {
   }
 
   private List<ElectionView> views() {
-    var page = operator.elections().list("", "", 100, Freshness.LINEARIZABLE).join().value();
-    return page.elections().stream().map(Elections.Listed::view).toList();
+    return records.list("", "", 100).stream().map(operator::view).toList();
   }
 
   /** The hold may have ended in the meantime. */
@@ -214,25 +220,60 @@ final class StressRun implements AutoCloseable {
     return lock.election();
   }
 
-  /** On a busy machine, the lease can end before the revocation arrives. It then tries again. */
-  private void revokeAStuckBody() throws Exception {
+  /**
+   * Leaves a body stuck, and revokes its lock or ends the work around it. On a busy machine, the
+   * lease can be lost first. The body then returns, and this tries again.
+   */
+  private void endAStuckBody(boolean byOuterEnd) throws Exception {
     Locks orders = orders(pick(replicas, random));
     long key = pick(keys, random);
-    CompletableFuture<Boolean> revoked = new CompletableFuture<>();
+    Leadership outer = lead("outer-" + background.size());
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
     LockBody<Object, Exception> body =
         lock -> {
           checker.entered(lock);
-          revoke(lock.election(), lock.token());
-          boolean isWithdrawn =
-              Await.answer(lock.stopSignal().asStage()) == StopSignal.Cause.WITHDRAWN;
-          return revoked.complete(isWithdrawn) && isWithdrawn ? unstuck.join() : "lost";
+          if (byOuterEnd) {
+            outer.giveUp("its time is up");
+          } else {
+            revoke(lock.election(), lock.token());
+          }
+          Await.answer(lock.stopSignal().asStage());
+          boolean isPassedOver = !isExcludedLocally(orders, key);
+          ended.complete(isPassedOver);
+          return isPassedOver ? unstuck.join() : "lost";
         };
-    Call<Object> stuck = start(() -> mayExpire(() -> orders.call(key, RECOVERY, body)));
+    Call<Object> stuck =
+        start(
+            () ->
+                mayExpire(
+                    () -> CurrentLeadership.call(outer, () -> orders.call(key, RECOVERY, body))));
     background.add(stuck);
-    Await.answer(CompletableFuture.anyOf(revoked, stuck.result()));
-    if (!revoked.join()) {
-      revokeAStuckBody();
+    Await.answer(CompletableFuture.anyOf(ended, stuck.result()));
+    if (!ended.join()) {
+      assertThat(++retries).as("K-11: stuck bodies that kept their key").isLessThan(3);
+      endAStuckBody(byOuterEnd);
     }
+  }
+
+  private boolean isExcludedLocally(Locks orders, long key) throws Exception {
+    try {
+      start(() -> mayExpire(() -> orders.call(key, RECOVERY.dividedBy(3), this::enter))).answer();
+      return false;
+    } catch (ExecutionException e) {
+      assertThat(e).hasCauseInstanceOf(LockTimeoutException.class);
+      return true;
+    }
+  }
+
+  private Leadership lead(String election) throws Exception {
+    CompletableFuture<Leadership> elected = new CompletableFuture<>();
+    operator.incumbent.lead(
+        election,
+        it -> {
+          elected.complete(it);
+          unstuck.join();
+        });
+    return Await.answer(elected);
   }
 
   private void acquireEverything() throws Exception {

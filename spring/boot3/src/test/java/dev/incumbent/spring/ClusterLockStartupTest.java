@@ -64,7 +64,7 @@ class ClusterLockStartupTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"named", "otherFences"})
+  @CsvSource({"named", "otherFences", "otherLease", "otherWidth"})
   void rejectsMethodsThatDisagreeAboutALock(String other) {
     locks.register(method("keyed"));
     assertThatThrownBy(() -> locks.register(method(other)))
@@ -148,5 +148,11 @@ class ClusterLockStartupTest {
 
     @ClusterLock(name = "a", key = "#id", fences = "file")
     abstract void otherFences(long id);
+
+    @ClusterLock(name = "a", key = "#id", lease = "30s")
+    abstract void otherLease(long id);
+
+    @ClusterLock(name = "a", key = "#id", wide = true)
+    abstract void otherWidth(long id);
   }
 }

@@ -11,10 +11,15 @@ import org.springframework.aot.hint.annotation.Reflective;
  * Runs a bean method under a fenced lock that all replicas share.
  *
  * <pre>{@code
- * @ClusterLock(name = "orders", key = "#orderId", waitFor = "2s")
+ * @ClusterLock(name = "orders", key = "#orderId", wide = true, waitFor = "2s")
  * @Transactional
  * public Receipt charge(long orderId) { … }
  * }</pre>
+ *
+ * <p>A second call for that order, on any replica, waits until the first has committed, or throws
+ * {@link dev.incumbent.locks.LockTimeoutException} after 2 s. If a holder loses its lease, the
+ * database rejects its writes. No call is skipped, so a {@code @Scheduled} method would still run
+ * on every replica; use {@link ClusterJob} for that.
  *
  * <p>The lock is acquired inside {@code @Async} and {@link LeaderOnly}, and outside all other
  * advice, so a transaction begins after the lock and commits before the release. A call inside an
@@ -26,10 +31,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * a web request's {@code EntityManager} (T-1). An after-commit listener can call it if it has the
  * propagation {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}.
  *
- * <p>Guarantees and errors: those of {@link dev.incumbent.locks.Locks#call}. The method's own
- * exceptions pass through unchanged. If the wait is interrupted and the method cannot throw {@link
- * InterruptedException}, the call throws {@link dev.incumbent.error.UnavailableException} and the
- * thread stays interrupted.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#K-1">K-1 to K-12</a>. The errors are those of
+ * {@link dev.incumbent.locks.Locks#call}. The method's own exceptions pass through unchanged. If
+ * the wait is interrupted and the method cannot throw {@link InterruptedException}, the call throws
+ * {@link dev.incumbent.error.UnavailableException} and the thread stays interrupted.
  *
  * @see ClusterLocks
  */
@@ -38,27 +43,35 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Retention(RetentionPolicy.RUNTIME)
 @Reflective(ClusterLockMethod.Hints.class)
 public @interface ClusterLock {
-  /**
-   * The name of the lock, or of the group of keys. All attributes but the key take placeholders.
-   */
+  /** The name of the lock, or of the group of keys. All strings but the key take placeholders. */
   String name();
 
   /**
    * A SpEL expression over the parameters, such as {@code "#orderId"} or {@code "#p0"}. Its value
    * is a string, an integer, a UUID or an enum. A collection or array of them, such as {@code
-   * "{#from, #to}"}, locks all of them. Without a key, all calls share one named lock.
+   * "{#from, #to}"}, locks each of them; a composite key is one string, such as {@code "#tenant +
+   * ':' + #id"}. Without a key, all calls share one named lock.
    */
   String key() default "";
 
   /** How long a call waits for the lock. With {@code "0s"}, it makes one attempt. */
-  String waitFor() default "10s";
+  String waitFor() default "15s";
+
+  /**
+   * The {@linkplain dev.incumbent.locks.Locks.Builder#lease lease}, such as {@code "30s"}. Default:
+   * 10 s. To outlast a holder's crash, {@link #waitFor} must be 1.5 times the lease.
+   */
+  String lease() default "";
+
+  /** Whether the group is {@linkplain dev.incumbent.locks.Locks.Builder#wide wide}. */
+  boolean wide() default false;
 
   /** Sets the stop signal once the lock has been held this long. Default: no limit. */
   String maxHold() default "";
 
   /**
    * The names of {@link dev.incumbent.fencing.Fence} beans that each holder claims, besides the
-   * data source's fence. All methods of a lock must name the same fences.
+   * data source's fence. All methods of a lock must have the same fences, lease and width.
    */
   String[] fences() default {};
 }

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.locks.LockBody;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.locks.NamedLock;
@@ -24,12 +25,15 @@ import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.expression.ExpressionException;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -48,6 +52,8 @@ final class ClusterLockMethod {
   private final Optional<SpelExpression> key;
   private final Duration wait;
   private final Optional<Duration> maxHold;
+  private final Optional<Duration> lease;
+  private final boolean wide;
   private final List<String> fences;
 
   /** Kept, because the factory hands out no beans while it is destroying them. */
@@ -65,11 +71,26 @@ final class ClusterLockMethod {
     }
     key = Optional.of(declared.key()).filter(it -> !it.isEmpty()).map(this::parseKey);
     wait = duration("waitFor", resolve(declared.waitFor()));
-    maxHold =
-        Optional.of(resolve(declared.maxHold()))
-            .filter(it -> !it.isEmpty())
-            .map(it -> duration("maxHold", it));
+    maxHold = optionalDuration("maxHold", declared.maxHold());
+    lease = optionalDuration("lease", declared.lease());
+    wide = declared.wide();
     fences = FenceBeans.names(declared.fences(), beans);
+    MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+    if (annotations.isPresent(Scheduled.class)
+        && !annotations.isPresent(LeaderOnly.class)
+        && !annotations.isPresent(PerShard.class)) {
+      System.getLogger(ClusterLock.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              describe(
+                  "With @Scheduled, it runs on every replica, one after another. To run it once per schedule, replace both annotations with @ClusterJob."));
+    }
+  }
+
+  private Optional<Duration> optionalDuration(String attribute, String text) {
+    return Optional.of(resolve(text))
+        .filter(it -> !it.isEmpty())
+        .map(it -> duration(attribute, it));
   }
 
   private String resolve(String text) {
@@ -119,9 +140,10 @@ final class ClusterLockMethod {
   /** A named lock does not exclude the keys of the same name. */
   void requireCompatible(ClusterLockMethod other) {
     if (name.equals(other.name)
-        && (key.isPresent() != other.key.isPresent() || !fences.equals(other.fences))) {
+        && !List.of(key.isPresent(), fences, lease, wide)
+            .equals(List.of(other.key.isPresent(), other.fences, other.lease, other.wide))) {
       throw invalid(
-          "%s also locks '%s', but differs in its fences or in having a key. Declare both alike, or use another name."
+          "%s also locks '%s', but differs in its fences, lease or width, or in having a key. Declare both alike, or use another name."
               .formatted(LeaderOnlyMethod.name(other.method), name));
     }
   }
@@ -138,6 +160,10 @@ final class ClusterLockMethod {
     }
     Locks.Builder builder = locks.builderFor(method, name, FenceBeans.resolve(fences, beans));
     maxHold.ifPresent(builder::maxHold);
+    lease.ifPresent(builder::lease);
+    if (wide) {
+      builder.wide();
+    }
     if (key.isEmpty()) {
       NamedLock named = builder.buildNamed();
       return (arguments, body) -> named.call(wait, body);
@@ -175,7 +201,7 @@ final class ClusterLockMethod {
   private <T> T check(Supplier<T> step) {
     try {
       return step.get();
-    } catch (ExpressionException | IllegalArgumentException e) {
+    } catch (ExpressionException | IllegalArgumentException | RejectedException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }
   }

@@ -1,0 +1,109 @@
+package dev.incumbent.locks;
+
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Read;
+import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.locks.LockTimeoutException.Reason;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Explains the timeouts of one election from what the client already knows (K-5). Thread-safe. */
+final class TimeoutDiagnosis {
+  /** The most that the explanation adds to a wait. */
+  private static final long READ_MILLIS = 200;
+
+  /** A campaign that has had no answer for this long indicates an outage. */
+  private static final long SILENT_MILLIS = 750;
+
+  private volatile @Nullable Future<Read<Optional<Elections.Listed>>> reading;
+
+  /** {@code ahead} is what another thread wanted when this caller arrived. */
+  LockTimeoutException explain(
+      LockConfig config,
+      LockTarget target,
+      @Nullable LockAttempt attempt,
+      Optional<LockTarget> ahead,
+      TimeoutException timeout)
+      throws InterruptedException {
+    if (config.coordinator().health().state() != CoordinatorHealth.State.AVAILABLE) {
+      return unavailable(config);
+    }
+    String election = target.election().value();
+    String failure = timeout.getMessage();
+    for (WorkProblem it : config.coordinator().problems()) {
+      if (it.kind() == WorkProblem.Kind.CANNOT_CLAIM && it.name().equals(election)) {
+        failure = it.cause();
+      }
+    }
+    if (failure != null) {
+      return new LockTimeoutException(Reason.UNKNOWN, "The last attempt failed: " + failure);
+    }
+    if (attempt != null && !attempt.isHeld()) {
+      Read<Optional<Elections.Listed>> read = read(config, target);
+      long campaignMillis = (System.nanoTime() - attempt.startNanos) / 1_000_000;
+      if (campaignMillis > SILENT_MILLIS && read.ageMillis().orElse(0) > campaignMillis) {
+        return unavailable(config);
+      }
+      ElectionView.Holder holder = read.value().flatMap(attempt::findRival).orElse(null);
+      if (holder != null) {
+        return held(
+            target,
+            holder.metadata(),
+            "'%s'. Try again later. To outlast a holder that has crashed, a process that exits after this timeout must wait %d ms."
+                .formatted(holder.candidate(), holder.ttlMillis() * 3 / 2));
+      }
+    }
+    var local = Optional.ofNullable(attempt).flatMap(LockAttempt::caller).or(() -> ahead);
+    if (local.isPresent()) {
+      return held(target, local.get().metadata(), "this process. Try again later.");
+    }
+    String fence = config.fences().isEmpty() ? "" : ", or its fence may not be responding";
+    return new LockTimeoutException(
+        Reason.UNKNOWN,
+        "Election '%s' may have another holder%s. Try again later.".formatted(election, fence));
+  }
+
+  static LockTimeoutException unavailable(LockConfig config) {
+    CoordinatorHealth health = config.coordinator().health();
+    String why =
+        health.state() == CoordinatorHealth.State.AVAILABLE
+            ? "it did not answer in time."
+            : health.why();
+    return new LockTimeoutException(
+        Reason.COORDINATOR_UNAVAILABLE, "The coordinator is not available: " + why);
+  }
+
+  /** Does not name the other key, which may belong to another user. */
+  private static LockTimeoutException held(LockTarget target, Bytes metadata, String by) {
+    return target.keys().isEmpty()
+            || target.keys().stream().map(LockNames::metadata).anyMatch(metadata::equals)
+        ? new LockTimeoutException(Reason.KEY_HELD, "It is held by " + by)
+        : new LockTimeoutException(
+            Reason.ELECTION_SHARED,
+            "Another key of election '" + target.election() + "' is held by " + by);
+  }
+
+  private Read<Optional<Elections.Listed>> read(LockConfig config, LockTarget target)
+      throws InterruptedException {
+    var shared = reading;
+    if (shared == null || shared.isDone()) {
+      shared = config.find(target.election(), Freshness.STALE);
+      reading = shared;
+    }
+    try {
+      return shared.get(READ_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      return new Read<>(Optional.empty(), 0, false, OptionalLong.of(Long.MAX_VALUE));
+    }
+  }
+}
