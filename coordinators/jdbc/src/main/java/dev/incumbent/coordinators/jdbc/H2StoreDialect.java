@@ -100,6 +100,12 @@ final class H2StoreDialect implements StoreDialect {
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
   }
 
+  /** Some compatibility modes have no LIMIT. */
+  @Override
+  public String list(String condition) {
+    return StoreDialect.super.list(condition).replace("LIMIT ?", "FETCH FIRST ? ROWS ONLY");
+  }
+
   @Override
   public String insert(StoreTimeouts timeouts) {
     return StoreStatements.INSERT;
