@@ -60,13 +60,12 @@ final class StoreStatements {
   }
 
   /**
-   * The condition for held elections. It has no index, which would make each grant and release more
-   * expensive, and comes first, so that a vacant row costs one comparison.
+   * The condition for held elections. The schema has no index for it, which would make each grant
+   * and release more expensive. Keep its first term: the manual's optional index repeats it.
    */
   static String held(boolean locksOnly) {
-    return locksOnly
-        ? "holder LIKE '%" + LockNames.CANDIDATE_SUFFIX + "' AND "
-        : "holder LIKE '_%' AND ";
+    return "holder LIKE '_%' AND "
+        + (locksOnly ? "holder LIKE '%" + LockNames.CANDIDATE_SUFFIX + "' AND " : "");
   }
 
   static String repeat(String sql, String separator, int times) {
