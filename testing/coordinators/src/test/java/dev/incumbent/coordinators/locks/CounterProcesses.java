@@ -55,15 +55,16 @@ final class CounterProcesses implements AutoCloseable {
   }
 
   ChildProcess start(String name) {
-    return start(name, System.getProperty("java.class.path"));
+    return start(name, System.getProperty("java.class.path"), false);
   }
 
-  ChildProcess start(String name, String classPath) {
+  ChildProcess start(String name, String classPath, boolean wide) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m"));
     command.addAll(List.of("-cp", classPath));
-    command.addAll(List.of(CounterProgram.class.getName(), coordinator, url, name));
+    command.addAll(
+        List.of(CounterProgram.class.getName(), coordinator, url, name, String.valueOf(wide)));
     ChildProcess process =
         ChildProcess.start(
             name, command, Map.of(), log(name), watchdog, line -> record(name, line));

@@ -27,8 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * plus one, with a ledger row in the same transaction. Each body does this twice: through the
  * fence, and without it as the control.
  *
- * <p>Takes the coordinator's URI, the database's URL and its own name. Reads {@code loop}, {@code
- * resume}, or the name of a {@link Stall} from stdin. Prints {@code ATTEMPT EVENT}.
+ * <p>Takes the coordinator's URI, the database's URL, its own name, and whether the group is wide.
+ * Reads {@code loop}, {@code resume}, or the name of a {@link Stall} from stdin. Prints {@code
+ * ATTEMPT EVENT}.
  */
 final class CounterProgram {
   static final int KEYS = 3;
@@ -52,18 +53,21 @@ final class CounterProgram {
   private final AtomicLong attempts = new AtomicLong();
   private final Semaphore resumed = new Semaphore(0);
 
-  private CounterProgram(String coordinator, String url, String name) {
+  private CounterProgram(String coordinator, String url, String name, boolean wide) {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);
     pool.setConnectionTimeout(TTL.toMillis());
     this.name = name;
     this.database = FencedDataSource.of(pool);
     Incumbent incumbent = Incumbent.connect(coordinator, ClientConfig.of(name).withTtl(TTL));
-    this.locks = Locks.builder(incumbent, "counters").fencedBy(database.fence()).build();
+    Locks.Builder builder = Locks.builder(incumbent, "counters").fencedBy(database.fence());
+    this.locks = (wide ? builder.wide() : builder).build();
   }
 
   public static void main(String[] arguments) throws Exception {
-    CounterProgram program = new CounterProgram(arguments[0], arguments[1], arguments[2]);
+    CounterProgram program =
+        new CounterProgram(
+            arguments[0], arguments[1], arguments[2], Boolean.parseBoolean(arguments[3]));
     new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().forEach(program::obey);
     System.exit(0);
   }

@@ -41,6 +41,10 @@ abstract class LockedCountersContract {
     return System.getProperty("java.class.path");
   }
 
+  boolean isWide() {
+    return false;
+  }
+
   final void closeLater(AutoCloseable resource) {
     resources.add(0, resource);
   }
@@ -67,7 +71,7 @@ abstract class LockedCountersContract {
     ChildProcess first = startLoop("first");
     ChildProcess second = startLoop("second");
     ChildProcess third = startLoop("third");
-    ChildProcess fourth = processes.start("fourth", classPath("fourth"));
+    ChildProcess fourth = processes.start("fourth", classPath("fourth"), isWide());
     awaitProgress(first, second, third);
 
     pauseHolder(first, Stall.BEFORE_WRITE, () -> {});
@@ -88,7 +92,7 @@ abstract class LockedCountersContract {
   }
 
   private ChildProcess startLoop(String name) {
-    ChildProcess process = processes.start(name, classPath(name));
+    ChildProcess process = processes.start(name, classPath(name), isWide());
     process.say("loop");
     return process;
   }

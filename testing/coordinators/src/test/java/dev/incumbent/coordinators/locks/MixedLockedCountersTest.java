@@ -1,13 +1,19 @@
 package dev.incumbent.coordinators.locks;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.Incumbent;
 import dev.incumbent.coordinators.run.ReleasedJar;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.locks.Locks;
+import dev.incumbent.testing.Await;
 import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Two of the four processes run 0.6.0, so a holder of each version is paused and replaced. */
 @Tag("postgresql")
@@ -27,6 +33,31 @@ final class MixedLockedCountersTest extends PostgresLockedCountersTest {
 
   private static String locationOf(Class<?> type) throws URISyntaxException {
     return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
+  }
+
+  @Test
+  void k6_aSweepFreesTheLockOfACrashedOlderReplica(@TempDir Path directory) throws Exception {
+    String url = startPostgres().url();
+    try (CounterProcesses processes = new CounterProcesses(directory, url, url);
+        Incumbent uncalled = Incumbent.connect(url)) {
+      var key = Locks.builder(uncalled, "counters").build().electionOf(0);
+      var holder = processes.start("holder", released, false);
+      processes.stall(holder, CounterProgram.Stall.BEFORE_WRITE);
+      holder.crash();
+      var elections = uncalled.coordinator().elections();
+      Await.until(
+          () ->
+              elections
+                  .find(key, Freshness.LINEARIZABLE)
+                  .get()
+                  .value()
+                  .orElseThrow()
+                  .view()
+                  .holder()
+                  .isEmpty());
+
+      processes.stall(processes.start("next", released, false), CounterProgram.Stall.BEFORE_WRITE);
+    }
   }
 
   @Override
