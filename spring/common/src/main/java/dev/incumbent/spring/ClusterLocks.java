@@ -42,13 +42,16 @@ public final class ClusterLocks {
   private final IncumbentProperties properties;
   private final ObjectProvider<LockListener> listeners;
   private final LeaderElections elections;
+  private final boolean sweep;
 
   ClusterLocks(
       Incumbent incumbent,
       LeadOptions options,
       IncumbentProperties properties,
       ObjectProvider<LockListener> listeners,
-      LeaderElections elections) {
+      LeaderElections elections,
+      boolean sweep) {
+    this.sweep = sweep;
     this.elections = elections;
     this.incumbent = incumbent;
     this.options = options;
@@ -74,6 +77,7 @@ public final class ClusterLocks {
   private Locks.Builder builder(String name, List<Fence> moreFences, boolean suspendsTransaction) {
     List<Fence> fences = FenceBeans.addTo(options, moreFences).fences();
     Locks.Builder builder = Locks.builder(incumbent, name).fencedBy(fences.toArray(Fence[]::new));
+    builder.sweep(sweep);
     Optional.ofNullable(properties.candidate()).ifPresent(builder::candidate);
     listeners.orderedStream().forEach(builder::listener);
     if (HAS_TRANSACTIONS) {

@@ -264,8 +264,10 @@ public class IncumbentAutoConfiguration {
       LeadOptions options,
       IncumbentProperties properties,
       ObjectProvider<LockListener> listeners,
-      LeaderElections elections) {
-    return new ClusterLocks(incumbent, options, properties, listeners, elections);
+      LeaderElections elections,
+      Environment environment) {
+    boolean sweep = environment.getProperty("incumbent.locks.sweep", Boolean.class, true);
+    return new ClusterLocks(incumbent, options, properties, listeners, elections, sweep);
   }
 
   /** Also for a {@link LeadOptions} bean that the application declares itself. */
