@@ -38,15 +38,17 @@ public record RecordEntry(
 
   /** Returns a copy without the session's requests. */
   public RecordEntry withoutAsked() {
-    return new RecordEntry(
-        writer, randomHigh, randomLow, floor, mayGrant, decided, rejoins, List.of());
+    return asking(List.of());
+  }
+
+  /** Returns a copy with these requests instead. */
+  public RecordEntry asking(List<Command> other) {
+    return new RecordEntry(writer, randomHigh, randomLow, floor, mayGrant, decided, rejoins, other);
   }
 
   /** Returns a copy in which each preference only queries the holder, and requests no hand-over. */
   RecordEntry withoutTakeovers() {
-    List<Command> reduced = asked.stream().map(RecordEntry::withoutTakeover).toList();
-    return new RecordEntry(
-        writer, randomHigh, randomLow, floor, mayGrant, decided, rejoins, reduced);
+    return asking(asked.stream().map(RecordEntry::withoutTakeover).toList());
   }
 
   private static Command withoutTakeover(Command command) {

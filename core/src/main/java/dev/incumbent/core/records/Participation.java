@@ -36,6 +36,12 @@ final class Participation {
    */
   private static final int REJOIN_BYTES = 512;
 
+  /** For how long after a grant the report of its promotion may wait for the release. */
+  private static final long REPORT_MILLIS = 100;
+
+  /** Shortens that wait for a short TTL, where the client would take it for overload. */
+  private static final int REPORTS_A_LEASE = 50;
+
   private final RecordStep step;
   private final LocalSession session;
   private final ReportedState reported;
@@ -46,6 +52,7 @@ final class Participation {
   private final ArrayDeque<Asked> asked = new ArrayDeque<>();
   private long renewalStamp;
   private long writtenStamp;
+  private long writtenNanos;
 
   Participation(RecordStep step, LocalSession session) {
     this.step = step;
@@ -164,7 +171,24 @@ final class Participation {
     OptionalLong deferred =
         asked.isEmpty() ? rollCall : MonotonicTimes.earlier(rollCall, window.wakeAt());
     deferred = MonotonicTimes.earlier(deferred, yieldsUntil(known.state()));
+    deferred = MonotonicTimes.earlier(deferred, reportAt(known.state()));
     return MonotonicTimes.earlier(MonotonicTimes.earlier(decided, own), deferred);
+  }
+
+  /**
+   * When to write a promotion's report that is waiting for the release; empty if none is. It does
+   * not wait if it has predecessors to clear.
+   */
+  OptionalLong reportAt(RecordState state) {
+    long millis = Math.min(REPORT_MILLIS, session.ttlMillis() / REPORTS_A_LEASE);
+    long endNanos = writtenNanos + millis * 1_000_000;
+    boolean waits =
+        asked.size() == 1
+            && asked.getFirst().is(Operation.ReportPromoted.class)
+            && endNanos - step.nanos() > 0
+            && reported.held().filter(it -> it.predecessors().isEmpty()).isPresent()
+            && state.isBrief();
+    return waits ? OptionalLong.of(endNanos) : OptionalLong.empty();
   }
 
   /** Whether this session ends the leases and delays that it has seen expire. */
@@ -199,6 +223,10 @@ final class Participation {
       if (!isDue(known, takeoverOrder, now, entry)) {
         return Optional.empty();
       }
+      Optional<PendingWrite> joint = reportAndRelease(known, entry);
+      if (joint.isPresent()) {
+        return joint;
+      }
       RecordWrite write = known.state().apply(entry);
       boolean isDueAnyway = !entry.decided().isEmpty() || now.mustHeal();
       Optional<Failure> tooLong =
@@ -211,11 +239,11 @@ final class Participation {
       }
       if (tooLong.isPresent() && isDueAnyway) {
         RecordWrite others = known.state().apply(entry.withoutAsked());
-        return Optional.of(attempt(known, others, Optional.empty()));
+        return Optional.of(attempt(known, others, List.of()));
       }
       boolean isShown = tooLong.isPresent() || isShownByReads(known);
       if (failed.isEmpty() || isDueAnyway || !isShown) {
-        return Optional.of(attempt(known, write, first));
+        return Optional.of(attempt(known, write, first.map(List::of).orElse(List.of())));
       }
       if (known.stamp() < first.orElseThrow().stamp()) {
         now.readFirst().accept(first.get().stamp());
@@ -223,6 +251,19 @@ final class Participation {
       }
       settle(first.get(), new OperationResult.Failed(failed.get()));
     }
+  }
+
+  /** One write for a promotion's report and the release behind it, unless either is rejected. */
+  private Optional<PendingWrite> reportAndRelease(KnownRecord known, RecordEntry entry) {
+    if (asked.size() < 2 || !asked.getFirst().is(Operation.ReportPromoted.class)) {
+      return Optional.empty();
+    }
+    List<Asked> both = List.copyOf(asked).subList(0, 2);
+    return Optional.of(both.get(1))
+        .filter(it -> it.is(Operation.Release.class))
+        .map(it -> known.state().apply(entry.asking(List.of(both.get(0).command(), it.command()))))
+        .filter(write -> failure(write).isEmpty())
+        .map(write -> attempt(known, write, both));
   }
 
   /** The write that drops all other waiters, if they alone obstruct the request. */
@@ -247,7 +288,7 @@ final class Participation {
             ? state.longestWaiterTtlMillis() * 1_000_000
             : TakeoverOrder.turnNanos(session, step.pollNanos()));
     return Optional.of(
-        attempt(known, state.apply(cleared.withoutAsked()), Optional.empty()).asRollCall(request));
+        attempt(known, state.apply(cleared.withoutAsked()), List.of()).asRollCall(request));
   }
 
   /**
@@ -278,7 +319,7 @@ final class Participation {
   private boolean isDue(
       KnownRecord known, TakeoverOrder takeoverOrder, WriteContext now, RecordEntry entry) {
     return now.mustHeal()
-        || !entry.asked().isEmpty()
+        || (!entry.asked().isEmpty() && reportAt(known.state()).isEmpty())
         || !entry.decided().isEmpty()
         || !entry.rejoins().isEmpty()
         || (isWaiting() && takeoverOrder.hasCome(step.nanos()))
@@ -385,7 +426,7 @@ final class Participation {
                     + " bytes in this store; use fewer candidates, less metadata or fewer fences"));
   }
 
-  private PendingWrite attempt(KnownRecord known, RecordWrite whole, Optional<Asked> first) {
+  private PendingWrite attempt(KnownRecord known, RecordWrite whole, List<Asked> requests) {
     RecordState.Fitted fitted = whole.after().within(step.capabilities().largestBodyBytes());
     RecordState after = fitted.record();
     long version = nextVersion(known.version());
@@ -393,7 +434,7 @@ final class Participation {
         after.view().flatMap(view -> view.holder().map(it -> it.candidate().value())).orElse("");
     StoredRecord next = new StoredRecord(version, after.lastToken(), holder, fitted.body());
     RecordWrite write = new RecordWrite(after, whole.mark(), whole.results());
-    return new PendingWrite(known.version(), next, write, first, step.stamp(), Optional.empty());
+    return new PendingWrite(known.version(), next, write, requests, step.stamp(), Optional.empty());
   }
 
   /**
@@ -418,18 +459,14 @@ final class Participation {
   /** Handles a write that is known to have taken effect. */
   void confirmed(PendingWrite write) {
     writtenStamp = Math.max(writtenStamp, write.stamp());
+    writtenNanos = step.nanos();
     unconfirmed.clear();
     turns.resetLosses();
     write.rollCall().ifPresent(dead::calledRoll);
-    write
-        .asked()
-        .ifPresent(
-            it -> {
-              OperationResult result = write.write().results().get(0);
-              it.operation().ifPresent(operation -> reported.applied(operation, result));
-            });
+    write.forEachResult(
+        (it, result) -> it.operation().ifPresent(one -> reported.applied(one, result)));
     reported.sync(write.write().after(), true);
-    write.asked().ifPresent(it -> settle(it, write.write().results().get(0)));
+    write.forEachResult(this::settle);
   }
 
   /** Resolves the unconfirmed writes from a record that was read. */

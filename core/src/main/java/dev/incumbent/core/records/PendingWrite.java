@@ -3,8 +3,11 @@ package dev.incumbent.core.records;
 import dev.incumbent.core.machine.RecordEntry.RecordWrite;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.store.StoredRecord;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * A write that was sent, or is about to be.
@@ -17,9 +20,15 @@ record PendingWrite(
     long baseVersion,
     StoredRecord next,
     RecordWrite write,
-    Optional<Asked> asked,
+    List<Asked> asked,
     long stamp,
     Optional<Asked> rollCall) {
+
+  void forEachResult(BiConsumer<Asked, OperationResult> action) {
+    for (int i = 0; i < asked.size(); i++) {
+      action.accept(asked.get(i), write.results().get(i));
+    }
+  }
 
   /** Returns a copy that is marked as the roll call for this request. */
   PendingWrite asRollCall(Asked request) {

@@ -64,6 +64,11 @@ final class PollSchedule {
     expectedEchoes++;
   }
 
+  /** Postpones the read for an echo beyond a write that is planned for that time. */
+  void willWrite(long atNanos) {
+    echoEndNanos = atNanos + ECHO_NANOS;
+  }
+
   /** Called when a write has ended. Unless it succeeded, the record must be read. */
   void wrote(boolean succeeded) {
     echoEndNanos = step.nanos() + (succeeded ? ECHO_NANOS : 0);

@@ -230,6 +230,7 @@ final class RecordSync {
     if (busy || backsOff || staleReads.isWaiting()) {
       return;
     }
+    part.flatMap(it -> state().map(it::reportAt)).ifPresent(at -> at.ifPresent(polls::willWrite));
     polls.reviewEchoes(
         isActive(), observed || part.filter(it -> !it.reported().queued().isEmpty()).isPresent());
     Optional<KnownRecord> known = knowledge.known();

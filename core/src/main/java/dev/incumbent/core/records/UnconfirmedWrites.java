@@ -46,7 +46,7 @@ final class UnconfirmedWrites {
   }
 
   boolean contain(Asked asked) {
-    return attempts.stream().anyMatch(it -> it.asked().equals(Optional.of(asked)));
+    return attempts.stream().anyMatch(it -> it.asked().contains(asked));
   }
 
   /** The write that this record proves to have taken effect, if any. */
@@ -66,7 +66,7 @@ final class UnconfirmedWrites {
       if (write.baseVersion() != read.version()) {
         attempts.remove(write);
         if (read.state().has(write.write().mark()).isEmpty()) {
-          write.asked().ifPresent(it -> unclear.put(it.sequence(), it));
+          write.asked().forEach(it -> unclear.put(it.sequence(), it));
         }
       }
     }
