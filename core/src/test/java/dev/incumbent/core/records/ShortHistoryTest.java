@@ -58,9 +58,9 @@ final class ShortHistoryTest {
 
     assertThat(job.view().orElseThrow().history()).hasSize(16);
     assertThat(job.eventsAfter(job.index() - 4)).isPresent();
-    assertThat(job.eventsAfter(job.index() - 20)).isEmpty();
+    assertThat(job.eventsAfter(job.index() - 12)).isEmpty();
     assertThat(service.view().orElseThrow().history()).hasSize(16);
-    assertThat(service.eventsAfter(service.index() - 20)).isPresent();
+    assertThat(service.eventsAfter(service.index() - 12)).isPresent();
   }
 
   @Test

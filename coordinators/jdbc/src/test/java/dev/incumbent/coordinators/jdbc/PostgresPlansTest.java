@@ -1,9 +1,11 @@
 package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
@@ -121,6 +123,31 @@ final class PostgresPlansTest {
         "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relid = '%s'::regclass";
     assertThat(Integer.parseInt(Stores.query(url, read.formatted(table)).get(0)))
         .isBetween(1, ROWS - 1);
+  }
+
+  @Test
+  void s8_keptPlanWaitsForTheSynchronousStandbyButARequestForATurnDoesNot() throws Exception {
+    PostgresServer primary =
+        PostgresServer.begin(List.of("synchronous_standby_names=copy", "synchronous_commit=off"));
+    PostgresServer standby = primary.standby("copy");
+    try (JdbcLeaseStore store = Stores.open(primary.url())) {
+      use(store, "a");
+      standby.stop();
+
+      store.requestTurn("text");
+      var write =
+          store.compareAndSetLater(
+              new ElectionName("a0"), 3, Stores.record(4, "x"), Optional.empty());
+
+      String cancel =
+          "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+      Await.until(() -> !Stores.query(primary.url(), cancel).isEmpty());
+      assertThatThrownBy(write.toCompletableFuture()::join)
+          .hasCauseInstanceOf(OutcomeUnknownException.class);
+    } finally {
+      standby.stop();
+      primary.stop();
+    }
   }
 
   @Test
