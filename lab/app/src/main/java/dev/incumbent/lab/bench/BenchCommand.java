@@ -213,17 +213,16 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private int measureLocks() throws InterruptedException {
-    scale.rejectUnrelated(false, false);
     if (tls) {
       throw CommandFailedException.badInput("--tls is not for 'bench locks'");
     }
-    int runCount = requireRuns(LocksBenchmark.DEFAULT_RUNS);
+    var plan = scale.lockPlan(requireRuns(LocksBenchmark.DEFAULT_RUNS));
     Output output = options.output();
     try (LocksBenchmark benchmark = new LocksBenchmark(against, PeerSystems.jar(), output::note)) {
       Thread cleanup = new Thread(benchmark::close, "bench-stop");
       Runtime.getRuntime().addShutdownHook(cleanup);
       MachineDescription machine = MachineDescription.now(benchmark.directory());
-      LocksReport report = benchmark.run(runCount);
+      LocksReport report = benchmark.run(plan);
       Runtime.getRuntime().removeShutdownHook(cleanup);
       JsonObject json = report.json();
       json.add("machine", machine.toJson());

@@ -4,6 +4,7 @@ import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.lab.bench.database.BenchSchema;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
+import dev.incumbent.lab.bench.locks.LocksBenchmark.LockPlan;
 import dev.incumbent.lab.bench.shards.ShardsBenchmark;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.shards.Shards;
@@ -15,13 +16,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code bench jobs-burst} and {@code bench shards}. */
+/** The options of {@code bench jobs-burst}, {@code bench locks} and {@code bench shards}. */
 final class ScaleOptions {
   private static final List<Integer> BURSTS = List.of(200, 1_000);
   private static final List<Duration> LATENCIES = List.of(Duration.ZERO, Duration.ofMillis(30));
   private static final int SPREAD_JOBS = 21;
   private static final int MAX_JOBS = 10_000;
   private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(36);
   static final Duration DEFAULT_LIMIT = Duration.ofSeconds(90);
 
   @Option(
@@ -42,8 +44,16 @@ final class ScaleOptions {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "For jobs-burst: add D to each round trip to the database. Default: 0ms and 30ms.")
+          "For jobs-burst: add D to each round trip to the database. Default: 0ms and 30ms."
+              + " For locks: repeat the cases on PostgreSQL with D added.")
   private @Nullable Duration latency;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "D",
+      converter = DurationConverter.class,
+      description = "For locks: how long each system warms up. Range: 0s to 10m. Default: 36s.")
+  private @Nullable Duration warmUp;
 
   @Option(
       names = "--spread",
@@ -63,7 +73,9 @@ final class ScaleOptions {
 
   @Option(
       names = "--postgresql",
-      description = "For shards: start a PostgreSQL, and count its statements too.")
+      description =
+          "For shards: start a PostgreSQL, and count its statements too."
+              + " For locks: leave out the built-in cluster.")
   private boolean postgresql;
 
   @Option(names = "--fast-failover", description = "For shards in a database: use fast failover.")
@@ -76,15 +88,39 @@ final class ScaleOptions {
 
   /** Rejects the options that the benchmark would ignore. */
   void rejectUnrelated(boolean isBurst, boolean isShards) {
+    reject(warmUp != null, "--warm-up is only for 'bench locks'");
+    reject(
+        !isBurst && latency != null, "--latency is only for 'bench jobs-burst' and 'bench locks'");
+    reject(!isShards && postgresql, "--postgresql is only for 'bench shards' and 'bench locks'");
+    rejectBurstAndShardOptions(isBurst, isShards);
+  }
+
+  private void rejectBurstAndShardOptions(boolean isBurst, boolean isShards) {
     reject(
         !isBurst && !isShards && (count != null || limit != null),
         "--count and --limit are only for 'bench jobs-burst' and 'bench shards'");
     reject(
-        !isBurst && (latency != null || spread || mariadb),
-        "--latency, --spread and --mariadb are only for 'bench jobs-burst'");
+        !isBurst && (spread || mariadb), "--spread and --mariadb are only for 'bench jobs-burst'");
     reject(
-        !isShards && (ttl != null || postgresql || fastFailover || settleOnly),
-        "--ttl, --postgresql, --fast-failover and --settle-only are only for 'bench shards'");
+        !isShards && (ttl != null || fastFailover || settleOnly),
+        "--ttl, --fast-failover and --settle-only are only for 'bench shards'");
+  }
+
+  LockPlan lockPlan(int runs) {
+    rejectBurstAndShardOptions(false, false);
+    return new LockPlan(
+        runs,
+        require(
+            "--warm-up",
+            Objects.requireNonNullElse(warmUp, DEFAULT_WARM_UP),
+            Duration.ZERO,
+            Duration.ofMinutes(10)),
+        require(
+            "--latency",
+            Objects.requireNonNullElse(latency, Duration.ZERO),
+            Duration.ZERO,
+            Duration.ofMillis(100)),
+        postgresql);
   }
 
   Duration limit() {

@@ -99,6 +99,11 @@ class BenchCommandTest {
           jobs-burst | db-scheduler is not built
           locks --runs 0 | allowed 1 to 50
           locks --against etcd | allowed jdbc-lock-registry, curator or none
+          locks --latency 1s | is out of range
+          locks --warm-up 1h | is out of range
+          locks --count 3 | only for 'bench jobs-burst' and 'bench shards'
+          writes --warm-up 1s | only for 'bench locks'
+          writes --postgresql | only for 'bench shards' and 'bench locks'
           locks --tls | is not for 'bench locks'
           locks | jdbc-lock-registry is not built
           regions --duration 30s | expected 1m to 1h

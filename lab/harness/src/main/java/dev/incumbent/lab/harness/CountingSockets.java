@@ -1,19 +1,37 @@
 package dev.incumbent.lab.harness;
 
+import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.SocketFactory;
 
 /**
- * A {@code socketFactory} for the PostgreSQL driver that counts this process's round trips. The
- * driver buffers a request, and sends it with one write. Unlike a proxy, this adds no latency.
+ * A {@code socketFactory} for the PostgreSQL driver that counts this process's round trips, and can
+ * delay them. A round trip starts with the first write after a read. Unlike a proxy, this needs no
+ * thread, and costs nothing without a delay.
  */
 public final class CountingSockets extends SocketFactory {
   private static final LongAdder REQUESTS = new LongAdder();
+  private static volatile long latencyNanos;
+
+  /** Adds this much to each round trip from now on. */
+  static void delay(long nanos) {
+    latencyNanos = nanos;
+  }
+
+  private static void startRoundTrip() {
+    REQUESTS.increment();
+    long dueNanos = System.nanoTime() + latencyNanos;
+    while (dueNanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(dueNanos - System.nanoTime());
+    }
+  }
 
   static long requests() {
     return REQUESTS.sum();
@@ -22,12 +40,28 @@ public final class CountingSockets extends SocketFactory {
   @Override
   public Socket createSocket() {
     return new Socket() {
+      private volatile boolean answered = true;
+
+      @Override
+      public InputStream getInputStream() throws IOException {
+        return new FilterInputStream(super.getInputStream()) {
+          @Override
+          public int read(byte[] bytes, int offset, int length) throws IOException {
+            answered = true;
+            return in.read(bytes, offset, length);
+          }
+        };
+      }
+
       @Override
       public OutputStream getOutputStream() throws IOException {
         return new FilterOutputStream(super.getOutputStream()) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
-            REQUESTS.increment();
+            if (answered) {
+              answered = false;
+              startRoundTrip();
+            }
             out.write(bytes, offset, length);
           }
         };

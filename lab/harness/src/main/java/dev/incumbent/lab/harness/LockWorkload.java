@@ -5,21 +5,30 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLongArray;
+import javax.management.JMException;
 import javax.sql.DataSource;
 
 /**
  * The work of a process of {@code bench locks}: threads that each lock random keys in a loop.
  *
- * <p>A command is {@code update|empty THREADS KEYS MILLIS}. Its answer is {@code did ACQUISITIONS
- * NANOS CPU_NANOS THREAD_STARTS DATABASE_REQUESTS}.
+ * <p>A command is {@code update|empty THREADS KEYS MILLIS LATENCY_NANOS WAITERS}. Its answer is
+ * {@code did ACQUISITIONS NANOS CPU_NANOS THREAD_STARTS DATABASE_REQUESTS ALLOCATED_BYTES
+ * TIMEOUTS}. The waiters are further threads that keep timing out on one other key. A second
+ * process holds that key between its commands {@code hold} and {@code release}.
  */
 public final class LockWorkload {
   public static final int MAX_KEYS = 1_000;
 
   /** Long enough that no acquisition times out. */
   public static final Duration WAIT = Duration.ofMinutes(1);
+
+  private static final Duration SHORT_WAIT = Duration.ofMillis(10);
+  private static final int HELD_KEY = MAX_KEYS;
 
   public static final String TABLE =
       "CREATE TABLE counter (id int PRIMARY KEY, n bigint NOT NULL) WITH (fillfactor = 50);"
@@ -32,13 +41,15 @@ public final class LockWorkload {
      * Runs the body while it holds the key.
      *
      * @param updates whether the body writes to the database
+     * @throws TimeoutException if the key was not acquired within {@code wait}
      */
-    void hold(int key, boolean updates, BusyClients.Work body) throws Exception;
+    void hold(int key, boolean updates, Duration wait, BusyClients.Work body) throws Exception;
   }
 
   private final DataSource database;
   private final KeyLock lock;
   private final AtomicLongArray counters = new AtomicLongArray(MAX_KEYS);
+  private final Semaphore release = new Semaphore(0);
 
   public LockWorkload(DataSource database, KeyLock lock) {
     this.database = database;
@@ -47,29 +58,71 @@ public final class LockWorkload {
 
   /** Executes the commands from stdin. */
   public void serve() throws Exception {
-    StdinCommands.read(command -> System.out.println(run(command)));
+    StdinCommands.read(
+        command -> {
+          switch (command[0]) {
+            case "hold" -> new Thread(this::holdUntilReleased).start();
+            case "release" -> release.release();
+            default -> System.out.println(run(command));
+          }
+        });
+  }
+
+  private void holdUntilReleased() {
+    try {
+      lock.hold(
+          HELD_KEY,
+          true,
+          WAIT,
+          () -> {
+            System.out.println("did hold");
+            release.acquire();
+          });
+      System.out.println("did release");
+    } catch (Exception e) {
+      throw new IllegalStateException("the key could not be held", e);
+    }
   }
 
   private String run(String[] command) {
     boolean updates = command[0].equals("update");
     int threads = Integer.parseInt(command[1]);
     int keys = Integer.parseInt(command[2]);
+    long millis = Long.parseLong(command[3]);
+    CountingSockets.delay(Long.parseLong(command[4]));
+    int waiters = Integer.parseInt(command[5]);
+    long bytes = allocatedBytes();
     long cpuNanos = cpuNanos();
-    long starts = threadStarts() + threads;
+    long starts = threadStarts() + threads + waiters + 1;
     long requests = CountingSockets.requests();
-    String did =
-        BusyClients.run(threads, Long.parseLong(command[3]), it -> () -> once(updates, keys));
-    return "%s %d %d %d"
+    CompletableFuture<String> timedOut =
+        CompletableFuture.supplyAsync(
+            () -> BusyClients.run(waiters, millis, it -> this::timeOut),
+            it -> new Thread(it).start());
+    String did = BusyClients.run(threads, millis, it -> () -> once(updates, keys));
+    String timeouts = timedOut.join().split(" ", -1)[1];
+    return "%s %d %d %d %d %s"
         .formatted(
             did,
             cpuNanos() - cpuNanos,
             threadStarts() - starts,
-            CountingSockets.requests() - requests);
+            CountingSockets.requests() - requests,
+            allocatedBytes() - bytes,
+            timeouts);
+  }
+
+  private void timeOut() throws Exception {
+    try {
+      lock.hold(HELD_KEY, true, SHORT_WAIT, () -> {});
+    } catch (TimeoutException expected) {
+      return;
+    }
+    throw new IllegalStateException("acquired a key that another process holds");
   }
 
   private void once(boolean updates, int keys) throws Exception {
     int key = ThreadLocalRandom.current().nextInt(keys);
-    lock.hold(key, updates, updates ? () -> increment(key) : () -> {});
+    lock.hold(key, updates, WAIT, updates ? () -> increment(key) : () -> {});
   }
 
   /** Two simultaneous holders would write the same value, which the driver notices. */
@@ -87,6 +140,19 @@ public final class LockWorkload {
 
   private static long cpuNanos() {
     return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
+  }
+
+  /** Includes the threads that have ended. */
+  private static long allocatedBytes() {
+    try {
+      return (Long)
+          ManagementFactory.getPlatformMBeanServer()
+              .getAttribute(
+                  ManagementFactory.getThreadMXBean().getObjectName(), "TotalThreadAllocatedBytes");
+    } catch (JMException e) {
+      throw new IllegalStateException(
+          "This JVM does not count allocated bytes. Use its latest update", e);
+    }
   }
 
   private static long threadStarts() {

@@ -2,6 +2,7 @@ package dev.incumbent.lab.peers;
 
 import dev.incumbent.lab.harness.BusyClients;
 import dev.incumbent.lab.harness.LockWorkload;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,17 +24,19 @@ public final class CuratorLockClient {
         CuratorFrameworkFactory.newClient(arguments[1], new ExponentialBackoffRetry(100, 10))) {
       client.start();
       List<InterProcessMutex> mutexes =
-          IntStream.range(0, LockWorkload.MAX_KEYS)
+          IntStream.rangeClosed(0, LockWorkload.MAX_KEYS)
               .mapToObj(key -> new InterProcessMutex(client, "/locks/" + key))
               .toList();
       new LockWorkload(
-              PeerPool.of(arguments[0]), (key, updates, body) -> hold(mutexes.get(key), body))
+              PeerPool.of(arguments[0]),
+              (key, updates, wait, body) -> hold(mutexes.get(key), wait, body))
           .serve();
     }
   }
 
-  private static void hold(InterProcessMutex mutex, BusyClients.Work body) throws Exception {
-    if (!mutex.acquire(LockWorkload.WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
+  private static void hold(InterProcessMutex mutex, Duration wait, BusyClients.Work body)
+      throws Exception {
+    if (!mutex.acquire(wait.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new TimeoutException("the mutex was not acquired");
     }
     try {

@@ -16,7 +16,9 @@ public final class RegistryLockClient {
 
   public static void main(String[] arguments) throws Exception {
     DataSource pool = PeerPool.of(arguments[0]);
-    new ResourceDatabasePopulator(new ClassPathResource(SCHEMA)).execute(pool);
+    var schema = new ResourceDatabasePopulator(new ClassPathResource(SCHEMA));
+    schema.setContinueOnError(true); // For the second process, the tables exist.
+    schema.execute(pool);
     DefaultLockRepository repository = new DefaultLockRepository(pool);
     repository.setTransactionManager(new DataSourceTransactionManager(pool));
     repository.afterPropertiesSet();
@@ -24,8 +26,8 @@ public final class RegistryLockClient {
     JdbcLockRegistry registry = new JdbcLockRegistry(repository);
     new LockWorkload(
             pool,
-            (key, updates, body) ->
-                registry.executeLocked(Integer.toString(key), LockWorkload.WAIT, body::once))
+            (key, updates, wait, body) ->
+                registry.executeLocked(Integer.toString(key), wait, body::once))
         .serve();
   }
 }

@@ -18,7 +18,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** A PostgreSQL or MariaDB server on the loopback address that counts its statements. */
 public final class BenchDatabase {
@@ -35,6 +38,7 @@ public final class BenchDatabase {
   private final boolean isMariadb;
   private final int port = Ports.free();
   private final List<String> command;
+  private final Map<ProcessHandle, Duration> cpuTimes = new HashMap<>();
   private ChildProcess server;
 
   public BenchDatabase(ChildProcesses children, Path directory) throws InterruptedException {
@@ -135,6 +139,16 @@ public final class BenchDatabase {
         count(database).statements(),
         number(NAME, DatabaseLoad.COMMITS),
         number(NAME, DatabaseLoad.WAL_BYTES));
+  }
+
+  /**
+   * The server's CPU time so far. A connection that has closed counts up to the call before that.
+   */
+  public Duration cpuTime() {
+    ProcessHandle.of(server.pid()).stream()
+        .flatMap(it -> Stream.concat(Stream.of(it), it.descendants()))
+        .forEach(it -> it.info().totalCpuDuration().ifPresent(time -> cpuTimes.put(it, time)));
+    return cpuTimes.values().stream().reduce(Duration.ZERO, Duration::plus);
   }
 
   public void create(String database, String tables) {

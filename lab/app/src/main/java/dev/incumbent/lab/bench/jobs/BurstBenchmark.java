@@ -219,6 +219,7 @@ public final class BurstBenchmark implements AutoCloseable {
 
     private BurstResult measure(int round, BurstWorkload workload, LatencyProxy proxy)
         throws InterruptedException {
+      Duration cpu = server.cpuTime();
       DatabaseLoad before = server.load(database);
       long roundTrips = proxy.roundTrips();
       Instant deadline = workload.jobs().get(burst.count() - 1).due().plus(limit);
@@ -241,6 +242,7 @@ public final class BurstBenchmark implements AutoCloseable {
           lateness,
           count("count(*) - count(DISTINCT job)"),
           (proxy.roundTrips() - roundTrips) / runs,
+          server.cpuTime().minus(cpu).toMillis() / runs,
           after.since(before, runs));
     }
 

@@ -12,7 +12,7 @@ import java.util.function.ToDoubleFunction;
 
 /** The result of {@code bench jobs-burst}, as a table or as JSON. */
 public final class BurstReport {
-  private static final String ROW = "%-14s %5s %8s %8s %8s %7s %8s %12s %11s %8s %8s";
+  private static final String ROW = "%-14s %5s %8s %8s %8s %7s %8s %12s %11s %8s %8s %14s";
 
   /**
    * One scheduler's result in one round of one case.
@@ -27,6 +27,7 @@ public final class BurstReport {
       Figure lateness,
       long doubled,
       double roundTrips,
+      double serverCpuMillis,
       DatabaseLoad perRun) {
     long missed() {
       return (long) burst.count() - lateness.count();
@@ -75,7 +76,8 @@ public final class BurstReport {
                 "round trips",
                 "statements",
                 "commits",
-                "WAL KiB"));
+                "WAL KiB",
+                "server CPU ms"));
       }
       lines.add(
           ROW.formatted(
@@ -89,7 +91,8 @@ public final class BurstReport {
               result.roundTrips() == 0 ? "-" : cost(result.roundTrips()),
               cost(result.perRun().statements()),
               cost(result.perRun().commits()),
-              cost(result.perRun().walBytes() / 1024)));
+              cost(result.perRun().walBytes() / 1024),
+              cost(result.serverCpuMillis())));
     }
     lines.add(
         violations().isEmpty()
@@ -134,6 +137,7 @@ public final class BurstReport {
     object.addProperty("roundTripsPerRun", result.roundTrips() == 0 ? null : result.roundTrips());
     object.addProperty("statementsPerRun", result.perRun().statements());
     object.addProperty("commitsPerRun", result.perRun().commits());
+    object.addProperty("serverCpuMillisPerRun", result.serverCpuMillis());
     object.addProperty("walBytesPerRun", result.perRun().walBytes());
     return object;
   }

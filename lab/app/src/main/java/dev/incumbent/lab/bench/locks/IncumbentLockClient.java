@@ -6,7 +6,10 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.lab.harness.BusyClients;
 import dev.incumbent.lab.harness.JobWorkload;
 import dev.incumbent.lab.harness.LockWorkload;
+import dev.incumbent.locks.LockTimeoutException;
 import dev.incumbent.locks.Locks;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A process of {@code bench locks} with Incumbent at its defaults. Takes the database's URL, and
@@ -25,19 +28,26 @@ public final class IncumbentLockClient {
         arguments.length > 1 ? Incumbent.connect(arguments[1]) : Incumbent.connect(pool)) {
       Locks fenced = Locks.builder(incumbent, "fenced").fencedBy(database.fence()).build();
       Locks bare = Locks.builder(incumbent, "bare").build();
-      new LockWorkload(database, (key, updates, body) -> hold(updates ? fenced : bare, key, body))
+      new LockWorkload(
+              database,
+              (key, updates, wait, body) -> hold(updates ? fenced : bare, key, wait, body))
           .serve();
     }
   }
 
-  private static void hold(Locks locks, int key, BusyClients.Work body) throws Exception {
-    var unused =
-        locks.call(
-            key,
-            LockWorkload.WAIT,
-            lock -> {
-              body.once();
-              return key;
-            });
+  private static void hold(Locks locks, int key, Duration wait, BusyClients.Work body)
+      throws Exception {
+    try {
+      var unused =
+          locks.call(
+              key,
+              wait,
+              lock -> {
+                body.once();
+                return key;
+              });
+    } catch (LockTimeoutException e) {
+      throw new TimeoutException(e.getMessage());
+    }
   }
 }

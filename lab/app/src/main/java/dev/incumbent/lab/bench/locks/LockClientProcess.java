@@ -5,10 +5,13 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.jobs.BenchDatabase;
+import dev.incumbent.lab.bench.jobs.DatabaseLoad;
 import dev.incumbent.lab.bench.locks.LocksBenchmark.LockCase;
+import dev.incumbent.lab.bench.locks.LocksReport.Cost;
 import dev.incumbent.lab.harness.CountingSockets;
 import dev.incumbent.lab.harness.LockWorkload;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** One system's process, which runs {@link LockWorkload} on a database of its own. */
 final class LockClientProcess {
@@ -23,8 +27,10 @@ final class LockClientProcess {
   private final BenchDatabase server;
   private final String name;
   private final String database;
-  private final ChildProcess child;
-  private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+  private final Path classes;
+  private final List<String> call;
+  private final Jvm client;
+  private @Nullable Jvm holder;
   private long updates;
 
   /**
@@ -43,10 +49,10 @@ final class LockClientProcess {
     this.name = name;
     this.database = name.replace('-', '_');
     server.create(database, LockWorkload.TABLE);
-    List<String> call = new ArrayList<>(mainAndArgs);
+    this.classes = classes;
+    call = new ArrayList<>(mainAndArgs);
     call.add(1, server.url(database) + "&socketFactory=" + CountingSockets.class.getName());
-    child =
-        children.javaOn(classes, name, IncumbentSystem.CANDIDATE_JVM_OPTIONS, call, answers::add);
+    client = new Jvm(name);
   }
 
   String name() {
@@ -57,29 +63,71 @@ final class LockClientProcess {
    * Runs a case once, and adds its rate to the figure, with the costs per acquisition beside it.
    */
   void measure(LockCase test, long millis, Figure rate) throws InterruptedException {
-    var before = server.load(database);
-    child.say("%s %d %d %d".formatted(test.body(), test.threads(), test.keys(), millis));
-    long[] did =
-        Arrays.stream(awaitAnswer().split(" ")).skip(1).mapToLong(Long::parseLong).toArray();
-    double acquisitions = did[0];
-    updates += test.updates() ? did[0] : 0;
-    rate.add(acquisitions * 1e9 / did[1]);
-    rate.beside(LocksReport.CPU, "µs").add(did[2] / 1e3 / acquisitions);
-    rate.beside(LocksReport.THREAD_STARTS, "threads").add(did[3] / acquisitions);
-    rate.beside(LocksReport.ROUND_TRIPS, "round trips").add(did[4] / acquisitions);
-    rate.beside(LocksReport.COMMITS, "commits")
-        .add(server.load(database).since(before, acquisitions).commits());
+    if (test.waiters() == 0) {
+      run(test, millis, rate);
+      return;
+    }
+    if (holder == null) {
+      holder = new Jvm(name + "-holder");
+    }
+    holder.ask("hold");
+    run(test, millis, rate);
+    holder.ask("release");
   }
 
-  private String awaitAnswer() throws InterruptedException {
-    long endNanos = System.nanoTime() + 2 * LockWorkload.WAIT.toNanos();
-    while (child.isAlive() && endNanos - System.nanoTime() > 0) {
-      String line = answers.poll(1, TimeUnit.SECONDS);
-      if (line != null && line.startsWith("did ")) {
-        return line;
-      }
+  private void run(LockCase test, long millis, Figure rate) throws InterruptedException {
+    Duration serverCpu = server.cpuTime();
+    DatabaseLoad before = server.load(database);
+    String answer =
+        client.ask(
+            "%s %d %d %d %d %d"
+                .formatted(
+                    test.body(),
+                    test.threads(),
+                    test.keys(),
+                    millis,
+                    test.latency().toNanos(),
+                    test.waiters()));
+    long[] did = Arrays.stream(answer.split(" ")).skip(1).mapToLong(Long::parseLong).toArray();
+    double acquisitions = did[0];
+    Cost.SERVER_CPU.of(rate).add(server.cpuTime().minus(serverCpu).toNanos() / 1e3 / acquisitions);
+    DatabaseLoad load = server.load(database).since(before, acquisitions);
+    updates += test.updates() ? did[0] : 0;
+    rate.add(acquisitions * 1e9 / did[1]);
+    Cost.CLIENT_CPU.of(rate).add(did[2] / 1e3 / acquisitions);
+    Cost.THREAD_STARTS.of(rate).add(did[3] / acquisitions);
+    Cost.ROUND_TRIPS.of(rate).add(did[4] / acquisitions);
+    Cost.ALLOCATED.of(rate).add(did[5] / 1024.0 / acquisitions);
+    Cost.TIMEOUTS.of(rate).add(did[6] / acquisitions);
+    Cost.FLUSHES.of(rate).add(load.commits());
+    Cost.WAL.of(rate).add(load.walBytes() / 1024);
+  }
+
+  /** The measured process, or the one that holds a key against it. */
+  private final class Jvm {
+    private final String logName;
+    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private final ChildProcess child;
+
+    Jvm(String logName) {
+      this.logName = logName;
+      child =
+          children.javaOn(
+              classes, logName, IncumbentSystem.CANDIDATE_JVM_OPTIONS, call, answers::add);
     }
-    throw new IllegalStateException(name + " did not finish a run: " + children.lastWords(name));
+
+    String ask(String command) throws InterruptedException {
+      child.say(command);
+      long endNanos = System.nanoTime() + 2 * LockWorkload.WAIT.toNanos();
+      while (child.isAlive() && endNanos - System.nanoTime() > 0) {
+        String line = answers.poll(1, TimeUnit.SECONDS);
+        if (line != null && line.startsWith("did ")) {
+          return line;
+        }
+      }
+      throw new IllegalStateException(
+          logName + " did not finish a run: " + children.lastWords(logName));
+    }
   }
 
   /** Compares the counters with the number of increments so far. */

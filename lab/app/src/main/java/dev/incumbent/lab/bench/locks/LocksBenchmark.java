@@ -13,6 +13,7 @@ import dev.incumbent.lab.bench.peers.PeerSystems;
 import dev.incumbent.lab.harness.LockWorkload;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,12 +39,22 @@ public final class LocksBenchmark implements AutoCloseable {
    *
    * @param updates whether the body updates a row, under Incumbent's fence. If not, the body is
    *     empty and the lock has no fence.
+   * @param latency added to each round trip to the database
+   * @param waiters further threads, which time out on a key that another process holds
    */
-  record LockCase(boolean updates, int threads, int keys) {
+  record LockCase(boolean updates, int threads, int keys, Duration latency, int waiters) {
     String body() {
       return updates ? "update" : "empty";
     }
   }
+
+  /**
+   * What to measure.
+   *
+   * @param warmUp how long each system works before the runs that count
+   * @param latency unless it is zero, the cases on PostgreSQL are repeated with it
+   */
+  public record LockPlan(int runs, Duration warmUp, Duration latency, boolean onlyPostgresql) {}
 
   private final List<String> against;
   private final Path peers;
@@ -85,8 +96,7 @@ public final class LocksBenchmark implements AutoCloseable {
     return directory.path();
   }
 
-  /** Measures each case that many times, after as many runs for warm-up. */
-  public LocksReport run(int runs) throws InterruptedException {
+  public LocksReport run(LockPlan plan) throws InterruptedException {
     BenchDatabase server = new BenchDatabase(serverProcesses, directory().resolve("data"));
     Path own = Path.of(System.getProperty("java.class.path"));
     String main = IncumbentLockClient.class.getName();
@@ -95,7 +105,10 @@ public final class LocksBenchmark implements AutoCloseable {
     if (against.contains(REGISTRY)) {
       pair.add(start(server, REGISTRY, peers, PEERS + "RegistryLockClient"));
     }
-    compare(pair, cases(true).toList(), runs);
+    compare(pair, cases(true, Duration.ZERO).toList(), plan.latency(), plan);
+    if (plan.onlyPostgresql()) {
+      return new LocksReport(results, violations);
+    }
 
     pair.clear();
     pair.add(start(server, "incumbent-cluster", own, main, serve(new IncumbentSystem())));
@@ -103,15 +116,19 @@ public final class LocksBenchmark implements AutoCloseable {
       String ensemble = serve(PeerSystems.zooKeeper(peers));
       pair.add(start(server, CURATOR, peers, PEERS + "CuratorLockClient", ensemble));
     }
-    compare(pair, Stream.concat(cases(false), cases(true)).toList(), runs);
+    compare(
+        pair,
+        Stream.concat(cases(false, Duration.ZERO), cases(true, Duration.ZERO)).toList(),
+        Duration.ZERO,
+        plan);
     return new LocksReport(results, violations);
   }
 
-  private static Stream<LockCase> cases(boolean updates) {
+  private static Stream<LockCase> cases(boolean updates, Duration latency) {
     return Stream.of(
-        new LockCase(updates, 1, 1),
-        new LockCase(updates, THREADS, 1),
-        new LockCase(updates, THREADS, LockWorkload.MAX_KEYS));
+        new LockCase(updates, 1, 1, latency, 0),
+        new LockCase(updates, THREADS, 1, latency, 0),
+        new LockCase(updates, THREADS, LockWorkload.MAX_KEYS, latency, 0));
   }
 
   private LockClientProcess start(BenchDatabase server, String name, Path classes, String... call) {
@@ -125,13 +142,31 @@ public final class LocksBenchmark implements AutoCloseable {
     return servers.endpoints();
   }
 
-  private void compare(List<LockClientProcess> pair, List<LockCase> cases, int runs)
+  private void compare(
+      List<LockClientProcess> pair, List<LockCase> cases, Duration latency, LockPlan plan)
       throws InterruptedException {
     String names = String.join(" and ", pair.stream().map(LockClientProcess::name).toList());
     progress.accept("warming up " + names);
-    var unused = measure(pair, cases, runs);
+    int warmUpRuns = (int) (plan.warmUp().toMillis() / RUN_MILLIS / cases.size());
+    int quarter = warmUpRuns / 4;
+    var unused = measure(pair, cases, quarter);
+    List<LockResult> cold = measure(pair, cases, quarter);
+    unused = measure(pair, cases, warmUpRuns - 2 * quarter);
     progress.accept("measuring " + names);
-    results.addAll(measure(pair, cases, runs));
+    List<LockResult> warm = measure(pair, cases, plan.runs());
+    for (int i = 0; quarter > 0 && i < warm.size(); i++) {
+      cold.get(i)
+          .rate()
+          .sorted()
+          .forEach(warm.get(i).rate().beside(LocksReport.COLD, "per second")::add);
+    }
+    results.addAll(warm);
+    if (!latency.isZero()) {
+      results.addAll(measure(pair, cases(true, latency).toList(), plan.runs()));
+    }
+    // Last, because its second process would add load to the other cases.
+    results.addAll(
+        measure(pair, List.of(new LockCase(true, 1, 1, Duration.ZERO, THREADS)), plan.runs()));
     pair.forEach(client -> client.findLostUpdates().ifPresent(violations::add));
   }
 

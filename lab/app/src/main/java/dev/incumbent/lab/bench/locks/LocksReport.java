@@ -8,15 +8,44 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The result of {@code bench locks}, as a table or as JSON. */
 public final class LocksReport {
-  static final String ROUND_TRIPS = "round trips";
-  static final String COMMITS = "commits";
-  static final String THREAD_STARTS = "thread starts";
-  static final String CPU = "client CPU";
+  static final String COLD = "cold";
 
-  private static final String ROW = "%-20s %-6s %7s %5s %8s %15s %6s %12s %8s %14s %11s";
+  private static final String ROW = "%-20s %-6s %7s %5s %7s %7s %13s %5s %6s";
+  private static final String CELL = " %9s";
+
+  /** A cost of one acquisition. */
+  enum Cost {
+    ROUND_TRIPS("round trips", "round trips", "trips", 1),
+    FLUSHES("commits", "commits", "flushes", 1),
+    WAL("WAL", "KiB", "WAL KiB", 1),
+    ALLOCATED("allocated", "KiB", "heap KiB", 0),
+    THREAD_STARTS("thread starts", "threads", "starts", 3),
+    CLIENT_CPU("client CPU", "µs", "client µs", 0),
+    SERVER_CPU("server CPU", "µs", "server µs", 0),
+    TIMEOUTS("timeouts", "timeouts", "timeouts", 1);
+
+    private final String field;
+    private final String unit;
+    private final String heading;
+    private final int decimals;
+
+    Cost(String field, String unit, String heading, int decimals) {
+      this.field = field;
+      this.unit = unit;
+      this.heading = heading;
+      this.decimals = decimals;
+    }
+
+    Figure of(Figure rate) {
+      return rate.beside(field, unit);
+    }
+  }
 
   /**
    * One system's result in one case.
@@ -26,10 +55,6 @@ public final class LocksReport {
   record LockResult(String system, LockCase test, Figure rate) {
     boolean isIncumbent() {
       return system.startsWith("incumbent");
-    }
-
-    double cost(String name) {
-      return rate.beside(name, "").median();
     }
   }
 
@@ -54,21 +79,15 @@ public final class LocksReport {
     lines.add(
         "locks: acquisitions per second in one process, and the costs of one. Figures are medians.");
     lines.add(
-        "A ratio is Incumbent's rate divided by the peer's. Round trips and commits are PostgreSQL's.");
+        "A ratio is Incumbent's rate divided by the peer's. Cold is the rate early in the warm-up.");
+    lines.add(
+        "PostgreSQL's costs: round trips, commits that wait for a flush, WAL and the server's CPU time.");
+    lines.add(
+        "The client's: allocated heap, thread starts, CPU time and other callers' timeouts on a held key.");
     lines.add(machine + "\n");
     lines.add(
-        ROW.formatted(
-            "",
-            "body",
-            "threads",
-            "keys",
-            "per s",
-            "range",
-            "ratio",
-            ROUND_TRIPS,
-            COMMITS,
-            THREAD_STARTS,
-            "CPU, µs"));
+        ROW.formatted("", "body", "threads", "keys", "latency", "per s", "range", "ratio", COLD)
+            + cells(it -> it.heading));
     for (int i = 0; i < results.size(); i++) {
       lines.add(row(results.get(i), ratio(i)));
     }
@@ -81,18 +100,22 @@ public final class LocksReport {
 
   private static String row(LockResult result, OptionalDouble ratio) {
     Figure rate = result.rate();
+    Figure cold = rate.beside().get(COLD);
     return ROW.formatted(
-        result.system(),
-        result.test().body(),
-        result.test().threads(),
-        result.test().keys(),
-        number(rate.median(), 0),
-        number(rate.min(), 0) + "–" + number(rate.max(), 0),
-        ratio.isPresent() ? number(ratio.getAsDouble(), 2) : "",
-        number(result.cost(ROUND_TRIPS), 1),
-        number(result.cost(COMMITS), 1),
-        number(result.cost(THREAD_STARTS), 3),
-        number(result.cost(CPU), 0));
+            result.system(),
+            result.test().body(),
+            result.test().threads(),
+            result.test().keys(),
+            result.test().latency().toMillis() + " ms",
+            number(rate.median(), 0),
+            number(rate.min(), 0) + "–" + number(rate.max(), 0),
+            ratio.isPresent() ? number(ratio.getAsDouble(), 2) : "",
+            cold == null ? "" : number(cold.median(), 0))
+        + cells(it -> number(it.of(rate).median(), it.decimals));
+  }
+
+  private static String cells(Function<Cost, String> text) {
+    return Stream.of(Cost.values()).map(text).map(CELL::formatted).collect(Collectors.joining());
   }
 
   private static String number(double value, int decimals) {
@@ -115,6 +138,8 @@ public final class LocksReport {
       row.addProperty("body", result.test().body());
       row.addProperty("threads", result.test().threads());
       row.addProperty("keys", result.test().keys());
+      row.addProperty("latencyMillis", result.test().latency().toMillis());
+      row.addProperty("waiters", result.test().waiters());
       row.add("rate", result.rate().toJson());
       ratio(i).ifPresent(it -> row.addProperty("ratio", it));
       all.add(row);

@@ -37,7 +37,12 @@ class BurstBenchmarkTest {
     assertThat(lateness.get("n").getAsInt()).isEqualTo(5);
     assertThat(lateness.get("min").getAsDouble()).as("after a round trip").isGreaterThan(100);
     for (String cost :
-        List.of("roundTripsPerRun", "statementsPerRun", "commitsPerRun", "walBytesPerRun")) {
+        List.of(
+            "roundTripsPerRun",
+            "statementsPerRun",
+            "commitsPerRun",
+            "walBytesPerRun",
+            "serverCpuMillisPerRun")) {
       assertThat(incumbent.get(cost).getAsDouble()).as(cost).isGreaterThan(1);
     }
   }
@@ -50,8 +55,8 @@ class BurstBenchmarkTest {
         new BurstReport(
             SqlDialect.POSTGRESQL,
             List.of(
-                new BurstResult("incumbent", burst, 1, Figure.millis(1), 1, 0, load),
-                new BurstResult("db-scheduler", burst, 1, Figure.millis(), 0, 0, load)));
+                new BurstResult("incumbent", burst, 1, Figure.millis(1), 1, 0, 1, load),
+                new BurstResult("db-scheduler", burst, 1, Figure.millis(), 0, 0, 1, load)));
 
     assertThat(report.violations()).containsExactly(burst + ": 2 missed, 1 doubled");
     assertThat(report.text("a machine")).contains("FAILED", "db-scheduler");

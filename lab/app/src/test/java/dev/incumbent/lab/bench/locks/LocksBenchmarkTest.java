@@ -9,6 +9,7 @@ import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.locks.LocksBenchmark.LockCase;
 import dev.incumbent.lab.bench.locks.LocksReport.LockResult;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,21 +23,41 @@ class LocksBenchmarkTest {
   @Timeout(600)
   void measuresEachCaseAndCountsItsCosts() {
     CommandLineRun run =
-        CommandLineRun.of("bench", "locks", "--runs=1", "--against=none", "--json");
+        CommandLineRun.of(
+            "bench",
+            "locks",
+            "--runs=1",
+            "--warm-up=12s",
+            "--latency=20ms",
+            "--against=none",
+            "--json");
 
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
     List<JsonElement> results =
         JsonParser.parseString(run.out()).getAsJsonObject().getAsJsonArray("results").asList();
-    assertThat(results).hasSize(9);
-    JsonObject costs =
-        results.get(0).getAsJsonObject().getAsJsonObject("rate").getAsJsonObject("beside");
-    assertThat(median(costs, LocksReport.ROUND_TRIPS)).as(run.out()).isBetween(6.5, 8.5);
-    assertThat(median(costs, LocksReport.COMMITS)).as(run.out()).isBetween(4.5, 5.5);
-    assertThat(median(costs, LocksReport.THREAD_STARTS)).as(run.out()).isLessThan(0.5);
+    assertThat(results).hasSize(14);
+    JsonElement oneThread = results.get(0);
+    assertThat(median(oneThread, "round trips")).as(run.out()).isBetween(5.5, 8.5);
+    assertThat(median(oneThread, "commits")).as(run.out()).isBetween(3.5, 5.5);
+    assertThat(median(oneThread, "WAL")).as(run.out()).isBetween(1.0, 10.0);
+    assertThat(median(oneThread, "allocated")).as(run.out()).isBetween(10.0, 600.0);
+    assertThat(median(oneThread, "thread starts")).as(run.out()).isLessThan(0.5);
+    assertThat(median(oneThread, "server CPU")).isPositive();
+    assertThat(median(oneThread, "cold")).isPositive();
+    assertThat(median(oneThread, "timeouts")).isZero();
+    assertThat(median(results.get(6), "timeouts")).isPositive();
+    assertThat(median(results.get(13), "timeouts")).isPositive();
+    assertThat(rate(results.get(3)).get("median").getAsDouble())
+        .as("the grant, the claim and the body each take at least 20 ms")
+        .isLessThan(1000 / 60.0);
   }
 
-  private static double median(JsonObject costs, String name) {
-    return costs.getAsJsonObject(name).get("median").getAsDouble();
+  private static JsonObject rate(JsonElement result) {
+    return result.getAsJsonObject().getAsJsonObject("rate");
+  }
+
+  private static double median(JsonElement result, String name) {
+    return rate(result).getAsJsonObject("beside").getAsJsonObject(name).get("median").getAsDouble();
   }
 
   @Test
@@ -53,12 +74,7 @@ class LocksBenchmarkTest {
 
   private static LockResult result(String system, double perSecond) {
     Figure rate = Figure.count("per second", perSecond);
-    List.of(
-            LocksReport.ROUND_TRIPS,
-            LocksReport.COMMITS,
-            LocksReport.THREAD_STARTS,
-            LocksReport.CPU)
-        .forEach(name -> rate.beside(name, "").add(1));
-    return new LockResult(system, new LockCase(true, 1, 1), rate);
+    List.of(LocksReport.Cost.values()).forEach(cost -> cost.of(rate).add(1));
+    return new LockResult(system, new LockCase(true, 1, 1, Duration.ZERO, 0), rate);
   }
 }
