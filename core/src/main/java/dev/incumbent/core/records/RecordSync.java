@@ -47,6 +47,8 @@ final class RecordSync {
     NONE,
     /** Directly after a read, which would be outdated after another wait. */
     WRITE,
+    /** The same, even if a notification has arrived since, because one may always have. */
+    RACE,
     ANY
   }
 
@@ -235,7 +237,8 @@ final class RecordSync {
         isActive(), observed || part.filter(it -> !it.reported().queued().isEmpty()).isPresent());
     Optional<KnownRecord> known = knowledge.known();
     boolean admitted = isUrgent() || given == Turn.ANY || calls.window().hasRoom();
-    if ((admitted || given == Turn.WRITE) && !mustRead() && known.isPresent() && part.isPresent()) {
+    boolean mayWrite = given == Turn.RACE || ((admitted || given == Turn.WRITE) && !mustRead());
+    if (mayWrite && known.isPresent() && part.isPresent()) {
       part.get().next(known.get(), knowledge.deadlines(), writeContext()).ifPresent(this::write);
     }
     if (admitted && !busy && mustRead()) {
@@ -335,9 +338,11 @@ final class RecordSync {
       polls.wasRead(state, part.isPresent() && part.get().session().isSweep());
       boolean changed = knowledge.stateAt(version).isEmpty();
       knowledge.wasRead(new KnownRecord(version, state, stamp));
-      part.filter(it -> changed)
-          .flatMap(it -> it.overtaken(state))
-          .ifPresent(it -> step.act(new StoreAction.RequestTurn(calls.nextCall(), it.text())));
+      var request = part.filter(it -> changed).flatMap(it -> it.overtaken(state));
+      if (request.isPresent()) {
+        step.act(new StoreAction.RequestTurn(calls.nextCall(), request.get().text()));
+        turn = Turn.RACE;
+      }
       if (staleReads.mustReadAgain()) {
         polls.want();
       }

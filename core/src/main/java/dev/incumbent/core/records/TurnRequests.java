@@ -59,7 +59,7 @@ final class TurnRequests {
     if (due || losses == 1) {
       requestAtNanos = step.nanos() + PATIENCE_NANOS;
     }
-    return due && step.capabilities().pushes()
+    return due && step.capabilities().pushes() && !step.capabilities().staleReads()
         ? Optional.of(new TurnRequest(own, state.lastWriteOf(own), state.name()))
         : Optional.empty();
   }
