@@ -22,6 +22,7 @@ import dev.incumbent.store.StoredRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,8 @@ final class EarlierNamesTest {
     for (Command command :
         List.of(
             new Command.Sequenced(session, 1, 0, campaign), new Command.CloseSession(session))) {
-      RecordEntry.Writer writer = new RecordEntry.Writer(session, 20_000, "earlier", 0);
+      RecordEntry.Writer writer =
+          new RecordEntry.Writer(session, 20_000, "earlier", 0, 1, Map.of());
       record =
           record
               .apply(

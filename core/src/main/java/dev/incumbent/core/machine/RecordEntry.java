@@ -7,7 +7,6 @@ import dev.incumbent.session.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The change that one writer wants to apply to a record in a single step.
@@ -88,17 +87,7 @@ public record RecordEntry(
       String client,
       long atMillis,
       int reads,
-      Map<String, String> hints) {
-    /** A writer that stores no hints. */
-    public Writer(SessionId session, long ttlMillis, String client, long atMillis, int reads) {
-      this(session, ttlMillis, client, atMillis, reads, new TreeMap<>());
-    }
-
-    /** A writer that reads only format 1. */
-    public Writer(SessionId session, long ttlMillis, String client, long atMillis) {
-      this(session, ttlMillis, client, atMillis, 1);
-    }
-  }
+      Map<String, String> hints) {}
 
   /**
    * The result of applying an entry, which takes effect once the store accepts it.

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -71,7 +72,7 @@ final class RecordLength {
       dropped--; // An observer that is up to date needs every event of this write.
     }
     RecordState shorter = record.with(extras.trimmed(newest(extras.marks()), dropped));
-    List<ElectionView.Past> ends = election(record).map(ElectionRecord::history).orElse(List.of());
+    List<ElectionView.Past> ends = record.election().map(ElectionRecord::history).orElse(List.of());
     int kept = ends.size();
     while (kept > LOCK_KEPT
         && ends.get(kept - 1).reason() == EndReason.RESIGNED
@@ -81,7 +82,7 @@ final class RecordLength {
     return kept == ends.size()
         ? shorter
         : shorter.with(
-            record.state().tables().with(election(record).orElseThrow().withHistoryKept(kept)));
+            record.state().tables().with(record.election().orElseThrow().withHistoryKept(kept)));
   }
 
   /**
@@ -132,20 +133,10 @@ final class RecordLength {
       }
     }
     int fences = 0;
-    for (String fence : fences(record)) {
+    for (String fence : record.election().map(it -> it.fencesWith(List.of())).orElse(Set.of())) {
       fences += fence.getBytes(StandardCharsets.UTF_8).length + 2;
     }
     return least.encode().length() + fences + ROOM_BYTES;
-  }
-
-  private static Iterable<String> fences(RecordState record) {
-    return election(record)
-        .<Iterable<String>>map(it -> it.fencesWith(List.of()))
-        .orElseGet(List::of);
-  }
-
-  private static Optional<ElectionRecord> election(RecordState record) {
-    return record.state().tables().election(record.name());
   }
 
   private static Optional<RecordState> fewerEvents(RecordState record) {
@@ -157,7 +148,8 @@ final class RecordLength {
   }
 
   private static Optional<RecordState> fewerNotes(RecordState record) {
-    return election(record)
+    return record
+        .election()
         .filter(it -> !it.conditions().notes().isEmpty())
         .map(
             it ->
@@ -167,7 +159,8 @@ final class RecordLength {
   }
 
   private static Optional<RecordState> fewerEnds(RecordState record) {
-    return election(record)
+    return record
+        .election()
         .filter(it -> it.history().size() > 1)
         .map(it -> it.withHistoryKept(it.history().size() / 2))
         .map(it -> record.with(record.state().tables().with(it)));
@@ -229,7 +222,8 @@ final class RecordLength {
   }
 
   private static Optional<RecordState> fewerPredecessors(RecordState record) {
-    return election(record)
+    return record
+        .election()
         .filter(it -> it.predecessors().known().size() > 1)
         .map(
             it ->

@@ -134,7 +134,8 @@ final class RecordMachine {
                 it ->
                     it instanceof Command.Sequenced numbered
                         && numbered.operation() instanceof Operation.RaiseFloor);
-    return entry.mayGrant() && (raises || (now().isOpenOrNew() && now().othersWait().isEmpty()));
+    Now now = new Now();
+    return entry.mayGrant() && (raises || (now.isOpenOrNew() && now.othersWait().isEmpty()));
   }
 
   /**
@@ -142,7 +143,7 @@ final class RecordMachine {
    * successor if the election stays vacant.
    */
   private Optional<Operation.Successor> grantIfItsTurn() {
-    Now now = now();
+    Now now = new Now();
     Optional<Operation.Successor> next = now.reserved();
     Optional<Campaign> first = now.first();
     boolean own = first.filter(c -> c.session().equals(entry.writer().session())).isPresent();
@@ -157,21 +158,13 @@ final class RecordMachine {
     return vacant ? next : Optional.empty();
   }
 
-  private Now now() {
-    return new Now();
-  }
-
   /** A view of the election at one point within this entry. */
   private final class Now {
     private final Optional<ElectionRecord> election = transaction.election(before.name());
 
     boolean isOpenOrNew() {
       return election
-          .map(
-              e ->
-                  e.holder().isEmpty()
-                      && !e.conditions().paused()
-                      && e.conditions().lockDelay().isEmpty())
+          .map(e -> e.holder().isEmpty() && RecordState.isOpenOnceVacant(e))
           .orElse(true);
     }
 
@@ -194,11 +187,7 @@ final class RecordMachine {
     }
 
     private Optional<Campaign> waiting(Operation.Successor to) {
-      return transaction
-          .session(to.session())
-          .flatMap(
-              s -> s.candidacies().find(new Campaign.CandidacyKey(before.name(), to.candidate())))
-          .filter(c -> election.filter(e -> e.queue().containsKey(c.place())).isPresent());
+      return before.waiting(transaction.tables(), to);
     }
   }
 
@@ -217,17 +206,12 @@ final class RecordMachine {
 
   private void storeHints() {
     RecordEntry.Writer writer = entry.writer();
-    boolean holds =
-        transaction
-            .election(before.name())
-            .flatMap(ElectionRecord::holder)
-            .filter(grant -> grant.session().equals(writer.session()))
-            .isPresent();
+    Optional<Grant> holder = transaction.election(before.name()).flatMap(ElectionRecord::holder);
+    boolean holds = holder.filter(grant -> grant.session().equals(writer.session())).isPresent();
     transaction
         .session(writer.session())
-        .ifPresent(
-            it ->
-                transaction.put(HolderHints.written(it, holds ? writer.hints() : new TreeMap<>())));
+        .map(it -> HolderHints.written(it, holds ? writer.hints() : new TreeMap<>()))
+        .ifPresent(transaction::put);
   }
 
   private void forgetIdle() {
@@ -280,21 +264,15 @@ final class RecordMachine {
       return seen;
     }
     Optional<Grant> lost =
-        seen.state()
-            .tables()
-            .election(seen.name())
+        seen.election()
             .flatMap(ElectionRecord::holder)
             .filter(grant -> grant.token().value() > now.lastToken());
-    Optional<ElectionRecord> election = now.state().tables().election(now.name());
+    Optional<ElectionRecord> election = now.election();
     RecordState healed =
         lost.isPresent() && election.isPresent()
             ? withLost(now, election.get(), lost.get(), atMillis)
             : now;
-    return seen.state()
-        .tables()
-        .election(seen.name())
-        .map(it -> withSeen(healed, it.conditions()))
-        .orElse(healed);
+    return seen.election().map(it -> withSeen(healed, it.conditions())).orElse(healed);
   }
 
   /** Restores the completed run and the operators' pause or resumption that a rollback lost. */

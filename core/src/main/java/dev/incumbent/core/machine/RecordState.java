@@ -145,9 +145,8 @@ public final class RecordState {
 
   /** Whether the current or else the last holder is a lock's candidate. */
   boolean isLock() {
-    Optional<ElectionRecord> election = state.tables().election(name);
-    List<ElectionView.Past> ends = election.map(ElectionRecord::history).orElse(List.of());
-    return election
+    List<ElectionView.Past> ends = election().map(ElectionRecord::history).orElse(List.of());
+    return election()
         .flatMap(ElectionRecord::holder)
         .map(grant -> isLock(grant.candidate().name()))
         .orElse(!ends.isEmpty() && isLock(ends.get(0).candidate()));
@@ -179,7 +178,7 @@ public final class RecordState {
 
   /** The election's last completed run. */
   Optional<ElectionView.Run> lastRun() {
-    return state.tables().election(name).flatMap(election -> election.conditions().lastRun());
+    return election().flatMap(election -> election.conditions().lastRun());
   }
 
   /**
@@ -200,9 +199,7 @@ public final class RecordState {
   }
 
   public Optional<Lease> lease() {
-    return state
-        .tables()
-        .election(name)
+    return election()
         .flatMap(ElectionRecord::holder)
         .map(
             grant -> {
@@ -234,24 +231,20 @@ public final class RecordState {
 
   /** Whether the election is vacant, and no pause or lock delay blocks a grant. */
   public boolean isOpen() {
-    return state
-        .tables()
-        .election(name)
-        .filter(e -> e.holder().isEmpty() && isOpenOnceVacant(e))
-        .isPresent();
+    return election().filter(e -> e.holder().isEmpty() && isOpenOnceVacant(e)).isPresent();
   }
 
   /** Whether an operator has paused the election. */
   public boolean isPaused() {
-    return state.tables().election(name).filter(it -> it.conditions().paused()).isPresent();
+    return election().filter(it -> it.conditions().paused()).isPresent();
   }
 
   /** Whether the election is {@linkplain #isOpen open} once its holder's leadership has ended. */
   public boolean isOpenOnceVacant() {
-    return state.tables().election(name).filter(RecordState::isOpenOnceVacant).isPresent();
+    return election().filter(RecordState::isOpenOnceVacant).isPresent();
   }
 
-  private static boolean isOpenOnceVacant(ElectionRecord election) {
+  static boolean isOpenOnceVacant(ElectionRecord election) {
     return !election.conditions().paused() && election.conditions().lockDelay().isEmpty();
   }
 
@@ -259,9 +252,7 @@ public final class RecordState {
   public List<SessionId> turns() {
     LinkedHashSet<SessionId> order = new LinkedHashSet<>();
     reserved().ifPresent(candidate -> order.add(candidate.session()));
-    state
-        .tables()
-        .election(name)
+    election()
         .ifPresent(e -> e.queue().values().forEach(candidate -> order.add(candidate.session())));
     return List.copyOf(order);
   }
@@ -276,12 +267,7 @@ public final class RecordState {
 
   /** Whether the candidate is waiting or leading. */
   public boolean hasCandidate(SessionId session, CandidateName candidate) {
-    Campaign.CandidacyKey candidacyKey = new Campaign.CandidacyKey(name, candidate);
-    return state
-        .tables()
-        .session(session)
-        .filter(s -> s.candidacies().containsKey(candidacyKey))
-        .isPresent();
+    return candidatesOf(session).contains(candidate);
   }
 
   /** The session's waiting and leading candidates. */
@@ -309,7 +295,7 @@ public final class RecordState {
 
   /** Why that leadership ended, if the history still has it. */
   public Optional<EndReason> endOf(FencingToken token) {
-    return state.tables().election(name).map(ElectionRecord::history).orElse(List.of()).stream()
+    return election().map(ElectionRecord::history).orElse(List.of()).stream()
         .filter(past -> past.token().equals(token))
         .map(ElectionView.Past::reason)
         .findFirst();
@@ -363,22 +349,16 @@ public final class RecordState {
 
   /** The candidate that the election is reserved for, while it waits. */
   Optional<Campaign> reserved() {
-    return extras
-        .reserved()
-        .flatMap(
-            to ->
-                state
-                    .tables()
-                    .session(to.session())
-                    .flatMap(
-                        s -> s.candidacies().find(new Campaign.CandidacyKey(name, to.candidate()))))
+    return extras.reserved().flatMap(to -> waiting(state.tables(), to));
+  }
+
+  /** That candidate, if it is in this election's queue in these tables. */
+  Optional<Campaign> waiting(StateTables tables, Operation.Successor to) {
+    return tables
+        .session(to.session())
+        .flatMap(s -> s.candidacies().find(new Campaign.CandidacyKey(name, to.candidate())))
         .filter(
-            candidate ->
-                state
-                    .tables()
-                    .election(name)
-                    .filter(e -> e.queue().containsKey(candidate.place()))
-                    .isPresent());
+            c -> tables.election(name).map(e -> e.queue().containsKey(c.place())).orElse(false));
   }
 
   RecordState with(Extras other) {
@@ -390,6 +370,10 @@ public final class RecordState {
         name,
         new CoordinatorState(state.config(), state.term(), state.index(), state.totals(), tables),
         extras);
+  }
+
+  Optional<ElectionRecord> election() {
+    return state.tables().election(name);
   }
 
   CoordinatorState state() {

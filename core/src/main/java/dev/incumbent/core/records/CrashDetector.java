@@ -82,7 +82,7 @@ final class CrashDetector {
   private static boolean waitsIn(RecordSync sync) {
     return sync.part()
         .map(Participation::reported)
-        .filter(reported -> reported.hasCandidacy() && reported.held().isEmpty())
+        .filter(reported -> reported.hasPart() && reported.held().isEmpty())
         .isPresent();
   }
 

@@ -190,13 +190,10 @@ public final class RecordCoordinator {
     public void lockChanged(StoreEvent.LockChanged event) {
       step.lock().changed(event);
       for (RecordSync sync : syncs.all()) {
-        sync.part()
-            .filter(part -> AdvertisedLock.isWanted(part.campaigns()))
-            .ifPresent(
-                part -> {
-                  part.renew(step.stamp());
-                  syncs.touched(sync);
-                });
+        if (sync.part().filter(it -> AdvertisedLock.isWanted(it.campaigns())).isPresent()) {
+          sync.part().orElseThrow().renew(step.stamp());
+          syncs.touched(sync);
+        }
       }
     }
 
@@ -367,21 +364,19 @@ public final class RecordCoordinator {
     private UnsupportedRequests() {}
 
     static Failure keyValueStore() {
-      return new Failure(
-          FailureCode.REJECTED,
+      return rejected(
           "this coordinator has no fenced storage, because it stores only elections:"
-              + " fence your own database or store instead",
-          "of this coordinator",
-          "none");
+              + " fence your own database or store instead");
     }
 
     static Failure backup() {
-      return new Failure(
-          FailureCode.REJECTED,
+      return rejected(
           "this coordinator does not support backup: back up the store that holds its"
-              + " records instead",
-          "of this coordinator",
-          "none");
+              + " records instead");
+    }
+
+    private static Failure rejected(String message) {
+      return new Failure(FailureCode.REJECTED, message, "of this coordinator", "none");
     }
   }
 }

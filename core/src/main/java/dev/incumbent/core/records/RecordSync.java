@@ -168,14 +168,10 @@ final class RecordSync {
 
   /** The time left to the holder's lease, by this process's clock. */
   OptionalLong leaseLeftMillis() {
-    OptionalLong end =
-        knowledge
-            .known()
-            .map(it -> knowledge.deadlines().leaseEnd(it.state()))
-            .orElse(OptionalLong.empty());
-    return end.isEmpty()
-        ? end
-        : OptionalLong.of(Math.max(0, (end.getAsLong() - step.nanos()) / 1_000_000));
+    return knowledge.known().stream()
+        .flatMapToLong(it -> knowledge.deadlines().leaseEnd(it.state()).stream())
+        .map(end -> Math.max(0, (end - step.nanos()) / 1_000_000))
+        .findFirst();
   }
 
   /**

@@ -40,10 +40,6 @@ final class ReportedState {
     return held.isPresent() || !candidacies.isEmpty();
   }
 
-  boolean hasCandidacy() {
-    return !candidacies.isEmpty();
-  }
-
   List<Operation.Campaign> campaigns() {
     return List.copyOf(candidacies.values());
   }

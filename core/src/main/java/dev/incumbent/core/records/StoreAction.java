@@ -68,10 +68,6 @@ public sealed interface StoreAction {
   record CompareAndSet(
       long call, ElectionName election, long ifVersion, StoredRecord next, Optional<String> server)
       implements StoreAction {
-    public CompareAndSet(long call, ElectionName election, long ifVersion, StoredRecord next) {
-      this(call, election, ifVersion, next, Optional.empty());
-    }
-
     @Override
     public void match(Cases cases) {
       cases.compareAndSet(this);

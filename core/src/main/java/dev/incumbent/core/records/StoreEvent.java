@@ -85,10 +85,6 @@ public sealed interface StoreEvent {
    */
   record Read(long call, Optional<StoredRecord> stored, Optional<String> server)
       implements StoreEvent {
-    public Read(long call, Optional<StoredRecord> stored) {
-      this(call, stored, Optional.empty());
-    }
-
     public Read(long call, Sighting sighting) {
       this(call, sighting.stored(), sighting.server());
     }

@@ -15,6 +15,7 @@ import dev.incumbent.election.OperatorAct;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -78,7 +79,8 @@ final class RecordCodecTest {
         record
             .apply(
                 new RecordEntry(
-                    new RecordEntry.Writer(by, 2_000, "client " + by.low(), 1_700_000_000_000L),
+                    new RecordEntry.Writer(
+                        by, 2_000, "client " + by.low(), 1_700_000_000_000L, 1, Map.of()),
                     number,
                     -number,
                     40,

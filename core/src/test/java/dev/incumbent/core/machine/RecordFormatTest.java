@@ -14,6 +14,7 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Replicas are replaced one by one: a record is written so that each program in it can read it. */
@@ -29,7 +30,8 @@ final class RecordFormatTest {
     RecordWrite write =
         record.apply(
             new RecordEntry(
-                new RecordEntry.Writer(by, 2_000, "web-" + by.low(), 1_000 + number, reads),
+                new RecordEntry.Writer(
+                    by, 2_000, "web-" + by.low(), 1_000 + number, reads, Map.of()),
                 number,
                 -number,
                 0,
@@ -70,7 +72,7 @@ final class RecordFormatTest {
 
   private RecordEntry closing() {
     return new RecordEntry(
-        new RecordEntry.Writer(NEW, 2_000, "web-1", 9_000, RecordState.FORMAT),
+        new RecordEntry.Writer(NEW, 2_000, "web-1", 9_000, RecordState.FORMAT, Map.of()),
         77,
         -77,
         0,

@@ -15,6 +15,7 @@ import dev.incumbent.election.OperatorAct;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What a record forgets first, and what it never does. */
@@ -58,7 +59,8 @@ final class RecordLengthTest {
         record
             .apply(
                 new RecordEntry(
-                    new RecordEntry.Writer(by, 2_000, "client " + by.low(), 1_000 + number),
+                    new RecordEntry.Writer(
+                        by, 2_000, "client " + by.low(), 1_000 + number, 1, Map.of()),
                     number,
                     -number,
                     0,
@@ -147,7 +149,7 @@ final class RecordLengthTest {
     RecordWrite write =
         record.apply(
             new RecordEntry(
-                new RecordEntry.Writer(ONE, 2_000, "one", 9_000),
+                new RecordEntry.Writer(ONE, 2_000, "one", 9_000, 1, Map.of()),
                 99,
                 -99,
                 0,

@@ -18,6 +18,7 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,7 @@ final class RecordStateTest {
     number++;
     RecordEntry entry =
         new RecordEntry(
-            new RecordEntry.Writer(by, 2_000, "client " + by.low(), 1_000 + number),
+            new RecordEntry.Writer(by, 2_000, "client " + by.low(), 1_000 + number, 1, Map.of()),
             number,
             -number,
             floor,

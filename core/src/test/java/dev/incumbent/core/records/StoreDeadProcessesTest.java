@@ -20,6 +20,7 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -191,7 +192,8 @@ final class StoreDeadProcessesTest {
   void l1_callerReplacesADeadHolderOfAnEarlierVersion() {
     StoreClient holder = join("holder");
     holder.stop();
-    RecordEntry.Writer earlier = new RecordEntry.Writer(holder.session(), TTL_MILLIS, "holder", 0);
+    RecordEntry.Writer earlier =
+        new RecordEntry.Writer(holder.session(), TTL_MILLIS, "holder", 0, 1, Map.of());
     RecordState renewed =
         world
             .record()

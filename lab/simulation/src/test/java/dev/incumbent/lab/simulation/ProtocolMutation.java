@@ -200,7 +200,7 @@ enum ProtocolMutation implements Mutation {
               it ->
                   it instanceof StoreAction.CompareAndSet set
                       ? new StoreAction.CompareAndSet(
-                          set.call(), set.election(), set.ifVersion(), set.next())
+                          set.call(), set.election(), set.ifVersion(), set.next(), Optional.empty())
                       : it)
           .toList();
     }
