@@ -93,9 +93,9 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
    */
   public record StoreShape(boolean pushesChanges, long pollMillis, boolean staleReads) {}
 
-  /** The name of a process's candidates. In a third of the seeds on a store, they are a lock's. */
+  /** The name of a process's candidates. In every fourth seed on a store, they are a lock's. */
   public CandidateName candidate(long number) {
-    boolean isLock = shape.store().isPresent() && seed % 3 == 1;
+    boolean isLock = shape.store().isPresent() && seed % 4 == 1;
     return new CandidateName("c" + number + (isLock ? LockNames.CANDIDATE_SUFFIX : ""));
   }
 
