@@ -13,16 +13,16 @@ import java.util.concurrent.TimeoutException;
 
 /** A group's width, and the guard against a name that has the other one (K-3). Thread-safe. */
 final class LockWidth {
-  private static final Map<Coordinator, Map<String, Check>> CLIENTS =
+  private static final Map<Coordinator, Map<String, FirstUse>> CLIENTS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /** A client that uses more names than this checks them again. */
   private static final int MAX_NAMES = 10_000;
 
-  private record Check(boolean isWide, CompletableFuture<Boolean> otherIsUsed) {}
+  private record FirstUse(boolean isWide, CompletableFuture<Boolean> otherIsUsed) {}
 
   final boolean isWide;
-  private final Map<String, Check> checks;
+  private final Map<String, FirstUse> checks;
 
   LockWidth(Coordinator coordinator, boolean isWide) {
     this.isWide = isWide;
@@ -35,11 +35,11 @@ final class LockWidth {
       if (checks.size() > MAX_NAMES) {
         checks.clear();
       }
-      Check check =
+      FirstUse check =
           checks.computeIfAbsent(
               config.name(),
               it ->
-                  new Check(
+                  new FirstUse(
                       isWide, LockNames.isUsed(config.coordinator().elections(), it, !isWide)));
       try {
         boolean otherIsUsed =

@@ -178,7 +178,7 @@ public final class Locks {
 
     /**
      * Sets whether the client queries a SQL store every 5 s, to free the locks of dead holders
-     * before they are needed. Default: true. To let a database sleep, turn it off for every lock.
+     * before they are needed. Default: true. To stop the query, turn it off for every lock.
      */
     public Builder sweep(boolean value) {
       sweep = value;

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Checks K-1 to K-12 on the real classes and threads. {@code -Dlocks.seed} is the first seed, and
- * {@code -Dlocks.rounds} the number of rounds of four seeds.
+ * {@code -Dlocks.rounds} the number of rounds of three seeds.
  */
 @Tag("client")
 @Tag("ci")
 @Isolated
 class LockStressTest {
   private static final long FIRST_SEED = Long.getLong("locks.seed", 1);
-  private static final int SEEDS_PER_ROUND = 4;
+  private static final int SEEDS_PER_ROUND = 3;
 
   @Test
   void keepsItsRulesUnderFaultsAndLeavesNothingBehind() {

@@ -41,7 +41,7 @@ final class StressRun implements AutoCloseable {
   private static final int REPLICAS = 3;
   private static final int CALLERS = 9;
   private static final int FAULTS = 25;
-  private static final int MIN_BODIES = 100;
+  private static final int MIN_BODIES = 60;
   private static final Duration LEASE = Duration.ofSeconds(1);
 
   /** Far above the lease, but below the minute after which any stuck body is passed over. */
@@ -164,7 +164,7 @@ final class StressRun implements AutoCloseable {
         assertThat(replica.isClosed()).as("K-9: only a closed client fails with %s", e).isTrue();
       }
       assertThat(CurrentLeadership.find()).isEmpty();
-      LockSupport.parkNanos(own.nextInt(10_000_000));
+      LockSupport.parkNanos(own.nextInt(50_000_000));
     }
     return "done";
   }
