@@ -156,13 +156,18 @@ public final class Locks {
     }
 
     /**
-     * Sets the lease, from the client's TTL to 1 h. A longer one survives a longer stall of the
+     * Sets the lease, from the client's TTL to 60 s. A longer one survives a longer stall of the
      * coordinator, but a crashed holder blocks its key for as long. Default: 10 s, unless the
      * client's TTL is longer or was set. If it was set, any other lease is rejected. A client
      * supports four different leases, including the defaults of locks and jobs.
      */
     public Builder lease(Duration value) {
-      lease = Optional.of(LeaseTimings.ofTtl(value).ttl());
+      // A store would silently shorten a longer one.
+      if (value.compareTo(LeaseTimings.MIN_TTL) < 0 || value.compareTo(Duration.ofMinutes(1)) > 0) {
+        throw new IllegalArgumentException(
+            "The lease " + value + " is out of range. Use the client's TTL, or up to 60 s.");
+      }
+      lease = Optional.of(value);
       return this;
     }
 

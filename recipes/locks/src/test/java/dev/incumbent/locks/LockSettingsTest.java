@@ -47,7 +47,7 @@ class LockSettingsTest extends LockFixture {
   @Test
   void k12_usesTheGroupsLeaseOrTenSeconds() throws Exception {
     assertThat(leaseOf(one.locks("a"))).isEqualTo(10_000);
-    assertThat(leaseOf(one.locks("b").lease(ofSeconds(30)))).isEqualTo(30_000);
+    assertThat(leaseOf(one.locks("b").lease(ofSeconds(60)))).isEqualTo(60_000);
     assertThat(leaseOf(one.locks("c").lease(ofSeconds(5)))).isEqualTo(5_000);
   }
 
@@ -56,8 +56,7 @@ class LockSettingsTest extends LockFixture {
     assertThatIllegalArgumentException()
         .isThrownBy(one.locks("a").lease(ofSeconds(2))::build)
         .withMessageContaining("TTL of 5000 ms is longer");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> one.locks("a").lease(Duration.ofHours(2)));
+    assertThatIllegalArgumentException().isThrownBy(() -> one.locks("a").lease(ofSeconds(61)));
     List.of(11, 12, 13, 14).forEach(it -> one.locks("a").lease(ofSeconds(it)).build());
     assertThatThrownBy(one.locks("a").lease(ofSeconds(15))::build)
         .isInstanceOf(RejectedException.class);
