@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -81,18 +82,19 @@ final class ClientWarmUp {
   }
 
   void later(CampaignConfig config, ClientCandidacy candidacy) {
-    after(DELAY_MILLIS, config, candidacy);
+    Future<?> due = after(DELAY_MILLIS, config, candidacy);
+    // Most locks finish sooner, and would each wake two threads for nothing.
+    var unused = candidacy.finished().thenRun(() -> due.cancel(false));
   }
 
-  private void after(long delayMillis, CampaignConfig config, ClientCandidacy candidacy) {
+  private Future<?> after(long delayMillis, CampaignConfig config, ClientCandidacy candidacy) {
     Runnable rehearsal =
         () -> {
           if (candidacy.hasOnlyWaited()) {
             rehearse(config, candidacy);
           }
         };
-    var unused =
-        timer.schedule(() -> executor.execute(rehearsal), delayMillis, TimeUnit.MILLISECONDS);
+    return timer.schedule(() -> executor.execute(rehearsal), delayMillis, TimeUnit.MILLISECONDS);
   }
 
   private void rehearse(CampaignConfig config, ClientCandidacy candidacy) {
@@ -106,7 +108,7 @@ final class ClientWarmUp {
     } else if (candidacy.hasOnlyWaited()) {
       obstacles.met(
           ClientAction.CannotLead.of(id, config.election(), config.candidate(), why.get()));
-      after(AGAIN_MILLIS, config, candidacy);
+      var unused = after(AGAIN_MILLIS, config, candidacy);
     }
   }
 

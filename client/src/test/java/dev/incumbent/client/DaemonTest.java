@@ -3,6 +3,9 @@ package dev.incumbent.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.threads.internal.Daemon;
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,6 +27,28 @@ class DaemonTest {
     thread.start();
     thread.join();
     assertThat(begun).hasValue(3);
+  }
+
+  @Test
+  void keepsOneCancelledTaskSoThatLaterOnesDoNotWakeTheTimer() throws Exception {
+    var timer = (ScheduledThreadPoolExecutor) Daemon.readyTimer(it -> Daemon.thread("test", it));
+    for (int hours : List.of(3, 4, 2, 1)) {
+      timer.schedule(() -> {}, hours, TimeUnit.HOURS).cancel(false);
+    }
+
+    assertThat(timer.getQueue()).hasSize(1);
+    assertThat(timer.schedule(() -> "ran", 1, TimeUnit.MILLISECONDS).get()).isEqualTo("ran");
+    timer.shutdown();
+    assertThat(timer.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  @Test
+  void dropsACancelledTaskThatWouldKeepATemporaryThreadAlive() {
+    var timer = (ScheduledThreadPoolExecutor) Daemon.timer(it -> Daemon.thread("test", it));
+    timer.schedule(() -> {}, 1, TimeUnit.HOURS).cancel(false);
+
+    assertThat(timer.getQueue()).isEmpty();
+    timer.shutdownNow();
   }
 
   @Test

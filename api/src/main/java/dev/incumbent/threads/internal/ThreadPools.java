@@ -96,6 +96,20 @@ final class ThreadPools {
       setRemoveOnCancelPolicy(true);
     }
 
+    /**
+     * Leaves a cancelled task in the queue if it is the only one, because adding to an empty queue
+     * wakes the thread. That keeps a temporary thread for less than a second longer.
+     */
+    @Override
+    public boolean remove(Runnable task) {
+      boolean stays =
+          !isShutdown()
+              && getQueue().size() == 1
+              && task instanceof ScheduledFuture<?> it
+              && (!allowsCoreThreadTimeOut() || it.getDelay(TimeUnit.SECONDS) < 1);
+      return !stays && super.remove(task);
+    }
+
     @Override
     protected <V> RunnableScheduledFuture<V> decorateTask(
         Runnable work, RunnableScheduledFuture<V> task) {
