@@ -114,15 +114,16 @@ public final class ByteWriter {
   /** A value that may be absent. */
   public <T> ByteWriter optional(Optional<T> value, BiConsumer<ByteWriter, ? super T> present) {
     bool(value.isPresent());
-    value.ifPresent(v -> present.accept(this, v));
+    if (value.isPresent()) {
+      present.accept(this, value.get());
+    }
     return this;
   }
 
   /** A number that may be absent. */
   public ByteWriter optionalLong(OptionalLong value) {
     bool(value.isPresent());
-    value.ifPresent(this::varint);
-    return this;
+    return value.isPresent() ? varint(value.getAsLong()) : this;
   }
 
   /** The number of bytes written. */
@@ -145,7 +146,8 @@ public final class ByteWriter {
     out.write(buffer, 0, size);
   }
 
-  private ByteWriter field(byte[] content) {
+  /** A byte sequence, from an array. */
+  public ByteWriter field(byte[] content) {
     beginField(content.length);
     System.arraycopy(content, 0, buffer, size, content.length);
     size += content.length;

@@ -40,7 +40,7 @@ public final class SnapshotOutput {
     if (content.size() == 0) {
       throw new CodecException(length, "at least one byte in a record");
     }
-    ByteWriter head = new ByteWriter().varint(content.size());
+    ByteWriter head = new ByteWriter(Long.BYTES).varint(content.size());
     head.writeTo(checked);
     content.writeTo(checked);
     length += head.size() + content.size();
@@ -50,7 +50,7 @@ public final class SnapshotOutput {
   public void end() throws IOException {
     checked.write(0);
     length++;
-    new ByteWriter().fixed64(length).writeTo(checked);
+    new ByteWriter(Long.BYTES).fixed64(length).writeTo(checked);
     long crc = sum.getValue();
     for (int shift = 24; shift >= 0; shift -= 8) {
       out.write((int) (crc >>> shift));

@@ -23,11 +23,13 @@ final class RecordCodec {
    */
   static final int VERSION = 2;
 
+  private static final int TYPICAL_STATE_BYTES = 768;
+
   private RecordCodec() {}
 
   static Bytes write(RecordState record) {
     RecordState.Extras extras = record.extras();
-    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    ByteArrayOutputStream state = new ByteArrayOutputStream(TYPICAL_STATE_BYTES);
     try {
       SnapshotCodec.write(record.state(), state);
     } catch (IOException e) {
@@ -39,7 +41,7 @@ final class RecordCodec {
         .list(extras.marks(), (out, mark) -> out.varint(mark.index()).fixed64(mark.id()))
         .list(extras.events(), EventCodec::writeElectionEvent)
         .varint(extras.forgottenUpTo())
-        .bytes(Bytes.copyOf(state.toByteArray()))
+        .field(state.toByteArray())
         .toBytes();
   }
 

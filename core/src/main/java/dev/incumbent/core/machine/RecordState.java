@@ -195,7 +195,11 @@ public final class RecordState {
 
   /** The leadership that the session holds. */
   public Optional<ServerMessage.Held> heldBy(SessionId session) {
-    return state.session(session).flatMap(view -> view.held().stream().findFirst());
+    Optional<ElectionRecord> election = state.tables().election(name);
+    return election
+        .flatMap(ElectionRecord::holder)
+        .filter(it -> it.session().equals(session) && hasCandidate(session, it.candidate().name()))
+        .map(it -> it.held(name, election.orElseThrow().predecessors().toList()));
   }
 
   public Optional<Lease> lease() {

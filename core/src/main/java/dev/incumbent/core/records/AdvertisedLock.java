@@ -49,7 +49,11 @@ final class AdvertisedLock {
 
   /** A hint belongs to the session, so all its candidates in the election must have opted in. */
   static boolean isWanted(List<Operation.Campaign> campaigns) {
-    return !campaigns.isEmpty() && campaigns.stream().allMatch(Operation.Campaign::fastFailover);
+    boolean all = !campaigns.isEmpty();
+    for (Operation.Campaign campaign : campaigns) {
+      all &= campaign.fastFailover();
+    }
+    return all;
   }
 
   /** An election needs the lock from its campaign until its release has been written. */

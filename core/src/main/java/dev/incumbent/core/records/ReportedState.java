@@ -56,10 +56,9 @@ final class ReportedState {
    * rolled back.
    */
   List<Operation.Campaign> missingIn(RecordState state) {
-    return queued().stream()
-        .filter(name -> !state.hasCandidate(session.id(), name))
-        .map(candidacies::get)
-        .toList();
+    List<CandidateName> missing = queued();
+    missing.removeIf(name -> state.hasCandidate(session.id(), name));
+    return missing.isEmpty() ? List.of() : missing.stream().map(candidacies::get).toList();
   }
 
   /** Forgets all candidacies, so that none rejoins while the session closes. */

@@ -72,6 +72,9 @@ final class StoreDenials {
 
   /** Drops old denials, and notifies the client if the cause has changed. */
   void settle() {
+    if (byCall.isEmpty() && reportedCause.isEmpty()) {
+      return;
+    }
     byCall.values().removeIf(it -> it.endNanos() - step.nanos() <= 0);
     if (!cause().equals(reportedCause)) {
       reportedCause = cause();
@@ -80,6 +83,9 @@ final class StoreDenials {
   }
 
   OptionalLong wakeAt() {
+    if (byCall.isEmpty()) {
+      return OptionalLong.empty();
+    }
     return byCall.values().stream()
         .map(Denial::endNanos)
         .min(Comparator.comparingLong(end -> end - step.nanos()))

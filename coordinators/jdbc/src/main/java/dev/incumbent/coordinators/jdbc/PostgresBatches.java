@@ -125,7 +125,7 @@ final class PostgresBatches implements BatchStatements {
    * catalog, and a rejection of that query would be mistaken for one of the committed write.
    */
   private static void mark(List<RowOutcome> outcomes, String positions, RowOutcome outcome) {
-    for (String position : positions.split("[{,}]", -1)) {
+    for (String position : positions.substring(1, positions.length() - 1).split(",", -1)) {
       if (!position.isEmpty()) {
         outcomes.set(Integer.parseInt(position) - 1, outcome);
       }

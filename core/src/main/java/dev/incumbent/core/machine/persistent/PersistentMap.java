@@ -1,6 +1,7 @@
 package dev.incumbent.core.machine.persistent;
 
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
@@ -96,7 +97,7 @@ public final class PersistentMap<K, V> implements Iterable<PersistentMap.Entry<K
 
   /** All values in the order of their keys. */
   public Iterable<V> values() {
-    return () -> mapped(iterator(), Entry::value);
+    return isEmpty() ? Collections.emptyList() : () -> mapped(iterator(), Entry::value);
   }
 
   /**
@@ -185,7 +186,7 @@ public final class PersistentMap<K, V> implements Iterable<PersistentMap.Entry<K
    * An in-order iterator. {@code open} is a stack of the nodes whose left subtree has been visited.
    */
   private static final class Walk<K, V> implements Iterator<Entry<K, V>> {
-    private final Deque<TreeNode<K, V>> open = new ArrayDeque<>();
+    private final Deque<TreeNode<K, V>> open = new ArrayDeque<>(3); // Most trees are tiny.
 
     @Override
     public boolean hasNext() {
