@@ -46,3 +46,23 @@ groups:
           severity: warning
         annotations:
           summary: 'A write of a former leader{{ with $labels.election }} of {{ . }}{{ end }} was rejected at {{ $labels.instance }}.'
+      # Also reports a body that is still running after its lock was revoked, which the exporter cannot see.
+      - alert: IncumbentLockBodySlow
+        expr: incumbent_lock_held_longest_seconds > 60
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A call at {{ $labels.instance }} has run under lock {{ $labels.name }} for over a minute.'
+      # A counter appears at the lock's first call, and increase() would miss its first value.
+      - alert: IncumbentLockTimeouts
+        expr: >-
+          sum without (instance, pod) (
+            (incumbent_lock_timeouts_total unless incumbent_lock_timeouts_total offset 5m
+              and on (job, instance) up offset 5m == 1)
+            or increase(incumbent_lock_timeouts_total[5m])) >= 5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Calls of lock {{ $labels.name }} are timing out, so their work does not run.'

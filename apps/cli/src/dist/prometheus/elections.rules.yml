@@ -53,6 +53,13 @@ groups:
           severity: warning
         annotations:
           summary: 'An attempt of job {{ $labels.election }} has run far longer than its recent successes.'
+      - alert: IncumbentLockLongHold
+        expr: last:incumbent_election_problem{problem="long-hold"}
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Lock {{ or $labels.group $labels.election }} may be stuck. `incumbent show` names its holder.'
       # Failing work moves between replicas. The range bridges the time until it fails on the next one.
       - alert: IncumbentWorkFailing
         expr: >-

@@ -133,3 +133,42 @@ tests:
             exp_annotations:
               summary: Replica a cannot be scraped, so its problems raise no alert.
               elections: '[outbox]'
+  - name: a stuck lock fires until its release, and one slow call does not
+    interval: 30s
+    input_series:
+      - {series: 'incumbent_election_problem{election="orders/lock/*",group="orders",problem="long-hold"}', values: _x3 1x6 stale}
+      - {series: 'incumbent_election_problem{election="report",problem="long-hold"}', values: _x5 1 1 stale}
+      - {series: 'incumbent_lock_held_longest_seconds{instance="a",name="orders"}', values: 0+30x9 0x9}
+      - {series: 'incumbent_lock_held_longest_seconds{instance="a",name="report"}', values: 0 0 0+30x4 0x9}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: IncumbentLockLongHold
+        exp_alerts:
+          - exp_labels: {election: orders/lock/*, group: orders, problem: long-hold, severity: warning}
+            exp_annotations: {summary: Lock orders may be stuck. `incumbent show` names its holder.}
+      - eval_time: 3m
+        alertname: IncumbentLockBodySlow
+        exp_alerts:
+          - exp_labels: {instance: a, name: orders, severity: warning}
+            exp_annotations: {summary: A call at a has run under lock orders for over a minute.}
+      - {eval_time: 6m, alertname: IncumbentLockLongHold}
+      - {eval_time: 6m, alertname: IncumbentLockBodySlow}
+  - name: timeouts add up over replicas and count from the first call, but rare and old ones do not fire
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: 1x30}
+      - {series: 'up{instance="unreachable"}', values: 0x9 1x20}
+      - {series: 'incumbent_lock_timeouts_total{instance="a",name="orders"}', values: 0x9 3x20}
+      - {series: 'incumbent_lock_timeouts_total{instance="b",name="orders"}', values: 0x9 3x20}
+      - {series: 'incumbent_lock_timeouts_total{instance="a",name="new"}', values: _x10 25x20}
+      - {series: 'incumbent_lock_timeouts_total{instance="a",name="rare"}', values: 40x9 41x20}
+      - {series: 'incumbent_lock_timeouts_total{instance="unreachable",name="old"}', values: _x10 25x20}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: IncumbentLockTimeouts
+        exp_alerts:
+          - exp_labels: {name: orders, severity: warning}
+            exp_annotations: {summary: 'Calls of lock orders are timing out, so their work does not run.'}
+          - exp_labels: {name: new, severity: warning}
+            exp_annotations: {summary: 'Calls of lock new are timing out, so their work does not run.'}
+      - {eval_time: 17m, alertname: IncumbentLockTimeouts}

@@ -48,7 +48,7 @@ class LockCommandsTest {
 
     assertThat(command("list").out())
         .hasLineCount(1)
-        .startsWith("orders/lock/*  0 held, 0 waiting; lock-group: ok; recently: longest wait");
+        .startsWith("orders/lock/*  0 held, 0 waiting; lock-group: ok");
     assertThat(command("list", "--prefix", "orders/lock/").out().lines())
         .hasSizeGreaterThan(10)
         .allMatch(it -> it.endsWith("stripe: ok"));

@@ -4,19 +4,22 @@ import dev.incumbent.locks.LockListener;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Publishes the waits, holds and timeouts of locks as five meters for each group or named lock,
- * with the tag {@code name}. Keys never become tags.
+ * Publishes the waits, holds and timeouts of locks as six meters for each group or named lock, with
+ * the tag {@code name}. Keys never become tags.
  *
  * <pre>{@code
  * LockMetrics metrics = new LockMetrics();
@@ -28,8 +31,10 @@ import java.util.function.Consumer;
  */
 public final class LockMetrics implements LockListener, MeterBinder {
   private final List<MeterRegistry> registries = new CopyOnWriteArrayList<>();
-  private final Map<String, AtomicInteger> holds = new ConcurrentHashMap<>();
+  private final Map<String, Queue<Body>> holds = new ConcurrentHashMap<>();
   private final Map<List<Object>, Recorders> recorders = new ConcurrentHashMap<>();
+
+  private record Body(Thread thread, long startNanos) {}
 
   private record Recorders(Timer waits, Timer holds, Counter timeouts, Counter expired) {}
 
@@ -41,7 +46,7 @@ public final class LockMetrics implements LockListener, MeterBinder {
 
   @Override
   public void acquired(String name, Duration waited) {
-    held(name).incrementAndGet();
+    held(name).add(new Body(Thread.currentThread(), System.nanoTime()));
     record(name, it -> it.waits().record(waited));
   }
 
@@ -52,13 +57,22 @@ public final class LockMetrics implements LockListener, MeterBinder {
 
   @Override
   public void released(String name, Duration held, boolean expired) {
-    held(name).decrementAndGet();
+    // The innermost one, because a group and a named lock can share a name.
+    held(name).stream()
+        .filter(it -> it.thread().equals(Thread.currentThread()))
+        .reduce((outer, inner) -> inner)
+        .ifPresent(held(name)::remove);
     record(name, it -> it.holds().record(held));
     record(name, it -> it.expired().increment(expired ? 1 : 0));
   }
 
-  private AtomicInteger held(String name) {
-    return holds.computeIfAbsent(name, any -> new AtomicInteger());
+  private static double longestNanos(Queue<Body> bodies) {
+    Body oldest = bodies.peek();
+    return oldest == null ? 0 : (double) (System.nanoTime() - oldest.startNanos());
+  }
+
+  private Queue<Body> held(String name) {
+    return holds.computeIfAbsent(name, any -> new ConcurrentLinkedQueue<>());
   }
 
   private void record(String name, Consumer<Recorders> event) {
@@ -69,8 +83,16 @@ public final class LockMetrics implements LockListener, MeterBinder {
   }
 
   private Recorders register(MeterRegistry registry, String name) {
-    Gauge.builder("incumbent.lock.held", held(name), AtomicInteger::get)
+    Gauge.builder("incumbent.lock.held", held(name), Queue::size)
         .description("Calls of this process that hold the lock")
+        .tag("name", name)
+        .register(registry);
+    TimeGauge.builder(
+            "incumbent.lock.held.longest",
+            held(name),
+            TimeUnit.NANOSECONDS,
+            LockMetrics::longestNanos)
+        .description("Time since the oldest running body started")
         .tag("name", name)
         .register(registry);
     return new Recorders(

@@ -7,10 +7,16 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.locks.LockTimeoutException;
 import dev.incumbent.locks.Locks;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +29,7 @@ class LockMetricsTest {
   private final LockMetrics metrics = new LockMetrics();
 
   @Test
-  void registersFiveMetersForAnyNumberOfKeys() throws Exception {
+  void registersSixMetersForAnyNumberOfKeys() throws Exception {
     try (Incumbent incumbent = Incumbent.connect("jdbc:h2:mem:locks;DB_CLOSE_DELAY=-1");
         IncumbentMetrics elections = new IncumbentMetrics(incumbent)) {
       elections.bindTo(registry);
@@ -45,7 +51,7 @@ class LockMetricsTest {
             return assertThatThrownBy(other::get).hasCauseInstanceOf(LockTimeoutException.class);
           });
 
-      assertThat(registry.getMeters()).hasSize(before + 5);
+      assertThat(registry.getMeters()).hasSize(before + 6);
       assertThat(held()).isZero();
       assertThat(registry.get("incumbent.lock.wait").timer().count()).isEqualTo(501);
       assertThat(registry.get("incumbent.lock.hold").timer().count()).isEqualTo(501);
@@ -81,6 +87,45 @@ class LockMetricsTest {
           .extracting(it -> it.getId().getTag("name"))
           .containsExactly("orders/lock/*");
     }
+  }
+
+  @Test
+  @Tag("ci")
+  void timesTheOldestBodyWhileItIsStillRunning() throws Exception {
+    metrics.bindTo(registry);
+    metrics.acquired("orders", Duration.ZERO);
+    long startNanos = System.nanoTime();
+    TimeGauge longest = registry.get("incumbent.lock.held.longest").timeGauge();
+    Runnable shortCall =
+        () -> {
+          metrics.acquired("orders", Duration.ZERO);
+          metrics.released("orders", Duration.ZERO, false);
+        };
+    Thread other = new Thread(shortCall);
+    other.start();
+    other.join();
+    shortCall.run();
+
+    double elapsedNanos = (double) (System.nanoTime() - startNanos);
+    assertThat(longest.value(TimeUnit.NANOSECONDS)).isGreaterThanOrEqualTo(elapsedNanos);
+    assertThat(held()).isOne();
+    metrics.released("orders", WAIT, false);
+    assertThat(longest.value()).isZero();
+  }
+
+  @Test
+  void hasTheMetersThatTheShippedAlertsRead() throws Exception {
+    metrics.bindTo(registry);
+    metrics.timedOut("orders", WAIT);
+    String rules =
+        Files.readString(Path.of("../../apps/cli/src/dist/prometheus/candidates.rules.yml"));
+
+    assertThat(Pattern.compile("(incumbent_lock_\\w+)_(total|seconds)").matcher(rules).results())
+        .isNotEmpty()
+        .allSatisfy(
+            it ->
+                assertThat(registry.get(it.group(1).replace('_', '.')).meter())
+                    .isInstanceOf(it.group(2).equals("total") ? Counter.class : TimeGauge.class));
   }
 
   private double held() {

@@ -79,7 +79,7 @@ class GrafanaDashboardTest {
         .toList();
   }
 
-  /** The metrics of a job that is running and has succeeded before, and of a vacant service. */
+  /** The metrics of a job that is running and has succeeded before, a lock and a vacant service. */
   private static String exported() {
     Instant now = Instant.now();
     Optional<Duration> second = Optional.of(Duration.ofSeconds(1));
@@ -117,6 +117,8 @@ class GrafanaDashboardTest {
         Stream.of(
                 new ElectionView(
                     new ElectionName("report"), Optional.of(holder), List.of(), List.of(run)),
+                new ElectionView(
+                    new ElectionName("stock/lock/1"), Optional.empty(), List.of(), List.of()),
                 new ElectionView(
                     new ElectionName("orders"), Optional.empty(), List.of(), List.of()))
             .map(it -> new Elections.Listed(it, 1_000))

@@ -1,6 +1,7 @@
 package dev.incumbent.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -18,6 +19,9 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.locks.LockListener;
+import dev.incumbent.locks.LockTimeoutException;
+import dev.incumbent.locks.Locks;
 import dev.incumbent.output.PrometheusText;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spi.ClientConfig;
@@ -36,13 +40,17 @@ import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -76,6 +84,7 @@ class AlertRulesTest {
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
   private final Set<String> fired = new TreeSet<>();
   private final List<Shards> members = new ArrayList<>();
+  private final LockMeters lockMeters = new LockMeters();
   private Path directory;
   private String uri;
   private String database;
@@ -189,7 +198,8 @@ class AlertRulesTest {
         exchange -> {
           try (exchange) {
             String text =
-                new PrometheusText().problems(application.coordinator().problems()).toString();
+                new PrometheusText().problems(application.coordinator().problems())
+                    + lockMeters.text();
             exchange.getResponseHeaders().add("Content-Type", "text/plain; version=0.0.4");
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(text.getBytes(StandardCharsets.UTF_8));
@@ -338,6 +348,36 @@ class AlertRulesTest {
   }
 
   @Test
+  @Order(5)
+  void aLockIsStuckAndItsCallersTimeOut() throws Exception {
+    Locks one = Locks.builder(application, "stock").candidate("one").listener(lockMeters).build();
+    Locks two = Locks.builder(connect(uri), "stock").candidate("two").listener(lockMeters).build();
+    prometheus.await("incumbent_lock_timeouts_total == 0");
+    Duration wait = Duration.ofMinutes(2);
+    CountDownLatch done = new CountDownLatch(1);
+    try {
+      fires(
+          () -> {
+            new Thread(
+                    new FutureTask<>(
+                        () -> one.call(42, wait, lock -> done.await(5, TimeUnit.MINUTES))))
+                .start();
+            Await.until(() -> lockMeters.heldSince.isPresent());
+            for (int i = 0; i < 10; i++) {
+              assertThatThrownBy(() -> two.call(42, Duration.ofMillis(100), lock -> 0))
+                  .isInstanceOf(LockTimeoutException.class);
+            }
+          },
+          "LockTimeouts name='stock'",
+          "LockBodySlow name='stock'",
+          "LockLongHold group='stock'");
+    } finally {
+      done.countDown();
+    }
+    prometheus.await("absent(ALERTS{alertname=~'IncumbentLock(LongHold|BodySlow)'})");
+  }
+
+  @Test
   @Order(6)
   void anElectionIsPausedOrBlocked() throws Exception {
     fires(
@@ -434,6 +474,37 @@ class AlertRulesTest {
     assertThat(fired).isEqualTo(prometheus.alerts);
   }
 
+  /** Stands for Micrometer. {@code LockMetricsTest} checks that it has these names. */
+  private static final class LockMeters implements LockListener {
+    private final AtomicInteger timeouts = new AtomicInteger();
+    private volatile Optional<Instant> heldSince = Optional.empty();
+
+    @Override
+    public void acquired(String name, Duration waited) {
+      heldSince = Optional.of(Instant.now());
+    }
+
+    @Override
+    public void released(String name, Duration held, boolean expired) {
+      heldSince = Optional.empty();
+    }
+
+    @Override
+    public void timedOut(String name, Duration waited) {
+      timeouts.incrementAndGet();
+    }
+
+    String text() {
+      long seconds =
+          heldSince.map(it -> Duration.between(it, Instant.now()).toSeconds()).orElse(0L);
+      return """
+          incumbent_lock_timeouts_total{name="stock"} %d
+          incumbent_lock_held_longest_seconds{name="stock"} %d
+          """
+          .formatted(timeouts.get(), seconds);
+    }
+  }
+
   private interface Fault {
     void inject() throws Exception;
   }
@@ -442,7 +513,7 @@ class AlertRulesTest {
    * @param alerts each a name without its prefix, and optionally a label
    */
   private void fires(Fault fault, String... alerts) throws Exception {
-    Map<String, String> names = new HashMap<>();
+    Map<String, String> names = new LinkedHashMap<>();
     for (String alert : alerts) {
       String[] parts = (alert + " ").split(" ", -1);
       String query =

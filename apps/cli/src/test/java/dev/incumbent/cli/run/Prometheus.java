@@ -47,7 +47,10 @@ final class Prometheus implements AutoCloseable {
             .forEach(it -> alerts.add(it.group(1)));
         Files.writeString(
             directory.resolve(file.getFileName()),
-            rules.replaceAll("(for:|offset) \\d+[smh]", "$1 3s").replace("[5m]", "[20s]"));
+            rules
+                .replaceAll("(for:|offset) \\d+[smh]", "$1 3s")
+                .replace("[5m]", "[20s]")
+                .replace("longest_seconds > 60", "longest_seconds > 3"));
       }
     }
     StringBuilder config = new StringBuilder(CONFIG);

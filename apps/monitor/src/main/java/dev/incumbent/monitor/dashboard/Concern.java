@@ -70,6 +70,7 @@ record Concern(
     FLAPPING("Flapping", false),
     RETRYING("Retrying", false),
     SLOW("Slow", false),
+    LONG_HOLD("Long hold", false),
     PAUSED("Paused", false),
     SECURITY("Security", false),
     MEMBERSHIP("Membership", false),

@@ -1,6 +1,7 @@
 package dev.incumbent.monitor.dashboard;
 
 import dev.incumbent.election.Conditions;
+import dev.incumbent.election.ElectionView;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
@@ -47,7 +48,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
     return switch (problem) {
       case BLOCKED, NO_LEADER, NO_OWNER, OVERDUE, FAILED, FAILING, FLAPPING, RETRYING ->
           recentError().map(concern::causedBy).orElse(concern);
-      case UNREADABLE, SLOW, PAUSED, NO_STANDBY -> concern;
+      case UNREADABLE, SLOW, LONG_HOLD, PAUSED, NO_STANDBY -> concern;
     };
   }
 
@@ -79,6 +80,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
                   + error(election.job().flatMap(JobSummary::lastResult).orElseThrow()),
               jobs("See its attempts", "history"));
       case SLOW -> slow();
+      case LONG_HOLD -> longHold(election.leader().orElseThrow());
       case PAUSED -> paused();
       case NO_STANDBY ->
           concern(
@@ -245,6 +247,17 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
             .formatted(election.job().flatMap(JobSummary::runningOn).orElseThrow()),
         jobs("Compare it with earlier runs", "history"),
         jobs("If it is stuck, end it without a retry", "cancel"));
+  }
+
+  private Concern longHold(ElectionView.Holder holder) {
+    return concern(
+        Problem.LONG_HOLD,
+        holder.candidate() + " has held a lock for so long that other callers may time out.",
+        command("Take a thread dump of the holder. For its process and key", "show", ""),
+        command(
+            "If it is stuck, free the lock. Its code keeps running",
+            "revoke",
+            "--token " + holder.token()));
   }
 
   private Concern paused() {

@@ -109,15 +109,16 @@ public final class ElectionMetrics {
   private void addLock(LockEntry it) {
     gauge("lock_holders", "Elections of the lock that have a live holder.", it.held().size());
     gauge("lock_waiters", "Candidates that are waiting for the lock.", it.waiting());
-    gauge("lock_recent_timeouts", "Timeouts in the recent history.", (double) it.timeouts());
+    gauge("lock_recent_timeouts", "A lower bound; 0 means unknown.", (double) it.timeouts());
     seconds(
         "lock_longest_wait_seconds",
-        "The longest wait in the recent history.",
+        "A lower bound for the longest recent wait.",
         Optional.of(it.longestWaitMillis()));
     seconds(
         "lock_longest_hold_seconds",
-        "The longest current or recent hold.",
+        "A lower bound for the longest current or recent hold.",
         Optional.of(it.longestHoldMillis()));
+    seconds("lock_current_hold_seconds", "The oldest hold.", Optional.of(it.currentHoldMillis()));
   }
 
   private void addJudgement(String kind, String group, List<ElectionHealth.Problem> problems) {

@@ -28,11 +28,7 @@ public final class HealthOutput {
         + "; "
         + condition(it)
         + runs
-        + namedLock(it).map(lock -> "; " + LockOutput.recent(lock)).orElse("");
-  }
-
-  private static Optional<LockEntry> namedLock(ElectionHealth it) {
-    return LockEntry.of(List.of(it), Instant.now()).filter(lock -> lock.group().isEmpty());
+        + LockEntry.of(List.of(it), Instant.now()).map(LockOutput::figures).orElse("");
   }
 
   /** The output of {@code show}. */

@@ -8,6 +8,8 @@ import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.output.Output;
+import dev.incumbent.periodic.JobSchedule;
+import java.time.Duration;
 import java.util.stream.Collectors;
 
 /** How the commands and the dashboard show a lock group and the use of a lock. */
@@ -17,19 +19,23 @@ public final class LockOutput {
   /** A group's line of {@code list}. */
   public static String line(LockEntry group) {
     String condition = group.problems().isEmpty() ? "ok" : HealthOutput.problems(group.problems());
-    return "%s  %d held, %d waiting; %s: %s; %s"
+    return "%s  %d held, %d waiting; %s: %s%s"
         .formatted(
             group.name(),
             group.held().size(),
             group.waiting(),
             LockEntry.GROUP_KIND,
             condition,
-            recent(group));
+            figures(group));
   }
 
-  static String recent(LockEntry it) {
-    return "recently: longest wait %d ms, longest hold %d ms, timeouts %d"
-        .formatted(it.longestWaitMillis(), it.longestHoldMillis(), it.timeouts());
+  /** Never prints zero timeouts, because the callers of a stuck lock cannot record theirs. */
+  static String figures(LockEntry it) {
+    String hold = JobSchedule.text(Duration.ofMillis(it.currentHoldMillis()));
+    return (it.held().isEmpty()
+            ? ""
+            : "; held for " + (it.held().size() > 1 ? "up to " : "") + hold)
+        + (it.timeouts() == 0 ? "" : "; recent timeouts: at least " + it.timeouts());
   }
 
   /** A group's output of {@code show}: its line, and its elections that are not idle. */

@@ -47,6 +47,11 @@ public record ElectionHealth(
   /** Shorter than the delay of the alert, so that one failed claim raises none. */
   private static final Duration LOCK_RETRY = Duration.ofSeconds(30);
 
+  private static final Duration MAX_HOLD = Duration.ofMinutes(1);
+
+  /** Shorter than a caller's default wait, so that the problem shows before its timeout. */
+  private static final Duration MAX_CONTENDED_HOLD = Duration.ofSeconds(10);
+
   /** The libraries' elections are recognized by their names. */
   public enum Kind {
     /** Should always have a leader and a standby. */
@@ -73,6 +78,7 @@ public record ElectionHealth(
     FLAPPING,
     RETRYING,
     SLOW,
+    LONG_HOLD,
     PAUSED,
     NO_STANDBY
   }
@@ -184,6 +190,9 @@ public record ElectionHealth(
               case SLOW ->
                   row.filter(JobInfo::slow).isPresent()
                       && summary.flatMap(JobSummary::runningOn).isPresent();
+              case LONG_HOLD ->
+                  isFencedLock()
+                      && heldFor(now).compareTo(standbys() > 0 ? MAX_CONTENDED_HOLD : MAX_HOLD) > 0;
               case PAUSED -> conditions.paused() || row.filter(JobInfo::paused).isPresent();
               case NO_STANDBY -> kind == Kind.SERVICE && leader().isPresent() && standbys() == 0;
             };
@@ -267,6 +276,12 @@ public record ElectionHealth(
   /** The holder, unless it has not renewed for its TTL. */
   public Optional<ElectionView.Holder> leader() {
     return view().holder().filter(it -> !listed.isOverdue());
+  }
+
+  /** The time since the live leader's grant; zero without one. */
+  Duration heldFor(Instant now) {
+    return Duration.ofMillis(
+        leader().map(it -> now.toEpochMilli() - it.grantedAtMillis()).orElse(0L));
   }
 
   /** Whether it has no leader and needs none, like a job between its runs. */

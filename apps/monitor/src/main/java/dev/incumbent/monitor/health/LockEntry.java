@@ -15,8 +15,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A named lock, or all elections of a lock group, as one entry. The recent figures cover the ends
- * of the last 15 minutes that the elections' histories still have.
+ * A named lock, or all elections of a lock group, as one entry. The recent figures are lower bounds
+ * for the last 15 minutes: histories are short, and only a release records a wait or a timeout.
  *
  * @param name the election's, or {@code GROUP/lock/*}
  */
@@ -73,19 +73,20 @@ public record LockEntry(String name, List<ElectionHealth> elections, Instant now
     return recent(WAIT).max().orElse(0);
   }
 
-  /** Includes the current holds. */
-  public long longestHoldMillis() {
-    LongStream current =
-        held().stream()
-            .mapToLong(it -> now.toEpochMilli() - it.leader().orElseThrow().grantedAtMillis());
-    LongStream ended =
-        recentEnds()
-            .filter(it -> it.reason().clean())
-            .mapToLong(it -> it.endedAtMillis() - it.grantedAtMillis());
-    return LongStream.concat(current, ended).reduce(0, Math::max);
+  /** The longest hold that has not ended. */
+  public long currentHoldMillis() {
+    return elections.stream().mapToLong(it -> it.heldFor(now).toMillis()).reduce(0, Math::max);
   }
 
-  /** A process reports its timeouts with its next release of that election. */
+  /** Includes the current holds. */
+  public long longestHoldMillis() {
+    return recentEnds()
+        .filter(it -> it.reason().clean())
+        .mapToLong(it -> it.endedAtMillis() - it.grantedAtMillis())
+        .reduce(currentHoldMillis(), Math::max);
+  }
+
+  /** A process reports its timeouts with its next release in the group. */
   public long timeouts() {
     return recent(TIMEOUTS).sum();
   }

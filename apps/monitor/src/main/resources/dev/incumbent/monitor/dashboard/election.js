@@ -22,7 +22,7 @@ export function election({status, row, detail, group, job}, {name}) {
       tile('Renewed', row.renewalAgeMillis === null ? none() : ago(row.renewalAgeMillis),
         holder && `TTL ${duration(holder.ttlMillis)}`),
       tile('Standbys', row.standbys, row.standbys > 0 && `next: ${detail.queue[0].candidate}`)),
-    row.locks && lockTiles(row.locks),
+    row.locks && lockTiles(row, now),
     h('ul.concerns', row.concerns.map(concernItem(() => null))),
     group && shardMap(group.shards, row.name),
     row.job && !row.inTable && jobHistory(row, detail, now),

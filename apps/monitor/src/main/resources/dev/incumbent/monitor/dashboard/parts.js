@@ -33,7 +33,9 @@ export const ago = millis => `${duration(millis)} ago`;
 export const toneOf = concern => concern.critical ? 'bad' : 'warn';
 
 export function stateBadges(row, {jobs}) {
-  if (row.concerns.length > 0) return row.concerns.map(concern => badge(toneOf(concern), concern.title));
+  // A group can have the same problem for several causes.
+  const tones = new Map(row.concerns.map(concern => [concern.title, toneOf(concern)]));
+  if (tones.size > 0) return [...tones].map(([title, tone]) => badge(tone, title));
   if (row.unknownRuns || (row.inTable && jobs.state === 'lost')) return badge('idle', 'Unknown');
   if (row.job?.runningOn) return badge('past', 'Running');
   if (row.locks) return row.locks.holders.length > 0 ? badge('good', 'Held') : badge('idle', 'Idle');

@@ -50,6 +50,14 @@ final class Listing {
 
   /** With a TTL of 5 s. */
   Listing led(long renewedMillisAgo) {
+    return led(renewedMillisAgo, Instant.EPOCH);
+  }
+
+  Listing heldFor(Duration time) {
+    return led(1, NOW.minus(time));
+  }
+
+  private Listing led(long renewedMillisAgo, Instant grantedAt) {
     holder =
         Optional.of(
             new ElectionView.Holder(
@@ -62,7 +70,7 @@ final class Listing {
                 Revocation.AFTER_LEASE,
                 true,
                 Optional.empty(),
-                0,
+                grantedAt.toEpochMilli(),
                 5_000));
     renewalAgeMillis = OptionalLong.of(renewedMillisAgo);
     return this;

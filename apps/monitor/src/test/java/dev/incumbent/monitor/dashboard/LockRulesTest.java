@@ -45,7 +45,7 @@ class LockRulesTest {
               .ended(EndReason.RESIGNED, Duration.ofHours(1), "[job lock=1 wait=999 timeouts=9]")
               .conditions(n < 2, false, null, null));
     }
-    stripes.get(7).metadata("[job lock=1 key=610a62]").led(1).standby();
+    stripes.get(7).metadata("[job lock=1 key=610a62]").heldFor(JUST_NOW).standby();
     return stripes;
   }
 
@@ -76,6 +76,41 @@ class LockRulesTest {
       assertThat(it.conditions(false, false, null, failed).health().problems())
           .isEqualTo(seconds == 5 ? List.of(Problem.BLOCKED) : List.of());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"report", "orders/lock/7"})
+  void reportsALongHoldSoonerIfAnotherReplicaWaits(String name) {
+    assertThat(lock(name).heldFor(Duration.ofSeconds(60)).concerns()).isEmpty();
+    assertThat(lock(name).heldFor(Duration.ofSeconds(10)).standby().concerns()).isEmpty();
+
+    for (Listing it :
+        List.of(
+            lock(name).heldFor(Duration.ofSeconds(61)),
+            lock(name).heldFor(Duration.ofSeconds(11)).standby())) {
+      assertThat(it.health().problems()).containsExactly(Problem.LONG_HOLD);
+      assertThat(it.concerns().get(0).remedies().get(1).command())
+          .isEqualTo("incumbent revoke " + name + " --token 7");
+    }
+  }
+
+  @Test
+  void acceptsALongHoldOfACommand() {
+    Listing command = new Listing("migrate").metadata(LockNames.MARK).heldFor(Duration.ofHours(1));
+
+    assertThat(command.standby().health().kind()).isEqualTo(Kind.LOCK);
+    assertThat(command.concerns()).isEmpty();
+  }
+
+  @Test
+  void printsTimeoutsOnlyAsALowerBound() {
+    Listing stuck = lock("orders/lock/7").heldFor(Duration.ofSeconds(50)).standby();
+    LockEntry group = LockEntry.of(List.of(stuck.health()), Listing.NOW).orElseThrow();
+
+    assertThat(LockOutput.line(group))
+        .isEqualTo("orders/lock/*  1 held, 1 waiting; lock-group: LONG HOLD; held for 50s");
+    assertThat(LockOutput.line(LockEntry.of(Listing.judge(group()), Listing.NOW).orElseThrow()))
+        .endsWith("; recent timeouts: at least 512");
   }
 
   @Test
@@ -117,10 +152,11 @@ class LockRulesTest {
     String text = ElectionMetrics.of(overview, JobOverview.NONE, "").toString();
 
     assertThat(text.lines().filter(it -> it.contains("orders")))
-        .hasSize(7)
+        .hasSize(8)
         .contains(
             "incumbent_election_problem{election=\"orders/lock/*\",kind=\"lock-group\","
                 + "group=\"orders\",problem=\"paused\"} 1",
+            "incumbent_lock_current_hold_seconds{election=\"orders/lock/*\"} 1",
             "incumbent_lock_holders{election=\"orders/lock/*\"} 1",
             "incumbent_lock_longest_wait_seconds{election=\"orders/lock/*\"} 0.255",
             "incumbent_lock_recent_timeouts{election=\"orders/lock/*\"} 512");
