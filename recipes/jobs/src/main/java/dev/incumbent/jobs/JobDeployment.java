@@ -5,6 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +36,8 @@ final class JobDeployment {
     Optional<CronSchedule> schedule = plan.job().schedule();
     JobInfo info = JobPlan.info(schedule, reading.row(name).orElseThrow(), reading.now());
     String next =
-        info.nextRun()
+        JobSummary.of(info, reading.now(), Duration.ZERO)
+            .nextRun()
             .flatMap(at -> schedule.map(it -> at.atZone(it.zone()).toOffsetDateTime()))
             .map(it -> "; the next run is at " + it)
             .orElse("");

@@ -10,7 +10,8 @@ import java.util.Optional;
  *
  * @param schedule empty if the job runs only on request
  * @param runRequested whether a request to run now is waiting for a replica
- * @param nextRun the next scheduled instant in the future; empty while the job is paused
+ * @param nextRun the next scheduled instant in the future; empty while the job is paused. A waiting
+ *     retry holds it back; see {@link JobSummary#nextRun}
  * @param overdue how long the oldest unfinished run has been due, including the time that it has
  *     been running; zero if nothing is due
  * @param lastSuccess when the last successful run finished

@@ -10,7 +10,8 @@ import java.util.Optional;
  * Advisory: it compares the clocks of different hosts.
  *
  * @param schedule for people to read, such as {@code cron '0 2 * * *' UTC} or {@code on request}
- * @param nextRun the next scheduled start in the future, if it is known
+ * @param nextRun the next start in the future, if it is known: that of a waiting retry, which holds
+ *     back the schedule, or else the next scheduled one
  * @param dueSince since when the oldest unfinished run has been due
  * @param runningOn the candidate that is running the job
  * @param lastResult the newest run, which may be unfinished
@@ -73,7 +74,11 @@ public record JobSummary(
                     job.unreadableSchedule()
                         .map(it -> "unreadable: " + it.replaceAll("\\p{Cc}", " ")))
             .orElse("on request"),
-        job.nextRun(),
+        job.lastRun()
+            .filter(it -> !job.paused() || it.isManual())
+            .flatMap(RunRecord::retryAt)
+            .filter(now::isBefore)
+            .or(job::nextRun),
         Optional.of(now.minus(job.overdue())).filter(now::isAfter),
         job.lastRun()
             .filter(it -> it.state() == RunState.RUNNING && !isIdle)

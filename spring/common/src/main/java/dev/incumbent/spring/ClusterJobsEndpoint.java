@@ -4,9 +4,11 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobArguments;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -145,7 +147,9 @@ public class ClusterJobsEndpoint {
     json.put("slow", job.slow());
     json.put("runRequested", job.runRequested());
     json.put("overdueSeconds", job.overdue().toSeconds());
-    job.nextRun().ifPresent(it -> json.put("nextRun", it.toString()));
+    JobSummary.of(job, Instant.now(), Duration.ZERO)
+        .nextRun()
+        .ifPresent(it -> json.put("nextRun", it.toString()));
     job.lastSuccess().ifPresent(it -> json.put("lastSuccess", it.toString()));
     job.lastRun().ifPresent(it -> json.put("lastRun", describeRun(it)));
     return json;
