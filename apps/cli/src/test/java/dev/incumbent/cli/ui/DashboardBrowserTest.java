@@ -272,7 +272,7 @@ class DashboardBrowserTest {
       assertThat(page.locator(".concern"))
           .containsText(
               new Pattern[] {
-                Pattern.compile("Overdue.*invoices.*Due since \\w{3} \\d+, \\d\\d:"),
+                Pattern.compile("Overdue.*invoices.*Due since \\w{3} \\d+, [\\d:]{8} [A-Z]{3}"),
                 Pattern.compile("Failed.*export.*<img.*jobs run export --for \\S+Z --url")
               });
       page.setViewportSize(360, 700);
@@ -291,6 +291,18 @@ class DashboardBrowserTest {
       Files.move(moved, file);
       assertThat(page.locator(".banner")).hasCount(0);
     }
+  }
+
+  @Test
+  void aStuckLockIsAWarningWithUnknownTimeouts() {
+    campaign("orders/lock/7", "anna#lock", "[job lock=1 key=3432]");
+    campaign("orders/lock/7", "bert#lock", "[job lock=1 key=3432]");
+    page.navigate(ui.url());
+    assertThat(page.locator(".concern")).containsText("incumbent revoke orders/lock/7 --token");
+    page.locator("a:text-is('orders/lock/*')").click();
+    assertThat(page.locator(".title .badge.warn")).hasText("Long hold");
+    assertThat(page.locator(".tile.warn")).containsText("Oldest hold");
+    assertThat(page.locator(".tile:has-text('timeouts') .value")).hasText("Unknown");
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,6 +35,11 @@ import java.util.stream.Stream;
  */
 record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Instant now) {
   private static final int MAX_ERROR_LENGTH = 300;
+  private static final String TYPE = "\\w+\\.[\\w.$]+(?:Exception|Error)\\b";
+
+  /** A job appends the root cause to its error, unless the wrapper's message quotes it. */
+  private static final Pattern WRAPPED =
+      Pattern.compile("(?s)^(\\w+\\..*); caused by (.+)|^(" + TYPE + ".*): (" + TYPE + ".*)");
 
   /** The most urgent first. */
   List<Concern> concerns() {
@@ -203,9 +209,14 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
     return run.error().isEmpty() ? "." : ": " + shorten(run.error());
   }
 
+  /** Reorders a job's Java exception, whose wrapper can fill the room without stating the cause. */
+  static String rootCauseFirst(String error) {
+    return WRAPPED.matcher(error).replaceFirst("$2$4; in $1$3");
+  }
+
   /** An application's error, without passwords. */
   static String shorten(String error) {
-    String text = Secrets.mask(error);
+    String text = rootCauseFirst(Secrets.mask(error));
     return text.codePointCount(0, text.length()) <= MAX_ERROR_LENGTH
         ? text
         : text.substring(0, text.offsetByCodePoints(0, MAX_ERROR_LENGTH)) + "…";

@@ -70,7 +70,7 @@ record JobViews(Optional<DashboardJobs> table, UnaryOperator<String> redactor) {
   private JsonObject entry(RunRecord run) {
     JsonObject object = JobTableOutput.json(run);
     object.addProperty("state", Outcome.of(run).result());
-    object.addProperty("detail", redactor.apply(run.detail()));
+    object.addProperty("detail", ElectionConcerns.rootCauseFirst(redactor.apply(run.detail())));
     return object;
   }
 

@@ -219,11 +219,15 @@ public final class ElectionMetrics {
             .or(() -> job.flatMap(JobSummary::dueSince))
             .or(() -> job.flatMap(JobSummary::nextRun))
             .map(Instant::toEpochMilli));
-    addRuns(records, job);
+    addSuccess(records, job);
+    seconds(
+        "job_last_failure_timestamp_seconds",
+        "When the last unsuccessful run started, or when a service failed.",
+        records.lastFailure().map(run -> it.timeOfFailure(run).toEpochMilli()));
   }
 
   /** A job in the table has no records in its election. */
-  private void addRuns(JobStatus records, Optional<JobSummary> job) {
+  private void addSuccess(JobStatus records, Optional<JobSummary> job) {
     Optional<JobSummary.Outcome> last = job.flatMap(JobSummary::lastResult);
     Optional<JobSummary.Outcome> success = last.filter(run -> run.result().equals("succeeded"));
     seconds(
@@ -243,10 +247,6 @@ public final class ElectionMetrics {
             .flatMap(PeriodicRun::duration)
             .or(() -> success.flatMap(JobSummary.Outcome::duration))
             .map(Duration::toMillis));
-    seconds(
-        "job_last_failure_timestamp_seconds",
-        "When the last unsuccessful run started.",
-        records.lastFailure().map(run -> run.start().toEpochMilli()));
   }
 
   private void flag(String name, String help, boolean value) {

@@ -23,7 +23,7 @@ public final class HealthOutput {
 
   /** One line of {@code list}. */
   public static String line(ElectionHealth it) {
-    String runs = it.job().map(job -> "; " + brief(job)).orElse(JobOutput.brief(it.records()));
+    String runs = it.job().map(job -> "; " + brief(job)).orElse(JobOutput.brief(it));
     return ElectionText.line(it.listed())
         + "; "
         + condition(it)

@@ -16,14 +16,15 @@ final class JobOutput {
   private JobOutput() {}
 
   /** The end of a line of {@code list}, for a service or a lock; empty without a recorded run. */
-  static String brief(JobStatus runs) {
+  static String brief(ElectionHealth it) {
+    JobStatus runs = it.records();
     return runs.lastSuccess().map(run -> "; last success " + JobStatus.text(run.start())).orElse("")
         + runs.lastFailure()
             .map(
                 run ->
                     (runs.isFailed() ? "; FAILED" : "")
                         + "; last failure "
-                        + JobStatus.text(run.start())
+                        + JobStatus.text(it.timeOfFailure(run))
                         + " ("
                         + run.outcome()
                         + ")")
@@ -35,14 +36,17 @@ final class JobOutput {
     Optional<String> success =
         it.records()
             .lastSuccess()
-            .map(JobOutput::line)
+            .map(run -> line(run.start(), run))
             .or(() -> it.job().map(job -> job.lastSuccess().map(JobStatus::text).orElse("none")));
     return success.map(run -> "  last success  " + run + "\n").orElse("")
-        + it.records().lastFailure().map(run -> "  last failure  " + line(run) + "\n").orElse("");
+        + it.records()
+            .lastFailure()
+            .map(run -> "  last failure  " + line(it.timeOfFailure(run), run) + "\n")
+            .orElse("");
   }
 
-  private static String line(PeriodicRun run) {
-    return JobStatus.text(run.start())
+  private static String line(Instant at, PeriodicRun run) {
+    return JobStatus.text(at)
         + (run.host().isEmpty() ? "" : " on " + run.host())
         + ", "
         + run.outcome();

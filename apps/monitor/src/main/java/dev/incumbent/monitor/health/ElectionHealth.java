@@ -12,6 +12,7 @@ import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobStatus;
+import dev.incumbent.periodic.PeriodicRun;
 import dev.incumbent.periodic.PeriodicRun.Result;
 import java.time.Duration;
 import java.time.Instant;
@@ -233,6 +234,15 @@ public record ElectionHealth(
         .or(
             () ->
                 view().history().stream().flatMap(it -> ServiceErrors.of(it).stream()).findFirst());
+  }
+
+  /**
+   * A job's run is known by its start. A service's run is a whole leadership, which fails at its
+   * end.
+   */
+  public Instant timeOfFailure(PeriodicRun run) {
+    boolean isContinuous = kind == Kind.SERVICE || kind == Kind.SHARD;
+    return run.start().plus(run.duration().filter(it -> isContinuous).orElse(Duration.ZERO));
   }
 
   /** A failed service releases its election cleanly, but that still counts as unplanned. */

@@ -82,7 +82,8 @@ function leadershipItem(it) {
   return h(`li.${toneOf(it)}`, time(it.grantedAtMillis),
     h('div',
       h('div.headline', h('bdi.name', it.candidate), h('code', `token ${it.token}`), badge(toneOf(it), state),
-        h('span.note', `${it.current ? 'for' : 'after'} ${duration(it.endedAtMillis - it.grantedAtMillis)}`)),
+        h('span.note', `${it.current ? 'for' : 'after'} ${duration(it.endedAtMillis - it.grantedAtMillis)}`,
+          !it.current && toneOf(it) === 'bad' && [', on ', time(it.endedAtMillis)])),
       it.detail ? h('div.note', it.detail) : null));
 }
 

@@ -2,7 +2,7 @@
 import {h} from './dom.js';
 import {
   ago, card, command, count, duration, electionLink, empty, link, none, pager, result, resultTone, search, stateBadges,
-  table, time, words,
+  table, time, timeText, words,
 } from './parts.js';
 
 const ISO_TIME = /(\d{4}-\d\d-\d\dT[\d:.]+Z)/;
@@ -84,7 +84,7 @@ function nextRun({dueSinceMillis, nextRunAtMillis, overdue, runningOn}, now) {
 
 /** Oldest first. A run that did not succeed is also taller, so that colour is not the only sign. */
 function strip(runs) {
-  const label = it => `${new Date(it.startedAtMillis).toLocaleString('en')}: ${words(it.result)}${it.error && `, ${it.error}`}`;
+  const label = it => `${timeText(it.startedAtMillis)}: ${words(it.result)}${it.error && `, ${it.error}`}`;
   const succeeded = runs.filter(it => it.result === 'succeeded').length;
   return h('div.strip', {role: 'img', 'aria-label': `${succeeded} of the last ${count(runs.length, 'run')} succeeded`},
     [...runs].reverse().map(it => h(`i.${resultTone(it.result)}`, {title: label(it)})));

@@ -7,6 +7,7 @@ const KINDS = {
 const RESULT_TONES = {succeeded: 'good', running: 'past', retrying: 'warn', missed: 'warn', cancelled: 'idle'};
 const TIME = new Intl.DateTimeFormat('en', {
   month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23',
+  timeZoneName: 'short',
 });
 
 export const number = value => value.toLocaleString('en');
@@ -18,7 +19,8 @@ export const badge = (tone, text) => h(`span.badge.${tone}`, text);
 export const link = (view, parameters = {}) => `#${view}?${new URLSearchParams(parameters)}`.replace(/\?$/, '');
 export const electionLink = name => h('a.name', {href: link('election', {name})}, name);
 export const groupLink = name => h('a.name', {href: link('group', {name})}, name);
-export const time = millis => h('time', {title: new Date(millis).toISOString()}, TIME.format(millis));
+export const timeText = millis => TIME.format(millis);
+export const time = millis => h('time', {title: new Date(millis).toISOString()}, timeText(millis));
 
 export function duration(millis) {
   const seconds = Math.max(0, millis) / 1000;

@@ -1,0 +1,75 @@
+package dev.incumbent.monitor.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.EndReason;
+import dev.incumbent.monitor.exporter.ElectionMetrics;
+import dev.incumbent.monitor.format.HealthOutput;
+import dev.incumbent.monitor.read.ElectionMonitor;
+import dev.incumbent.monitor.read.JobMonitor;
+import dev.incumbent.periodic.JobRecord;
+import dev.incumbent.periodic.JobSchedule;
+import dev.incumbent.periodic.JobStatus;
+import dev.incumbent.periodic.PeriodicRun;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FailureDisplayTest {
+  private static final String ROOT = "java.net.ConnectException: refused";
+
+  /** Its work started at 09:00 and failed at 12:00. */
+  private static Listing failed(JobStatus before) {
+    Duration led = Duration.ofHours(3);
+    var run =
+        new PeriodicRun(
+            "anna",
+            Listing.NOW.minus(led),
+            Optional.of(led),
+            PeriodicRun.Result.FAILED,
+            OptionalInt.empty());
+    String detail = JobRecord.detail(before.after(run, run.start()), JobStatus.NONE);
+    return new Listing("outbox").ended(EndReason.RESIGNED, Duration.ZERO, detail);
+  }
+
+  @Test
+  void datesAServicesFailureByTheEndOfItsLeadership() {
+    Listing service = failed(JobStatus.NONE);
+    var overview =
+        new ElectionMonitor.Overview(
+            List.of(service.listed()), Optional.empty(), Optional.of(Listing.NOW));
+
+    assertThat(HealthOutput.line(service.health())).contains("last failure 2026-03-01T12:00:00Z");
+    assertThat(HealthOutput.full(service.health())).contains("last failure  2026-03-01T12:00:00Z");
+    assertThat(ElectionMetrics.of(overview, JobMonitor.JobOverview.NONE, "").toString())
+        .contains("failure_timestamp_seconds{election=\"outbox\"} " + Listing.NOW.getEpochSecond());
+  }
+
+  @Test
+  void datesAJobsFailureByTheStartOfItsRun() {
+    Listing job =
+        failed(JobStatus.NONE.scheduled(JobSchedule.every(Duration.ofDays(1)), Listing.NOW));
+
+    assertThat(HealthOutput.full(job.health())).contains("last failure  2026-03-01T09:00:00Z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"; caused by ", ": ", ": java.io.IOException: "})
+  void showsTheRootCauseBeforeALongWrapper(String link) {
+    String error = "shop.SqlException: " + "SELECT $1\n".repeat(50) + link + ROOT;
+
+    assertThat(ElectionConcerns.shorten(error))
+        .startsWith(ROOT + "; in shop.SqlException: SELECT $1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {ROOT, "exit code 3", "ConnectException: refused; in RuntimeException: " + ROOT})
+  void keepsAnErrorThatStartsWithItsCause(String error) {
+    assertThat(ElectionConcerns.shorten(error)).isEqualTo(error);
+  }
+}
