@@ -1,5 +1,7 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.cli.Waiting;
+import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.internal.LockNames;
 import java.util.Optional;
@@ -19,11 +21,23 @@ final class KeyOption {
   }
 
   /** The key's election, or without a key the election of that name. */
-  ElectionName resolve(String name) {
-    return key == null
-        ? new ElectionName(name)
-        : LockNames.stripeOf(LockNames.requireGroup(group(name)), LockNames.keyText(key))
-            .election();
+  ElectionName resolve(ElectionName name, Coordinator coordinator) {
+    if (key == null) {
+      return name;
+    }
+    String group = LockNames.requireGroup(group(name.value()));
+    ElectionName narrow = LockNames.stripeOf(group, LockNames.keyText(key), false).election();
+    ElectionName wide = LockNames.stripeOf(group, key, true).election();
+    if (!coordinator.supportsWideLocks()
+        || !Waiting.on(LockNames.isUsed(coordinator.elections(), group, true))) {
+      return narrow;
+    }
+    if (Waiting.on(LockNames.isUsed(coordinator.elections(), group, false))) {
+      throw new IllegalArgumentException(
+          "lock group '%s' has been used with both widths, which do not exclude each other: instead of --key, name '%s' or '%s'"
+              .formatted(group, narrow, wide));
+    }
+    return wide;
   }
 
   /** Also accepts a group as {@code list} prints it. */

@@ -43,10 +43,15 @@ public final class RevokeCommand implements Runnable {
 
   @Override
   public void run() {
-    ElectionName name = key.resolve(election);
+    ElectionName given = new ElectionName(election);
     FencingToken revoked = WriterOptions.token(token);
-    try (Coordinator coordinator = options.connectWithoutBound();
-        HolderWatch watch = new HolderWatch(coordinator, name)) {
+    try (Coordinator coordinator = options.connectWithoutBound()) {
+      revoke(coordinator, key.resolve(given, coordinator), revoked);
+    }
+  }
+
+  private void revoke(Coordinator coordinator, ElectionName name, FencingToken revoked) {
+    try (HolderWatch watch = new HolderWatch(coordinator, name)) {
       Waiting.on(coordinator.elections().revoke(name, revoked));
       Optional<Duration> timeout = options.givenTimeout();
       if (!watch.await(h -> h.map(n -> n.token().compareTo(revoked) > 0).orElse(true), timeout)) {

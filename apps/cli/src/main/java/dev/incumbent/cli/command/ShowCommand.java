@@ -57,10 +57,11 @@ public final class ShowCommand implements Runnable {
 
   @Override
   public void run() {
-    ElectionName name = key.resolve(election);
+    ElectionName given = new ElectionName(election);
     Output output = options.output();
     Freshness freshness = stale ? Freshness.STALE : Freshness.LINEARIZABLE;
     try (Coordinator coordinator = options.connect()) {
+      ElectionName name = key.resolve(given, coordinator);
       Read<Optional<Elections.Listed>> read =
           Waiting.on(coordinator.elections().find(name, freshness));
       StaleReadNotice.note(output, read);

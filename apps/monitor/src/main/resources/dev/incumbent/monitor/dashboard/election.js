@@ -9,6 +9,10 @@ import {shardMap} from './shards.js';
 export function election({status, row, detail, group, job}, {name}) {
   const parent = row?.kind === 'job' ? 'jobs' : 'elections';
   const back = h('a.note', {href: link(parent)}, `← ${words(parent)}`);
+  if (!row && /\/lock\/0\d{5}$/.test(name)) {
+    return [back, h('h1', name), empty('Not held', 'The idle elections of a wide lock group are not read. For its history, use ',
+      h('code', 'incumbent show'), '.')];
+  }
   if (!row) return [back, h('h1', name), empty('No such election', 'It was deleted, or has never had a candidate.')];
   const now = status.readAtMillis;
   const holder = detail.holder;
