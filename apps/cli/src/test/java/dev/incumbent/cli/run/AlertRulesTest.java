@@ -367,6 +367,7 @@ class AlertRulesTest {
               assertThatThrownBy(() -> two.call(42, Duration.ofMillis(100), lock -> 0))
                   .isInstanceOf(LockTimeoutException.class);
             }
+            new Thread(new FutureTask<>(() -> two.call(42, wait, lock -> 0))).start();
           },
           "LockTimeouts name='stock'",
           "LockBodySlow name='stock'",

@@ -31,7 +31,9 @@ public final class LockOutput {
 
   /** Never prints zero timeouts, because the callers of a stuck lock cannot record theirs. */
   static String figures(LockEntry it) {
-    String hold = JobSchedule.text(Duration.ofMillis(it.currentHoldMillis()));
+    long millis = it.currentHoldMillis();
+    String hold =
+        JobSchedule.text(Duration.ofMillis(millis < 1_000 ? millis : millis / 1_000 * 1_000));
     return (it.held().isEmpty()
             ? ""
             : "; held for " + (it.held().size() > 1 ? "up to " : "") + hold)

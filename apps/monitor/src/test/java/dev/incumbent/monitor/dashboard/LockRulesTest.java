@@ -104,7 +104,7 @@ class LockRulesTest {
 
   @Test
   void printsTimeoutsOnlyAsALowerBound() {
-    Listing stuck = lock("orders/lock/7").heldFor(Duration.ofSeconds(50)).standby();
+    Listing stuck = lock("orders/lock/7").heldFor(Duration.ofMillis(50_204)).standby();
     LockEntry group = LockEntry.of(List.of(stuck.health()), Listing.NOW).orElseThrow();
 
     assertThat(LockOutput.line(group))
