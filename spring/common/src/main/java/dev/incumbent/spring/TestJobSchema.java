@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -30,6 +31,8 @@ final class TestJobSchema implements DisposableBean {
       fenced.create();
       createdIn = pool;
       return fenced;
+    } catch (SQLFeatureNotSupportedException e) {
+      throw new IllegalStateException(e);
     } catch (SQLException | RuntimeException e) {
       // Without the cause, because a failed start shows only the innermost message.
       throw new IllegalStateException(

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.H2Mode;
 import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
@@ -97,6 +98,7 @@ final class H2StoreDialect implements StoreDialect {
   /** Keeps the application's lock timeout: an H2 connection cannot be aborted, so it is reused. */
   @Override
   public void prepareBorrowed(Connection connection, StoreTimeouts timeouts) throws SQLException {
+    H2Mode.requireSupported(connection);
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.H2Mode;
 import dev.incumbent.fence.jdbc.FenceDialect.BlockingSession;
 import dev.incumbent.fence.jdbc.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
@@ -73,6 +74,7 @@ final class H2FenceDialect implements FenceDialect {
 
   @Override
   public String version(Connection connection) throws SQLException {
+    H2Mode.requireSupported(connection);
     return "H2 " + connection.getMetaData().getDatabaseProductVersion();
   }
 
