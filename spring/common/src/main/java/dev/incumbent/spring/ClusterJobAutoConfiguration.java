@@ -95,6 +95,11 @@ public class ClusterJobAutoConfiguration {
   }
 
   @Bean
+  static ClusterJobProxies incumbentJobProxies() {
+    return new ClusterJobProxies();
+  }
+
+  @Bean
   ClusterJobRegistrar clusterJobRegistrar(
       ConfigurableListableBeanFactory beans,
       ApplicationDatabase database,

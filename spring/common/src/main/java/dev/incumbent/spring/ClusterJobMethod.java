@@ -11,12 +11,19 @@ import java.lang.reflect.Method;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.convert.DurationStyle;
@@ -29,6 +36,8 @@ import org.springframework.util.ReflectionUtils;
 
 /** One {@link ClusterJob} method. The constructor rejects what would not run as declared. */
 final class ClusterJobMethod {
+  static final System.Logger LOG = System.getLogger(ClusterJob.class.getName());
+
   private static final List<Class<? extends Annotation>> CONFLICTING =
       List.of(Async.class, Scheduled.class, LeaderOnly.class);
 
@@ -44,6 +53,7 @@ final class ClusterJobMethod {
   private final Method invocable;
   private final Optional<ClusterJobTransaction> transaction;
   private final ClusterJobObservation observation;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   ClusterJobMethod(
       ConfigurableListableBeanFactory beans,
@@ -72,16 +82,58 @@ final class ClusterJobMethod {
                   .getIfUnique(() -> ObservationRegistry.NOOP),
               bean,
               method);
+      // A test's replacement for the bean has the annotations, but no transaction.
+      boolean isReplaced =
+          !AopUtils.isAopProxy(bean)
+              && (isMock(bean) || beans.getBean(IncumbentProperties.class).isUnfencedTest());
       transaction =
-          ClassUtils.isPresent(
-                  "org.springframework.jdbc.datasource.ConnectionHolder",
-                  getClass().getClassLoader())
+          !isReplaced
+                  && ClassUtils.isPresent(
+                      "org.springframework.jdbc.datasource.ConnectionHolder",
+                      getClass().getClassLoader())
               ? ClusterJobTransaction.install(
                   bean, type, method, ApplicationDatabase.findProxiedScope(beans, beanName))
               : Optional.empty();
     } catch (IllegalArgumentException | DateTimeException e) {
       // Without the cause, because a failed start shows only the innermost message.
       throw new IllegalStateException("@ClusterJob on " + label + ": " + e.getMessage());
+    }
+    boolean isLocked = AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class);
+    if (!isLocked && bean instanceof Advised proxy && !proxy.isFrozen()) {
+      proxy.addAdvisor(0, advisor(method, this::warnOfDirectCall));
+    }
+  }
+
+  private @Nullable Object warnOfDirectCall(MethodInvocation call) throws Throwable {
+    if (!definition.name().equals(CURRENT_JOB.get()) && !hasWarned.getAndSet(true)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "%s was called directly, which is not a run of its job and can overlap one. Outside tests, call Jobs.runNow(\"%s\") instead."
+              .formatted(label, definition.name()));
+    }
+    return call.proceed();
+  }
+
+  static Advisor advisor(Method method, MethodInterceptor advice) {
+    MethodInterceptor exceptOverloads =
+        call ->
+            Arrays.equals(call.getMethod().getParameterTypes(), method.getParameterTypes())
+                ? advice.invoke(call)
+                : call.proceed();
+    NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(exceptOverloads);
+    advisor.setMappedName(method.getName());
+    return advisor;
+  }
+
+  /** Whether it is a mock or a spy of Mockito, whose class can be the original one. */
+  static boolean isMock(Object bean) {
+    try {
+      Class<?> mockito = ClassUtils.forName("org.mockito.Mockito", null);
+      Method details = mockito.getMethod("mockingDetails", Object.class);
+      Method isMock = details.getReturnType().getMethod("isMock");
+      return Boolean.TRUE.equals(isMock.invoke(details.invoke(null, bean)));
+    } catch (ReflectiveOperationException | LinkageError e) {
+      return false;
     }
   }
 

@@ -2,11 +2,13 @@ package dev.incumbent.spring;
 
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.threads.internal.Daemon;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
@@ -18,6 +20,8 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /** Schedules the {@link ClusterJob} methods of all beans, lazy ones too, while the context runs. */
@@ -97,6 +101,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
                 + " needs a coordinator and a fenced DataSource. Set incumbent.coordinator (for"
                 + " example to datasource), and leave incumbent.fenced on.");
       }
+      warnIfSchedulingIsOff();
       boolean awaitsLease =
           beans.getBean(LeaderElections.class).hasUnfenced()
               || beans.getBean(CandidateProperties.class).isAfterLease();
@@ -112,30 +117,48 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
     }
   }
 
-  static boolean hasJobs(ConfigurableListableBeanFactory beans) {
-    return !findDeclarations(beans).isEmpty();
+  /** An application that has turned its scheduling off probably expects no job to run either. */
+  private void warnIfSchedulingIsOff() {
+    if (!LeaderOnlyMethod.isSchedulingOn(beans)
+        && beans.getBean(ClusterJobProperties.class).cronEnabled()
+        && !(find(beans, Scheduled.class).isEmpty() && find(beans, Schedules.class).isEmpty())) {
+      ClusterJobMethod.LOG.log(
+          System.Logger.Level.WARNING,
+          "@EnableScheduling is off, so @Scheduled methods do not run here, but @ClusterJob methods do. To keep this replica from running jobs, set incumbent.campaign=false.");
+    }
   }
 
-  private record Declaration(String bean, Class<?> type, Method method, ClusterJob annotation) {}
+  static boolean hasJobs(ConfigurableListableBeanFactory beans) {
+    return !find(beans, ClusterJob.class).isEmpty();
+  }
+
+  private record Declaration<A>(String bean, Class<?> type, Method method, A annotation) {}
 
   private List<ClusterJobMethod> findMethods() {
-    return findDeclarations(beans).stream()
+    return find(beans, ClusterJob.class).stream()
         .map(it -> new ClusterJobMethod(beans, it.bean(), it.type(), it.method(), it.annotation()))
         .toList();
   }
 
-  private static List<Declaration> findDeclarations(ConfigurableListableBeanFactory beans) {
-    List<Declaration> found = new ArrayList<>();
+  private static <A extends Annotation> List<Declaration<A>> find(
+      ConfigurableListableBeanFactory beans, Class<A> annotation) {
+    List<Declaration<A>> found = new ArrayList<>();
     for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
       Class<?> type = ScopedProxyUtils.isScopedTarget(name) ? null : findType(beans, name);
-      if (type != null && AnnotationUtils.isCandidateClass(type, ClusterJob.class)) {
-        MethodIntrospector.MetadataLookup<ClusterJob> lookup =
-            method -> AnnotatedElementUtils.findMergedAnnotation(method, ClusterJob.class);
-        MethodIntrospector.selectMethods(type, lookup)
-            .forEach((method, job) -> found.add(new Declaration(name, type, method, job)));
+      if (type != null) {
+        annotated(type, annotation)
+            .forEach((method, it) -> found.add(new Declaration<>(name, type, method, it)));
       }
     }
     return found;
+  }
+
+  static <A extends Annotation> Map<Method, A> annotated(Class<?> type, Class<A> annotation) {
+    MethodIntrospector.MetadataLookup<A> lookup =
+        method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
+    return AnnotationUtils.isCandidateClass(type, annotation)
+        ? MethodIntrospector.selectMethods(type, lookup)
+        : Map.of();
   }
 
   private static @Nullable Class<?> findType(ConfigurableListableBeanFactory beans, String name) {

@@ -2,23 +2,19 @@ package dev.incumbent.spring;
 
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -38,8 +34,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * REQUIRES_NEW} transaction has ended, and before the job's own one commits.
  */
 final class ClusterJobTransaction {
-  private static final Logger LOG = System.getLogger(ClusterJob.class.getName());
-
   private static final String ELSEWHERE =
       "The job's transaction is not on the fenced DataSource, so its completion cannot join it."
           + " Name a JDBC or JPA transaction manager of that DataSource in @Transactional. To write"
@@ -74,7 +68,7 @@ final class ClusterJobTransaction {
         if (advisor.getAdvice() instanceof TransactionInterceptor transactions
             && opensTransaction(transactions.getTransactionAttributeSource(), type, method)
             && !proxy.isFrozen()) {
-          proxy.addAdvisor(advisor(method));
+          proxy.addAdvisor(ClusterJobMethod.advisor(method, ClusterJobTransaction::complete));
           return Optional.of(new ClusterJobTransaction(transactions, bean, method));
         }
       }
@@ -110,17 +104,6 @@ final class ClusterJobTransaction {
     };
   }
 
-  private static Advisor advisor(Method method) {
-    MethodInterceptor advice =
-        call ->
-            Arrays.equals(call.getMethod().getParameterTypes(), method.getParameterTypes())
-                ? complete(call)
-                : call.proceed();
-    NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(advice);
-    advisor.setMappedName(method.getName());
-    return advisor;
-  }
-
   /**
    * Lets Spring open the job's transaction without running the job, and checks where it is. Empty
    * if it is on {@code database}, or if only a run can show that.
@@ -134,7 +117,8 @@ final class ClusterJobTransaction {
           "Its transaction manager was not found (%s). Name one in @Transactional."
               .formatted(e.getMessage()));
     } catch (Throwable t) {
-      LOG.log(Level.DEBUG, "The transaction of " + method + " is checked when it runs", t);
+      ClusterJobMethod.LOG.log(
+          Level.DEBUG, "The transaction of " + method + " is checked when it runs", t);
       return Optional.empty();
     }
   }

@@ -9,16 +9,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
  * Warns of each annotated method and {@link LeaderLifecycle} bean whose auto-configuration is not
- * active. It is not an auto-configuration itself, so that it cannot be excluded with them.
+ * active, and of an unsupported Spring Boot. It is not an auto-configuration itself, so that it
+ * cannot be excluded with them.
  */
 final class IgnoredAnnotations
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
@@ -38,7 +36,14 @@ final class IgnoredAnnotations
 
   @Override
   public void initialize(ConfigurableApplicationContext context) {
+    warnOfVersion(SpringBootVersion.getVersion());
     context.addBeanFactoryPostProcessor(beans -> beans.addBeanPostProcessor(warning(beans)));
+  }
+
+  static void warnOfVersion(String boot) {
+    if (!boot.startsWith("3.5.") && !boot.startsWith("4.")) {
+      LOG.log(Level.WARNING, "Incumbent does not support Spring Boot {0}. Use 3.5 or 4.", boot);
+    }
   }
 
   private static BeanPostProcessor warning(ConfigurableListableBeanFactory beans) {
@@ -60,11 +65,7 @@ final class IgnoredAnnotations
   }
 
   private static void warn(Class<?> type, Feature feature) {
-    if (!AnnotationUtils.isCandidateClass(type, feature.annotation())) {
-      return;
-    }
-    MethodFilter annotated = it -> AnnotatedElementUtils.hasAnnotation(it, feature.annotation());
-    for (Method method : MethodIntrospector.selectMethods(type, annotated)) {
+    for (Method method : ClusterJobRegistrar.annotated(type, feature.annotation()).keySet()) {
       warn(
           "@" + feature.annotation().getSimpleName(),
           LeaderOnlyMethod.name(method) + " " + feature.effect());

@@ -8,6 +8,7 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Counters;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -19,7 +20,6 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -103,12 +103,16 @@ public class IncumbentAutoConfiguration {
     return new ApplicationDatabase(beans, properties);
   }
 
-  @Bean
+  /** Before Spring Boot 3.5, a method can have only one condition on a property. */
+  @Configuration(proxyBeanMethods = false)
   @ConditionalOnProperty("incumbent.coordinator")
-  @ConditionalOnBooleanProperty(name = "incumbent.fenced", matchIfMissing = true)
-  static FencedDataSourcePostProcessor fencedDataSourcePostProcessor(
-      ObjectProvider<ApplicationDatabase> database, ObjectProvider<Counters> counters) {
-    return new FencedDataSourcePostProcessor(database, counters);
+  static class DataSourceFencing {
+    @Bean
+    @ConditionalOnProperty(name = "incumbent.fenced", havingValue = "true", matchIfMissing = true)
+    static FencedDataSourcePostProcessor fencedDataSourcePostProcessor(
+        ObjectProvider<ApplicationDatabase> database, ObjectProvider<Counters> counters) {
+      return new FencedDataSourcePostProcessor(database, counters);
+    }
   }
 
   /** Spring Boot reads a pool's private fields, which the proxy around the fence does not have. */
@@ -196,6 +200,8 @@ public class IncumbentAutoConfiguration {
   private static void createTable(FencedDataSource fenced) throws SQLException {
     try {
       fenced.create();
+    } catch (SQLFeatureNotSupportedException e) {
+      throw e;
     } catch (SQLException e) {
       throw new SQLException(
           "Cannot create the table incumbent_fence ("

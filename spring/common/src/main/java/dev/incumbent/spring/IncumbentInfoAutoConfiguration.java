@@ -4,8 +4,8 @@ import java.util.Map;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
 /** Adds the leader of each election to the Actuator info endpoint. */
@@ -14,7 +14,10 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(ReplicaStatus.class)
 public class IncumbentInfoAutoConfiguration {
   @Bean
-  @ConditionalOnBooleanProperty(name = "management.info.incumbent.enabled", matchIfMissing = true)
+  @ConditionalOnProperty(
+      name = "management.info.incumbent.enabled",
+      havingValue = "true",
+      matchIfMissing = true)
   InfoContributor incumbentInfoContributor(ReplicaStatus status) {
     return builder -> builder.withDetail("incumbent", Map.of("leaders", status.leaders()));
   }

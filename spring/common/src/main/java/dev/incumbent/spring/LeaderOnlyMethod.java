@@ -224,14 +224,16 @@ record LeaderOnlyMethod(
         || ReactiveAdapterRegistry.getSharedInstance().getAdapter(returned) != null;
   }
 
+  static boolean isSchedulingOn(ConfigurableListableBeanFactory beans) {
+    return beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length
+        > 0;
+  }
+
   /** The schedules that Spring follows in this replica. */
   private static List<Scheduled> active(
       Set<Scheduled> declared, ConfigurableListableBeanFactory beans) {
-    boolean isEnabled =
-        beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length
-            > 0;
     return declared.stream()
-        .filter(it -> isEnabled && !Scheduled.CRON_DISABLED.equals(cron(it, beans)))
+        .filter(it -> isSchedulingOn(beans) && !Scheduled.CRON_DISABLED.equals(cron(it, beans)))
         .toList();
   }
 
