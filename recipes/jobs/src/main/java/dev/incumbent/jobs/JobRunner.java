@@ -5,11 +5,9 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.JobAttempt.Ending;
 import dev.incumbent.jobs.JobTable.Reading;
-import dev.incumbent.jobs.internal.RemoteTask;
 import dev.incumbent.spi.Secrets;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -43,6 +41,7 @@ final class JobRunner {
   private final JobPlan plan;
   private final boolean transactional;
   private final JobTask task;
+  private final RemoteWorker worker;
   private final JobSettings settings;
   private final JobListener listener;
   private final CampaignConfig campaign;
@@ -62,38 +61,23 @@ final class JobRunner {
       boolean transactional,
       JobTask task,
       JobSettings settings,
-      JobListener listener) {
-    this(
-        job,
-        transactional,
-        task,
-        settings,
-        listener,
-        Thread.currentThread().getContextClassLoader(),
-        new CopyOnWriteArrayList<>());
-  }
-
-  private JobRunner(
-      JobDefinition job,
-      boolean transactional,
-      JobTask task,
-      JobSettings settings,
       JobListener listener,
-      @Nullable ClassLoader classLoader,
-      List<JobAttempt> hung) {
+      @Nullable JobRunner earlier) {
     if (transactional && job.onUnknownOutcome() == UnknownOutcome.SKIP) {
       throw new IllegalArgumentException(
           "Job '%s' is transactional, so its outcome is never unknown. Remove onUnknownOutcome(SKIP)."
               .formatted(job.name()));
     }
-    this.classLoader = classLoader;
-    this.hung = hung;
+    classLoader =
+        earlier == null ? Thread.currentThread().getContextClassLoader() : earlier.classLoader;
+    hung = earlier == null ? new CopyOnWriteArrayList<>() : earlier.hung;
     Optional<SecondaryDelay> delay =
         settings.secondary() ? Optional.of(SecondaryDelay.of(job)) : Optional.empty();
     this.plan = new JobPlan(job, settings.candidate().value(), delay);
     this.deployment = new JobDeployment(plan, settings);
     this.transactional = transactional;
     this.task = task;
+    this.worker = RemoteWorker.of(task);
     this.settings = settings;
     this.listener = listener;
     this.campaign = campaign(job, transactional, settings).build();
@@ -102,7 +86,7 @@ final class JobRunner {
 
   /** A runner of the same code for another definition. */
   JobRunner redefined(JobDefinition job) {
-    return new JobRunner(job, transactional, task, settings, listener, classLoader, hung);
+    return new JobRunner(job, transactional, task, settings, listener, this);
   }
 
   /** Built once, so that invalid fences are rejected when the job is added. */
@@ -138,9 +122,8 @@ final class JobRunner {
     return plan.job().name();
   }
 
-  /** How many leases pass until a dead runner is replaced: an agent first waits for a heartbeat. */
   int leasesToTakeOver() {
-    return task instanceof RemoteTask ? 2 : 1;
+    return worker.leasesToTakeOver();
   }
 
   boolean hasTooManyHungThreads() {
@@ -196,13 +179,11 @@ final class JobRunner {
   }
 
   void lead(Leadership leadership) throws SQLException, InterruptedException {
-    if (!(task instanceof RemoteTask remote)) {
-      runIfDue(leadership);
-    } else if (remote.reserve(leadership)) {
+    if (worker.reserve(leadership)) {
       try {
         runIfDue(leadership);
       } finally {
-        remote.release();
+        worker.release();
       }
     }
   }
@@ -246,18 +227,9 @@ final class JobRunner {
     if (cancelled) {
       attempt.stop();
     }
-    if (task instanceof RemoteTask remote) {
-      JobTable table =
-          new JobTable(SqlDialect.POSTGRESQL, settings.database().schema(), Optional.empty());
-      List<String> completion =
-          CompletionStatements.of(table, run.record(), run.leadership().grant());
-      remote.start(run, transactional ? completion : List.of());
-    }
+    worker.start(run, transactional, settings.database().schema());
     Ending ending = attempt.run(plan.job().timeout());
-    if (task instanceof RemoteTask remote) {
-      // This has no effect on a worker that has reported its end.
-      remote.cancel(ending == Ending.TIMED_OUT);
-    }
+    worker.cancel(ending);
     current = Optional.empty();
     if (attempt.isAlive()) {
       hung.add(attempt);
@@ -284,7 +256,7 @@ final class JobRunner {
   private RunRecord result(JobRun run, Ending ending, @Nullable Throwable error) {
     RunRecord started = run.record();
     Instant now = run.now();
-    if (ending != Ending.TIMED_OUT && task instanceof RemoteTask remote && remote.isDeclined()) {
+    if (ending != Ending.TIMED_OUT && worker.isDeclined()) {
       String why = "The worker on " + started.runner() + " did not start the attempt.";
       return plan.runAgain(started, now, why);
     }
@@ -294,14 +266,14 @@ final class JobRunner {
               ? plan.failed(started, now, "The job returned, but its transaction did not commit.")
               : started.succeeded(now);
       case THREW ->
-          error instanceof RemoteTask.WorkerException worker && worker.isInterruption()
+          RemoteWorker.isInterruption(error)
               ? plan.interrupted(started, now, describe(error))
               : plan.failed(started, now, describe(error));
       case TIMED_OUT -> plan.timedOut(started, now);
       case STOPPED -> {
         String cause = shuttingDown ? "a shutdown" : "the end of its leadership";
         String why = "The attempt on " + started.runner() + " was stopped by " + cause + ".";
-        yield plan.interrupted(started, now, findLoss().orElse(why));
+        yield plan.interrupted(started, now, worker.findLoss().orElse(why));
       }
     };
   }
@@ -357,13 +329,9 @@ final class JobRunner {
         (table, connection) -> table.updateRun(connection, run.record(), result);
     // Only this runner knows the cause of a loss. Like a cancellation, that write needs no fence:
     // it ends only its own attempt, and only while that is running.
-    return (result.state() != RunState.SUCCEEDED && findLoss().isPresent())
+    return (result.state() != RunState.SUCCEEDED && worker.findLoss().isPresent())
         ? settings.store().autoCommit(update)
         : settings.store().transaction(settings.database(), update);
-  }
-
-  private Optional<String> findLoss() {
-    return task instanceof RemoteTask remote ? remote.findLoss() : Optional.empty();
   }
 
   private void report(RunRecord run, @Nullable Throwable error) {
@@ -412,7 +380,7 @@ final class JobRunner {
   /** A message that is computed can fail, and the failure must still be recorded. */
   private static String textOf(@Nullable Throwable error) {
     try {
-      return "" + (error instanceof RemoteTask.WorkerException ? error.getMessage() : error);
+      return "" + RemoteWorker.withoutWrapper(error);
     } catch (RuntimeException e) {
       return Objects.requireNonNull(error).getClass().getName();
     }

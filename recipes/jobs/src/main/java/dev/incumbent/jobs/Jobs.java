@@ -113,7 +113,7 @@ public final class Jobs implements AutoCloseable {
       throw new IllegalArgumentException(
           "There are two jobs named '" + job.name() + "'. Give each job its own name.");
     }
-    deploy(new JobRunner(effective(job), transactional, task, settings, new Broadcast()));
+    deploy(new JobRunner(effective(job), transactional, task, settings, new Broadcast(), null));
   }
 
   /**
