@@ -372,9 +372,11 @@ final class JobRunner {
     for (int depth = 0; root != null && root.getCause() != null && depth < 100; depth++) {
       root = root.getCause();
     }
-    String text = textOf(error);
-    String cause = textOf(root);
-    return Secrets.mask(text.contains(cause) ? text : text + "; caused by " + cause);
+    String text = Secrets.mask(textOf(error));
+    String cause = Secrets.mask(textOf(root));
+    // A long statement in the message must leave room for the cause in the run's row.
+    String start = text.replaceFirst("(?s)^(.{600}).+", "$1...");
+    return text.equals(cause) || start.contains(cause) ? text : start + "; caused by " + cause;
   }
 
   /** A message that is computed can fail, and the failure must still be recorded. */

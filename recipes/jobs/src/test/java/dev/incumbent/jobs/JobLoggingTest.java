@@ -89,6 +89,22 @@ class JobLoggingTest {
   }
 
   @Test
+  void storesTheRootCauseOfAnErrorWithALongMessage() {
+    try (Jobs jobs = builder().build()) {
+      jobs.schedule(
+          JOB,
+          run -> {
+            throw new IllegalStateException("x".repeat(2_000), new ArithmeticException("overflow"));
+          });
+      jobs.runNow("cleanup");
+
+      Await.until(() -> !lines("failed and is not retried").isEmpty());
+      assertThat(jobs.history("cleanup", 1).get(0).detail())
+          .endsWith("...; caused by java.lang.ArithmeticException: overflow");
+    }
+  }
+
+  @Test
   void twoApplicationsWithOneJobNameBothWarnOnce() {
     start("shop").close();
     start("").close();
