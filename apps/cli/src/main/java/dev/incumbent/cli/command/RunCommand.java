@@ -178,7 +178,7 @@ public final class RunCommand implements Callable<Integer> {
       requireSupervisor();
       HostWarnings.find(config, options.surroundings().environment())
           .forEach(options.output()::warn);
-      fences.requireUsable();
+      fences.requireUsable(given.flatMap(JobSchedule::cron).isPresent());
       return run(config, startNanos);
     }
   }

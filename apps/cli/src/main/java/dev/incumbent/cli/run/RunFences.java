@@ -120,8 +120,13 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
   /** Checks each fence now, so that a standby does not find a mistake only when it is needed. */
   @Override
   public void requireUsable() throws Exception {
+    requireUsable(false);
+  }
+
+  /** With {@code staysUp}, only {@code --timeout} ends the wait for a store that is down. */
+  public void requireUsable(boolean staysUp) throws Exception {
     for (TrackedFence fence : fences) {
-      Optional<FenceState> state = read(fence);
+      Optional<FenceState> state = read(fence, staysUp && options.givenTimeout().isEmpty());
       if (state.isEmpty()) {
         throw rejected(
             "fence '%s' does not exist in %s. Create it once: %s"
@@ -140,15 +145,22 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
     }
   }
 
-  private Optional<FenceState> read(TrackedFence fence) throws Exception {
+  private Optional<FenceState> read(TrackedFence fence, boolean waits) throws Exception {
     long startNanos = System.nanoTime();
-    while (true) {
+    for (long warnedMinute = -1; ; ) {
+      Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
       try {
+        // A call that hangs is left behind, so later calls get more time instead of piling up.
         return fence.location.callWithin(
-            patience, FailureCode.UNAVAILABLE, fence.opened::findState);
+            waits ? patience.plus(waited) : patience,
+            FailureCode.UNAVAILABLE,
+            fence.opened::findState);
       } catch (IncumbentException e) {
-        if (e.code() == FailureCode.REJECTED || isOutOfPatience(startNanos)) {
+        if (e.code() == FailureCode.REJECTED || (!waits && isOutOfPatience(startNanos))) {
           throw notRun(e.failure());
+        } else if (waits && waited.toMinutes() > warnedMinute) {
+          warnedMinute = waited.toMinutes();
+          options.output().warn("waiting for the store of --fence: " + e.failure().message());
         }
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       }
