@@ -11,11 +11,15 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * A job's name, schedule and policies. Immutable: each method returns a new definition, and throws
- * {@link IllegalArgumentException} for a value out of range.
+ * When a job of {@link Jobs} runs, and what happens if it fails or is late. Each time that its cron
+ * expression names is an <i>instant</i>, whose <i>run</i> can take several <i>attempts</i>.
+ * Immutable: each method returns a new definition, and throws {@link IllegalArgumentException} for
+ * a value out of range.
  *
  * <pre>{@code
- * JobDefinition.of("invoices", "0 0 4 * * *", ZoneId.of("Europe/Berlin")).catchUp(7)
+ * JobDefinition.of("invoices", "0 0 4 * * *", ZoneId.of("Europe/Berlin"))
+ *     .catchUp(7) // after a downtime, run for up to seven missed days instead of one
+ *     .maxAttempts(3) // give a day up after three failures instead of five
  * }</pre>
  */
 public final class JobDefinition {

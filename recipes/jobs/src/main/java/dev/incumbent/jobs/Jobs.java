@@ -25,8 +25,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each scheduled instant of a job on one of the replicas that have the job. To inspect and
- * control jobs from a process that runs none, use {@link JobStore}.
+ * A cron scheduler for an application with several replicas. Every replica schedules the same jobs,
+ * and each time that one is due, they elect one replica to run it. A table records the runs, so
+ * that a failed or missed one is made up for. To control jobs from a process that runs none, use
+ * {@link JobStore}.
  *
  * <pre>{@code
  * Jobs jobs = Jobs.builder(incumbent, database).build();
@@ -35,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  *     (run, connection) -> createInvoices(connection, run.scheduledFor()));
  * }</pre>
  *
- * <p>Guarantees: J-1, an instant is recorded complete at most once, together with a transactional
- * job's writes. J-2, a stale runner's writes and completion are rejected. J-3, the start is
- * recorded before the job's code runs. J-5, a cancelled run neither completes nor is retried.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#J-1">J-1 to J-7</a>. Here, a day's invoices
+ * commit at most once, because the same transaction marks the run as complete. A replica that was
+ * replaced, or whose run was cancelled, cannot commit them.
  *
  * <p>NOT guaranteed: that effects outside the job's transaction happen only once. Use {@link
  * JobRun#idempotencyKey} or {@link UnknownOutcome#SKIP} for them.

@@ -9,8 +9,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method on one replica for each instant of a cron expression, and records the run in the
- * application's database.
+ * Runs a method on a cron schedule, on one replica each time, and records each run in the
+ * application's database. Use it instead of {@code @Scheduled}.
  *
  * <pre>
  * &#64;ClusterJob(name = "invoices", cron = "0 0 4 * * *", zone = "Europe/Berlin")
@@ -18,13 +18,16 @@ import java.lang.annotation.Target;
  * void invoice(JobRun run) { invoices.createFor(run.scheduledFor()); }
  * </pre>
  *
- * <p>The method belongs to a singleton bean, returns {@code void}, and takes a {@link
- * dev.incumbent.jobs.JobRun} or nothing. With {@code @Transactional}, its writes commit together
- * with the completion record (J-1), and every exception rolls them back, including checked ones.
- * {@link dev.incumbent.jobs.Jobs} has the guarantees, and is a bean.
+ * <p>Here, if the replica crashes at 04:01, its invoices roll back and another replica repeats the
+ * run. They commit at most once, because the same transaction marks the run as complete (<a
+ * href="{@docRoot}/guarantees.html#J-1">J-1</a>). Any exception rolls back too. <b>A job that
+ * throws gets five attempts</b>, so for one that sends mail, see {@link #maxAttempts} and {@link
+ * #onUnknownOutcome}.
  *
- * <p>Text attributes may contain {@code ${…}} placeholders. Durations are written as in Spring
- * Boot: {@code 30s}, {@code PT5M}. Calling the method yourself is an ordinary call, not a run.
+ * <p>The method belongs to a singleton bean, returns {@code void}, and takes a {@link
+ * dev.incumbent.jobs.JobRun} or nothing. Calling it yourself is not a run; for that, inject {@link
+ * dev.incumbent.jobs.Jobs} and call {@code runNow}. Text attributes take {@code ${…}} placeholders,
+ * and durations such as {@code 30s}.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -42,25 +45,25 @@ public @interface ClusterJob {
   /** The schedule's time zone. Default: the JVM's, which must then be the same on all replicas. */
   String zone() default "";
 
-  /** See {@link JobDefinition#adjustForDst}. */
+  /** Whether a time that the clocks skip or repeat, such as 02:30, runs once on those days. */
   boolean adjustForDst() default false;
 
-  /** See {@link JobDefinition#catchUp}. */
+  /** How many of the newest overdue runs to make up for, as after a downtime: 1 to 1,000. */
   int catchUp() default 1;
 
-  /** See {@link JobDefinition#skipAfter}. */
+  /** How late a run may start before it is recorded as missed. Default: no limit. */
   String skipAfter() default "";
 
-  /** See {@link JobDefinition#maxAttempts}; 0 for its default. */
+  /** How often a run may fail before it is given up. Default: 5, or 1 with {@code SKIP}. */
   int maxAttempts() default 0;
 
-  /** See {@link JobDefinition#backoff}. */
+  /** The delay before the first retry, which then doubles. Default: 10 s. */
   String backoff() default "";
 
-  /** See {@link JobDefinition#timeout}. */
+  /** How long an attempt may take before it is interrupted and fails. Default: no limit. */
   String timeout() default "";
 
-  /** See {@link JobDefinition#onUnknownOutcome}. */
+  /** Whether a job without a transaction repeats a run that a crash has cut short. */
   UnknownOutcome onUnknownOutcome() default UnknownOutcome.RUN_AGAIN;
 
   /** For transactional jobs; see {@link JobDefinition#withoutFastFailover}. */

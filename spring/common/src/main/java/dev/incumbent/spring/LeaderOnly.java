@@ -7,25 +7,22 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a bean method only while this replica is the leader of the named election.
+ * Runs a bean method on only one replica: the leader of the named election. It stays the leader
+ * between calls, and another takes over if it stops. For a cron job, prefer {@link ClusterJob}.
  *
- * <pre>{@code
- * @Scheduled(cron = "0 0 2 * * *")
- * @LeaderOnly("nightly")
- * void report() { … }
- * }</pre>
+ * <pre>
+ * &#64;Scheduled(fixedDelay = 10_000)
+ * &#64;LeaderOnly("outbox")
+ * void relay() { outbox.sendPending(); }
+ * </pre>
  *
  * <p><b>On a replica that is not the leader</b>, calls to a {@code void} or {@code @Scheduled}
  * method are skipped. Any other method throws {@link NotLeadingException}, because its caller
  * expects a result.
  *
- * <p><b>At startup</b>, calls wait until this replica knows which replica leads, for at most {@code
- * incumbent.startup-wait}. A replica campaigns for a scheduled method only if that method is
- * scheduled in this replica.
- *
- * <p><b>On becoming the leader</b>, a replica catches up on the latest call of each {@code
- * fixedDelay} or {@code fixedRate} job if that call was skipped. During its first hour, it also
- * catches up on skipped runners and startup listeners. It does not catch up on a missed cron tick.
+ * <p><b>At startup</b>, calls wait for the election, for at most {@code incumbent.startup-wait}. A
+ * new leader makes up for the {@code fixedDelay} or {@code fixedRate} call that it skipped last,
+ * and in its first hour for runners and startup listeners. It does not make up for a cron tick.
  *
  * <p><b>Proxies.</b> As with {@code @Transactional}, a call from within the same bean bypasses this
  * annotation, and the method must not be final, private or static. The check runs inside
@@ -34,8 +31,9 @@ import java.lang.annotation.Target;
  * future or a reactive type.
  *
  * <p>Guarantees: the leadership is not released while the method is running, unless its lease
- * expires (S-5). Transactions on the application's data source are fenced, so the database rejects
- * those of a former leader (S-3).
+ * expires (<a href="{@docRoot}/guarantees.html#S-5">S-5</a>). Transactions on the application's
+ * data source are fenced, so the database rejects those of a former leader (<a
+ * href="{@docRoot}/guarantees.html#S-3">S-3</a>).
  *
  * <p>Not guaranteed: fencing of any other effect, such as an HTTP call, or of work that the method
  * starts on other threads.
