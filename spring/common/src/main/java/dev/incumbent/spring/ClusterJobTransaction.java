@@ -3,10 +3,10 @@ package dev.incumbent.spring;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
 import java.lang.System.Logger.Level;
-import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.ReflectiveMethodInvocation;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -33,7 +34,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * method (J-1). It is the innermost advice of the bean's proxy, so it runs after an inner {@code
  * REQUIRES_NEW} transaction has ended, and before the job's own one commits.
  */
-final class ClusterJobTransaction {
+record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, Method method) {
   private static final String ELSEWHERE =
       "The job's transaction is not on the fenced DataSource, so its completion cannot join it."
           + " Name a JDBC or JPA transaction manager of that DataSource in @Transactional. To write"
@@ -44,16 +45,6 @@ final class ClusterJobTransaction {
 
   /** Set from the start of an attempt until its call arrives here. */
   private static final ThreadLocal<@Nullable PendingRun> PENDING = new ThreadLocal<>();
-
-  private final TransactionInterceptor transactions;
-  private final Object bean;
-  private final Method method;
-
-  private ClusterJobTransaction(TransactionInterceptor transactions, Object bean, Method method) {
-    this.transactions = transactions;
-    this.bean = bean;
-    this.method = method;
-  }
 
   /**
    * Adds the advice; empty if the method opens no transaction that can write.
@@ -110,7 +101,7 @@ final class ClusterJobTransaction {
    */
   Optional<String> findProblem(DataSource database) {
     try {
-      boolean mayJoin = Boolean.TRUE.equals(transactions.invoke(new Probe(database)));
+      boolean mayJoin = Boolean.TRUE.equals(transactions.invoke(new Probe(bean, method, database)));
       return mayJoin ? Optional.empty() : Optional.of(ELSEWHERE);
     } catch (NoSuchBeanDefinitionException e) {
       return Optional.of(
@@ -124,10 +115,11 @@ final class ClusterJobTransaction {
   }
 
   /** Stands in for the job's method in its transaction. */
-  private final class Probe implements MethodInvocation {
+  private static final class Probe extends ReflectiveMethodInvocation {
     private final DataSource database;
 
-    Probe(DataSource database) {
+    Probe(Object bean, Method job, DataSource database) {
+      super(bean, bean, job, new Object[job.getParameterCount()], null, List.of());
       this.database = database;
     }
 
@@ -142,26 +134,6 @@ final class ClusterJobTransaction {
         }
       }
       return findHolder(database).isPresent();
-    }
-
-    @Override
-    public Method getMethod() {
-      return method;
-    }
-
-    @Override
-    public Object[] getArguments() {
-      return new Object[method.getParameterCount()];
-    }
-
-    @Override
-    public Object getThis() {
-      return bean;
-    }
-
-    @Override
-    public AccessibleObject getStaticPart() {
-      return method;
     }
   }
 

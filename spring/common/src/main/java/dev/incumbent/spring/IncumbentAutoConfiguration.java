@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -121,15 +122,9 @@ public class IncumbentAutoConfiguration {
   static class PoolMetadata {
     @Bean
     static BeanPostProcessor fencedPoolMetadata() {
-      return new BeanPostProcessor() {
-        @Override
-        public Object postProcessAfterInitialization(Object bean, String beanName) {
-          return bean instanceof DataSourcePoolMetadataProvider provider
-              ? (DataSourcePoolMetadataProvider)
-                  source -> provider.getDataSourcePoolMetadata(pool(source))
-              : bean;
-        }
-      };
+      return forEachBean(
+          DataSourcePoolMetadataProvider.class,
+          provider -> source -> provider.getDataSourcePoolMetadata(pool(source)));
     }
 
     @Bean
@@ -241,15 +236,12 @@ public class IncumbentAutoConfiguration {
   /** Also for an {@link Incumbent} that the application declares itself. */
   @Bean
   static BeanPostProcessor incumbentLeadershipLog() {
-    return new BeanPostProcessor() {
-      @Override
-      public Object postProcessAfterInitialization(Object bean, String beanName) {
-        if (bean instanceof Incumbent incumbent) {
+    return forEachBean(
+        Incumbent.class,
+        incumbent -> {
           var unused = incumbent.observe(new LeadershipLog());
-        }
-        return bean;
-      }
-    };
+          return incumbent;
+        });
   }
 
   @Bean
@@ -281,12 +273,16 @@ public class IncumbentAutoConfiguration {
   static BeanPostProcessor incumbentLeadDefaults(
       ObjectProvider<CandidateProperties> candidate,
       ObjectProvider<IncumbentProperties> properties) {
+    return forEachBean(
+        LeadOptions.class,
+        it -> it.withDefaults(candidate.getObject().toOptions(properties.getObject())));
+  }
+
+  private static <T> BeanPostProcessor forEachBean(Class<T> type, UnaryOperator<T> change) {
     return new BeanPostProcessor() {
       @Override
       public Object postProcessAfterInitialization(Object bean, String beanName) {
-        return bean instanceof LeadOptions options
-            ? options.withDefaults(candidate.getObject().toOptions(properties.getObject()))
-            : bean;
+        return type.isInstance(bean) ? change.apply(type.cast(bean)) : bean;
       }
     };
   }

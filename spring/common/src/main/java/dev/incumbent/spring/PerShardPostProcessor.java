@@ -20,11 +20,9 @@ import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Repeats each call of a {@link PerShard} method for the owned shards, outside all other advice.
@@ -58,9 +56,7 @@ final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     Class<?> type = AopUtils.getTargetClass(bean);
     if (isEligible(type)) {
-      ReflectionUtils.MethodFilter annotated =
-          it -> AnnotatedElementUtils.hasAnnotation(it, PerShard.class);
-      MethodIntrospector.selectMethods(type, annotated).forEach(this::groupName);
+      ClusterJobRegistrar.annotated(type, PerShard.class).keySet().forEach(this::groupName);
     }
     return super.postProcessAfterInitialization(bean, beanName);
   }
