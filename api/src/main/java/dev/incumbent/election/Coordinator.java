@@ -54,6 +54,11 @@ public interface Coordinator extends AutoCloseable {
     throw new IllegalArgumentException("This client supports only its own TTL. Remove the lease.");
   }
 
+  /** The TTL that candidacies with this longer one ask for; empty if unknown. Never blocks. */
+  default Optional<Duration> findTtl(Duration longerTtl) {
+    return Optional.empty();
+  }
+
   /** Like {@link #elections()}, but stale reads return what the session with that TTL knows. */
   default Elections electionsWithTtl(Duration longerTtl) {
     return elections();

@@ -151,8 +151,11 @@ public final class SessionCoordinator implements Coordinator {
 
   private SessionClient session(Duration longerTtl) {
     Objects.requireNonNull(longerTtl, "longerTtl");
-    boolean extend = defaultTtl.filter(it -> it.compareTo(longerTtl) < 0).isPresent();
-    return extend ? client.withLongerTtl(longerTtl) : client;
+    return extendsTo(longerTtl) ? client.withLongerTtl(longerTtl) : client;
+  }
+
+  private boolean extendsTo(Duration longerTtl) {
+    return defaultTtl.filter(it -> it.compareTo(longerTtl) < 0).isPresent();
   }
 
   @Override
@@ -166,6 +169,11 @@ public final class SessionCoordinator implements Coordinator {
           "The lease of %d ms would be ignored, because the client's TTL of %d ms %s."
               .formatted(longerTtl.toMillis(), client.ttl.toMillis(), why));
     }
+  }
+
+  @Override
+  public Optional<Duration> findTtl(Duration longerTtl) {
+    return Optional.of(extendsTo(longerTtl) ? longerTtl : client.ttl);
   }
 
   @Override
