@@ -7,7 +7,6 @@ import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.threads.internal.Daemon;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -23,12 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: safe for use by any thread.
  */
 final class JobCandidate implements JobCampaign {
-  /**
-   * Rides out a 10 s stall of the coordinator, even if renewals were already late. It applies
-   * unless the application chose a TTL, or the job cannot wait that long after a crash.
-   */
-  private static final Duration TTL = Duration.ofSeconds(20);
-
   private enum Phase {
     WAITING,
     /** Leads, and waits for the instant or for a slot. */
@@ -69,10 +62,11 @@ final class JobCandidate implements JobCampaign {
     this.kind = kind;
     this.dueNanos = dueNanos;
     CampaignConfig config = kind == Kind.STANDBY ? runner.campaign() : runner.campaignIfVacant();
+    Duration ttl = runner.longerTtl();
     candidacy =
-        runner.plan().needsShorterLease(Instant.now(), TTL.multipliedBy(runner.leasesToTakeOver()))
+        ttl.isZero()
             ? settings.coordinator().campaign(config, this::lead)
-            : settings.coordinator().campaign(config, this::lead, TTL);
+            : settings.coordinator().campaign(config, this::lead, ttl);
     finished =
         candidacy
             .finished()

@@ -1,6 +1,7 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.periodic.JobSchedule;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -18,23 +19,26 @@ final class JobDeployment {
 
   private final JobPlan plan;
   private final JobSettings settings;
+  private final Duration longerTtl;
   private final String name;
   private final Set<String> otherApplications = ConcurrentHashMap.newKeySet();
   private final ScheduleWriteBack writeBack;
   private boolean hasRestored;
 
-  JobDeployment(JobPlan plan, JobSettings settings) {
+  JobDeployment(JobPlan plan, JobSettings settings, Duration longerTtl) {
+    this.longerTtl = longerTtl;
     this.plan = plan;
     this.settings = settings;
     name = plan.job().name();
     writeBack = new ScheduleWriteBack(plan.job());
   }
 
-  /** Stores the job, and logs its next run. */
+  /** Stores the job, and logs its lease and its next run. */
   void start() throws SQLException {
     Reading reading = settings.store().autoCommit(this::store);
     Optional<CronSchedule> schedule = plan.job().schedule();
     JobInfo info = JobPlan.info(schedule, reading.row(name).orElseThrow(), reading.now());
+    Optional<Duration> lease = settings.coordinator().findTtl(longerTtl);
     String next =
         JobSummary.of(info, reading.now(), Duration.ZERO)
             .nextRun()
@@ -43,10 +47,11 @@ final class JobDeployment {
             .orElse("");
     LOG.log(
         Level.INFO,
-        "Job '%s' runs %s%s%s."
+        "Job '%s' runs %s%s%s%s."
             .formatted(
                 name,
                 schedule.map(it -> "on '" + it + "'").orElse("on request"),
+                lease.map(it -> " with a lease of " + JobSchedule.text(it)).orElse(""),
                 info.overdue().isZero() ? "" : "; a run is due or in progress",
                 info.paused() ? "; it is paused" : next));
     schedule.stream()

@@ -38,6 +38,12 @@ final class JobRunner {
   /** A requested run, or a shutdown, can have to wait this long for {@link #outlastStandbys}. */
   private static final Duration MAX_LINGER = Duration.ofSeconds(2);
 
+  /**
+   * Rides out a 10 s stall of the coordinator, even if renewals were already late. It applies
+   * unless the application chose a TTL, or the job cannot wait that long after a crash.
+   */
+  private static final Duration TTL = Duration.ofSeconds(20);
+
   private final JobPlan plan;
   private final boolean transactional;
   private final JobTask task;
@@ -74,10 +80,10 @@ final class JobRunner {
     Optional<SecondaryDelay> delay =
         settings.secondary() ? Optional.of(SecondaryDelay.of(job)) : Optional.empty();
     this.plan = new JobPlan(job, settings.candidate().value(), delay);
-    this.deployment = new JobDeployment(plan, settings);
     this.transactional = transactional;
     this.task = task;
     this.worker = RemoteWorker.of(task);
+    this.deployment = new JobDeployment(plan, settings, longerTtl());
     this.settings = settings;
     this.listener = listener;
     this.campaign = campaign(job, transactional, settings).build();
@@ -122,8 +128,10 @@ final class JobRunner {
     return plan.job().name();
   }
 
-  int leasesToTakeOver() {
-    return worker.leasesToTakeOver();
+  /** Zero if the job needs the client's ordinary TTL. */
+  Duration longerTtl() {
+    Duration takeover = TTL.multipliedBy(worker.leasesToTakeOver());
+    return plan.needsShorterLease(Instant.now(), takeover) ? Duration.ZERO : TTL;
   }
 
   boolean hasTooManyHungThreads() {

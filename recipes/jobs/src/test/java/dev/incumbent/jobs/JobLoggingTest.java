@@ -7,6 +7,7 @@ import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +76,9 @@ class JobLoggingTest {
   @Test
   void namesTheNextRunAtStartAndWarnsOfARequestForTheFuture() {
     try (Jobs jobs = start("shop")) {
-      assertThat(lines("INFO Job 'cleanup' runs on '0 4 29 2 * Europe/Berlin'; the next run is at"))
+      assertThat(
+              lines(
+                  "INFO Job 'cleanup' runs on '0 4 29 2 * Europe/Berlin' with a lease of 20s; the next run is at"))
           .singleElement()
           .asString()
           .endsWith("-02-29T04:00+01:00.");
@@ -101,6 +104,20 @@ class JobLoggingTest {
       Await.until(() -> !lines("failed and is not retried").isEmpty());
       assertThat(jobs.history("cleanup", 1).get(0).detail())
           .endsWith("...; caused by java.lang.ArithmeticException: overflow");
+    }
+  }
+
+  @Test
+  void logsTheShorterLeaseOfAnUrgentJobAndOfAChosenTtl() {
+    ClientConfig config = ClientConfig.of("b").withTtl(Duration.ofSeconds(10));
+    try (Incumbent chosen = Incumbent.connect(database, config);
+        Jobs withTtl = Jobs.builder(chosen, FencedDataSource.of(database)).build();
+        Jobs jobs = builder().build()) {
+      withTtl.schedule(JobDefinition.onRequest("export"), run -> {});
+      jobs.schedule(JOB.skipAfter(Duration.ofSeconds(15)), run -> {});
+
+      assertThat(lines("Job 'export' runs on request with a lease of 10s.")).hasSize(1);
+      assertThat(lines("Berlin' with a lease of 5s;")).hasSize(1);
     }
   }
 
