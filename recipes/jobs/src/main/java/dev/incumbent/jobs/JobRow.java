@@ -93,29 +93,22 @@ record JobRow(
   }
 
   JobRow withRequest(Optional<Request> newRequest) {
-    return new JobRow(
-        job,
-        revision,
-        schedule,
-        cursor,
-        changes,
-        paused,
-        newRequest,
-        lastRun,
-        earlierSuccess,
-        earlierFailure,
-        latest);
+    return withControls(paused, newRequest);
   }
 
   JobRow resumed() {
+    return withControls(false, request);
+  }
+
+  private JobRow withControls(boolean isPaused, Optional<Request> newRequest) {
     return new JobRow(
         job,
         revision,
         schedule,
         cursor,
         changes,
-        false,
-        request,
+        isPaused,
+        newRequest,
         lastRun,
         earlierSuccess,
         earlierFailure,

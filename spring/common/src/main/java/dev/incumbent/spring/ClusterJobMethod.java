@@ -87,10 +87,7 @@ final class ClusterJobMethod {
           !AopUtils.isAopProxy(bean)
               && (isMock(bean) || beans.getBean(IncumbentProperties.class).isUnfencedTest());
       transaction =
-          !isReplaced
-                  && ClassUtils.isPresent(
-                      "org.springframework.jdbc.datasource.ConnectionHolder",
-                      getClass().getClassLoader())
+          !isReplaced && LeaderOnlyInterceptor.HAS_SPRING_JDBC
               ? ClusterJobTransaction.install(
                   bean, type, method, ApplicationDatabase.findProxiedScope(beans, beanName))
               : Optional.empty();

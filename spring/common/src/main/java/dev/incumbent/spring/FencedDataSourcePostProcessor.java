@@ -18,7 +18,6 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -27,10 +26,6 @@ import org.springframework.util.ReflectionUtils;
  */
 final class FencedDataSourcePostProcessor implements BeanPostProcessor {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
-  private static final boolean HAS_SPRING_JDBC =
-      ClassUtils.isPresent(
-          "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
-          FencedDataSourcePostProcessor.class.getClassLoader());
 
   private final ObjectProvider<ApplicationDatabase> database;
   private final ObjectProvider<Counters> counters;
@@ -70,7 +65,8 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor {
 
   private static boolean isRouting(DataSource pool) {
     try {
-      return HAS_SPRING_JDBC && pool.isWrapperFor(AbstractRoutingDataSource.class);
+      return LeaderOnlyInterceptor.HAS_SPRING_JDBC
+          && pool.isWrapperFor(AbstractRoutingDataSource.class);
     } catch (SQLException | RuntimeException e) {
       return false;
     }

@@ -29,7 +29,7 @@ import org.springframework.util.function.SingletonSupplier;
  * <p>Threads: thread-safe.
  */
 final class LeaderOnlyInterceptor {
-  private static final boolean HAS_SPRING_JDBC =
+  static final boolean HAS_SPRING_JDBC =
       ClassUtils.isPresent(
           "org.springframework.jdbc.datasource.ConnectionHolder",
           LeaderOnlyInterceptor.class.getClassLoader());
