@@ -20,7 +20,7 @@ class CronStartTest {
     PostgresServer server = PostgresServer.begin();
     try (FencedRuns runs = new FencedRuns(directory)) {
       String url = server.url(server.port());
-      runs.succeed("fence create --election job --url " + url);
+      runs.succeed("fence create --election job --scope job --url " + url);
       server.stop();
       String options = "--cron *~*~*~*~*~* --fence " + url;
       RunProcess patient = runs.start(options, "echo RAN");
