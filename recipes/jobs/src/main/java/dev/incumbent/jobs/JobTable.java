@@ -200,11 +200,8 @@ final class JobTable {
     return dialect == SqlDialect.MYSQL || dialect == SqlDialect.MARIADB;
   }
 
-  /** Some compatibility modes of H2 have no LIMIT. */
   String sql(String template) {
-    return (dialect == SqlDialect.H2
-            ? template.replaceAll("LIMIT (\\S+)$", "FETCH FIRST $1 ROWS ONLY")
-            : template)
+    return template
         .replace("{table}", schema.map(it -> it + "." + NAME).orElse(NAME))
         .replace("{now}", clock);
   }

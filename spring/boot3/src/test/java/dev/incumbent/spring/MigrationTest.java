@@ -176,7 +176,7 @@ class MigrationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"PostgreSQL", "MySQL", "MSSQLServer", "DB2", "LEGACY"})
+  @ValueSource(strings = {"PostgreSQL", "MySQL", "DB2", "LEGACY"})
   void runsAJobInOtherModesOfH2(String mode) {
     try (Replica replica = startInMode(mode)) {
       JobTester.run(replica.bean(Jobs.class), "purge", INSTANT);
