@@ -85,6 +85,21 @@ final class ManualTest {
   }
 
   @Test
+  void everyRuleThatTheJavadocLinksToExists() {
+    PageLinks links = new PageLinks(FILES, PAGES);
+    assertThat(FILES.stream().filter(file -> file.contains("/src/main/java/")))
+        .flatMap(file -> links.brokenRuleLinks(file, ProjectFiles.read(file)))
+        .isEmpty();
+  }
+
+  @Test
+  void detectsAJavadocLinkToAnUnknownRule() {
+    String link = "<a href=\"{@docRoot}/guarantees.html#K-99\">K-99</a>";
+    assertThat(new PageLinks(FILES, PAGES).brokenRuleLinks("A.java", link))
+        .containsExactly("A.java links to the unknown rule K-99");
+  }
+
+  @Test
   void detectsAMissingFileAndAMissingHeading() {
     Map<String, String> pages =
         Map.of(

@@ -16,6 +16,13 @@ final class PageLinks {
       Pattern.compile("(?<![\\w/.])(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
   private static final Pattern KEPT_ANCHOR = Pattern.compile("<a id=\"([^\"]+)\"></a>");
+  private static final Pattern RULE_LINK = Pattern.compile("/guarantees\\.html#([^\"]*)\"");
+
+  /**
+   * A rule's definition, to which {@code bin/site} and {@code bin/guarantees.xml} add an anchor.
+   */
+  private static final Pattern RULE =
+      Pattern.compile("(?m)^(?:### |- \\*\\*)([A-Z]-\\d+)(?=\\*\\*| [A-Z`])");
 
   private final Set<String> files;
   private final Map<String, String> pages;
@@ -41,6 +48,21 @@ final class PageLinks {
         .results()
         .filter(mention -> !exists(mention.group(1), mention.group(2)))
         .map(mention -> file + " names " + mention.group())
+        .toList();
+  }
+
+  /** The links of a source file's Javadoc to rules that the guarantees do not define. */
+  List<String> brokenRuleLinks(String file, String text) {
+    return RULE_LINK
+        .matcher(text)
+        .results()
+        .map(link -> link.group(1))
+        .filter(
+            id ->
+                RULE.matcher(prose("docs/spec.md"))
+                    .results()
+                    .noneMatch(it -> it.group(1).equals(id)))
+        .map(id -> file + " links to the unknown rule " + id)
         .toList();
   }
 

@@ -82,7 +82,7 @@ final class ReleaseTest {
         .contains("incumbent-spring-boot-starter-VERSION.jar")
         .containsExactlyInAnyOrderElementsOf(expected);
     assertThat(workspace.run("jar -tf out/maven/dev/incumbent/incumbent/*/*-javadoc.jar"))
-        .contains("dev/incumbent/Incumbent.html");
+        .contains("dev/incumbent/Incumbent.html", "guarantees.html");
     assertThat(workspace.run("jar -tf out/maven/dev/incumbent/incumbent/*/*-sources.jar"))
         .contains("dev/incumbent/Incumbent.java");
   }
