@@ -922,6 +922,28 @@
             </executions>
           </plugin>
           <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>${maven-antrun-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>guarantees</id>
+                <phase>${javadoc.phase}</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.install.skip}</skip>
+                  <target>
+                    <ant antfile="${maven.multiModuleProjectDirectory}/bin/guarantees.xml">
+                      <property name="sources" location="${project.build.sourceDirectory}" />
+                      <property name="javadoc" location="${project.build.directory}/reports/apidocs" />
+                    </ant>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>${maven-javadoc-plugin.version}</version>
             <configuration>
