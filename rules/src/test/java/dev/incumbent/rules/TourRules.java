@@ -22,6 +22,10 @@ final class TourRules {
   static final Map<String, Integer> WAYS =
       new TreeMap<>(
           Map.of(
+              "A `@ClusterJob` run",
+              20,
+              "A `@ClusterLock` call",
+              20,
               "Leading over PostgreSQL",
               25,
               "A fenced transaction",
