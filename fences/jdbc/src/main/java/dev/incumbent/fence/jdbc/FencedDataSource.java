@@ -21,24 +21,28 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data source that fences every transaction of a leader. Code that writes through it
- * (JdbcTemplate, JPA, jOOQ, {@code @Transactional}) needs no changes. To fence only some
- * transactions explicitly, use {@link JdbcFence}.
+ * A data source that rejects the transactions of a leader that has been replaced, for example
+ * during a long garbage collection pause. Code that writes through it (JdbcTemplate, JPA, jOOQ,
+ * {@code @Transactional}) needs no changes. To fence only some transactions explicitly, use {@link
+ * JdbcFence}.
  *
  * <pre>{@code
  * FencedDataSource dataSource = FencedDataSource.of(pool); // use it everywhere instead of the pool
  * dataSource.create();                                     // once, or run the migration
- * CampaignConfig.of(election, candidate).fencedBy(dataSource.fence()).build();
+ * incumbent.lead("billing", LeadOptions.defaults().fencedBy(dataSource.fence()),
+ *     leadership -> bill(dataSource));
  * }</pre>
  *
- * <p>Before the first fenced statement of a transaction, the fence row of the leadership's election
- * is locked and its token is compared. The transaction then stays fenced until it ends. In
- * autocommit mode, each statement is its own fenced transaction.
+ * <p>Each new leader stores its token in the election's fence row. Before the first fenced
+ * statement of a transaction, that row is locked and must still have the caller's token. The
+ * transaction then stays fenced until it ends. In autocommit mode, each statement is its own fenced
+ * transaction.
  *
- * <p>Guarantees: S-3 for every statement that a thread runs while it has a {@link
- * CurrentLeadership}, regardless of when it obtained the connection, and for every statement on a
- * connection that was obtained under a leadership. If leaderships are nested, the outer ones that
- * have claimed this object's {@link #fence} are checked too, outermost first.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3</a> for every statement that a thread
+ * runs while it has a {@link CurrentLeadership}, regardless of when it obtained the connection, and
+ * for every statement on a connection that was obtained under a leadership. If leaderships are
+ * nested, the outer ones that have claimed this object's {@link #fence} are checked too, outermost
+ * first.
  *
  * <p>Not guaranteed: fencing of connections that another thread obtains, unless the leadership was
  * propagated to that thread; of {@link #unfenced} and {@link #withoutFence}; or of what an

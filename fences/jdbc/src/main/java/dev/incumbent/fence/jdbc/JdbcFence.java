@@ -21,10 +21,16 @@ import javax.sql.DataSource;
  * row's token with its own. Use it for explicit fenced transactions, and {@link FencedDataSource}
  * to fence existing code.
  *
- * <p>Guarantees: S-3 for writes in {@link #transaction} or after {@link #check}. The lock is held
- * outside any savepoint from the check to the commit, so a claim waits for, or terminates, every
- * transaction that has already passed its check. A claim is a single autocommit statement (S-4).
- * The token and grant id are always the caller's own (S-6).
+ * <pre>{@code
+ * incumbent.lead("billing", LeadOptions.defaults().fencedBy(fence),
+ *     leadership -> fence.transaction(leadership, connection -> bill(connection)));
+ * }</pre>
+ *
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3</a> for writes in {@link
+ * #transaction} or after {@link #check}. The lock is held outside any savepoint from the check to
+ * the commit, so a claim waits for, or terminates, every transaction that has already passed its
+ * check. A claim is a single autocommit statement (S-4). The token and grant id are always the
+ * caller's own (S-6).
  *
  * <p>Not guaranteed: fencing of writes that bypass this class, or that the work commits itself
  * after ending the transaction (with a {@code COMMIT} sent as SQL text). The latter is detected,

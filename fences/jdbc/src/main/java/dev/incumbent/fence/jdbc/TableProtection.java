@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  * Generates the SQL that makes PostgreSQL reject every write to a table that does not carry the
  * grant of the fence's latest claim, whatever the client.
  *
- * <p>Guarantees: S-14. {@link FencedDataSource} and {@link JdbcFence} pass the grant by themselves.
- * Any other write fails with the SQL state {@value #NO_GRANT}, {@value #STALE_GRANT} or {@value
- * #OTHER_SCOPE}.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-14">S-14</a>. {@link FencedDataSource} and
+ * {@link JdbcFence} pass the grant by themselves. Any other write fails with the SQL state {@value
+ * #NO_GRANT}, {@value #STALE_GRANT} or {@value #OTHER_SCOPE}.
  *
  * <p>Not guaranteed: that the writer's lease is still valid, that a shard or a lock's holder writes
  * only its own rows, or anything against a user of the database who intends to get around the
