@@ -11,8 +11,8 @@ import java.util.function.Supplier;
  * use, and shared by all of the client's changes and candidacies, except those that ask for a
  * longer lease. Applications normally use {@code Incumbent}, which wraps it.
  *
- * <p>Guarantees: S-1 to S-10 and C-1 to C-4, to the extent that the underlying coordinator declares
- * them.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-1">S-1 to S-10</a> and C-1 to C-4, to the
+ * extent that the underlying coordinator declares them.
  *
  * <p>Thread-safe. Methods that return a stage never block.
  */
