@@ -23,13 +23,21 @@ import org.jspecify.annotations.Nullable;
  * call stack, such as a fenced data source, can find the token.
  *
  * <p>A thread has <em>entered</em> a leadership while it runs {@link LeaderTask#lead}, {@link
- * AsyncLeaderTask#begin} or the work passed to {@link Leadership#call}. Other threads have none,
- * unless it is <em>propagated</em> to them, by {@link Leadership#executor} or by this class.
+ * AsyncLeaderTask#begin} or the work passed to {@link Leadership#call}. Other threads have none, so
+ * their writes are not fenced, unless you <em>propagate</em> it with this class or {@link
+ * Leadership#executor}:
  *
- * <p>Leaderships can nest, and the innermost is the current one. A fenced data source also checks
- * those that the thread has entered further up its stack, but none that was propagated (S-3).
+ * <pre>{@code
+ * pool.execute(() -> save(order));                         // not fenced
+ * pool.execute(CurrentLeadership.wrap(() -> save(order))); // fenced with this thread's token
+ * }</pre>
  *
- * <p>Not guaranteed: that the leadership is still valid. Only a fence can decide that (S-3).
+ * <p>Leaderships can nest, as when a job takes a lock, and the innermost is the current one. A
+ * fenced data source also checks those that the thread has entered further up its stack, but none
+ * that was propagated.
+ *
+ * <p>Not guaranteed: that the leadership is still valid. Only a fence can decide that (<a
+ * href="{@docRoot}/guarantees.html#S-3">S-3</a>).
  */
 public final class CurrentLeadership {
   private static final Logger LOG = System.getLogger(CurrentLeadership.class.getName());

@@ -9,10 +9,23 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 
 /**
- * One grant of an election to a candidate, together with its fencing token (S-6).
+ * One period in which this replica leads an election or holds a lock. Your work receives it as an
+ * argument. It has a stop signal, which asks the work to return, and a fencing token: a number that
+ * is larger for each new leader, so that a store can reject the writes of an earlier one.
+ *
+ * <pre>{@code
+ * incumbent.lead("mail", LeadOptions.defaults().fencedBy(database.fence()), leadership -> {
+ *   while (!leadership.stopSignal().await(Duration.ofSeconds(1))) {
+ *     relayOutbox(database); // a FencedDataSource, which checks the token
+ *   }
+ * });
+ * }</pre>
  *
  * <p>There is deliberately no {@code isLeader()}, because the leadership can end between the check
  * and the action. Pass the token to a fenced store, or run the action with {@link #call}.
+ *
+ * <p>Guarantees: the token never changes, and the leadership expires at its deadline even if the
+ * coordinator is unreachable (<a href="{@docRoot}/guarantees.html#S-6">S-6 and S-7</a>).
  *
  * <p>Thread-safe. No method blocks on the coordinator.
  */

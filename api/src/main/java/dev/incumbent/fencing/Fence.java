@@ -7,11 +7,11 @@ import java.util.Optional;
  * promotion. How a write carries its token depends on the store, and is documented on each
  * implementation.
  *
- * <p>Every implementation guarantees S-3 and S-4. Once the fence is claimed with a token, nothing
- * that carries another token takes effect in its scope until it is claimed with a larger one. A
- * missing fence rejects writes. The check and the effect are one atomic step, and a claim waits
- * for, or aborts, every step that passed its check earlier (S-3). A claim is committed on its own,
- * before anything is read (S-4).
+ * <p>Every implementation guarantees <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a>. Once
+ * the fence is claimed with a token, nothing that carries another token takes effect in its scope
+ * until it is claimed with a larger one. A missing fence rejects writes. The check and the effect
+ * are one atomic step, and a claim waits for, or aborts, every step that passed its check earlier
+ * (S-3). A claim is committed on its own, before anything is read (S-4).
  *
  * <p>Implementations are thread-safe. {@link #claim} blocks on the store, for no longer than the
  * claim is valid.

@@ -41,8 +41,9 @@ import javax.sql.DataSource;
  * the same work. To run a job once per period across all replicas, use {@link LeadOptions#every}.
  *
  * <p>Guarantees: those of the underlying {@link Coordinator}. In particular, every leadership has a
- * higher fencing token than the previous one (S-1), and leases do not overlap as long as clock
- * drift stays within its bound (S-2).
+ * higher fencing token than the previous one (<a href="{@docRoot}/guarantees.html#S-1">S-1</a>),
+ * and leases do not overlap as long as clock drift stays within its bound (<a
+ * href="{@docRoot}/guarantees.html#S-2">S-2</a>).
  *
  * <p>Not guaranteed: that a write arrives while the leadership is still valid. A leader that was
  * paused, for example by garbage collection, can write after its successor has started. Register a

@@ -43,10 +43,11 @@ import org.jspecify.annotations.Nullable;
  * tenants.call(tenants.shardOf(tenantId), () -> book(order));
  * }</pre>
  *
- * <p>Guarantees: H-1 (each shard is an election with its own token), H-2 (balanced, with the fewest
- * moves), H-3 (one shard count at a time), H-4 (an unowned shard is reported and reassigned), H-5
- * (a transaction belongs to one shard). NOT guaranteed: anything about writes that bypass the
- * fence, or that a shard has an owner at every moment.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#H-1">H-1</a> (each shard is an election with
+ * its own token), H-2 (balanced, with the fewest moves), H-3 (one shard count at a time), H-4 (an
+ * unowned shard is reported and reassigned), H-5 (a transaction belongs to one shard). NOT
+ * guaranteed: anything about writes that bypass the fence, or that a shard has an owner at every
+ * moment.
  *
  * <p>Threads: safe for use by any thread. Close it before its {@link Incumbent}.
  */

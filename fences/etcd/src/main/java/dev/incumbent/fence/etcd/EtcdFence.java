@@ -24,9 +24,9 @@ import java.util.Optional;
  * A fence for etcd transactions. A leader writes with {@link #txn(Leadership, List, List, List)},
  * whichever coordinator holds its election.
  *
- * <p>Guarantees: S-3 and S-4. The record is one key, and each write and claim compares its whole
- * value. Versions and revisions are not used, because they can repeat after a deletion or a
- * restore. No write is applied twice.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a>. The record is one key,
+ * and each write and claim compares its whole value. Versions and revisions are not used, because
+ * they can repeat after a deletion or a restore. No write is applied twice.
  *
  * <p>Not guaranteed: fencing of writes that bypass this class, or across a restore of etcd.
  *

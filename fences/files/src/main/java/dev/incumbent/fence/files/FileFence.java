@@ -26,9 +26,10 @@ import java.util.function.Predicate;
  * A fence for a directory on a local POSIX file system. A leader replaces files and appends to logs
  * through {@link #as(Leadership)}.
  *
- * <p>Guarantees: S-3 and S-4 for writes through {@link FencedDirectory}. A claim aborts unfinished
- * replacements, and seals each log after its last acknowledged record. It takes no lock, so it
- * never waits for a paused process. It also deletes the unfinished files of dead processes.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a> for writes through {@link
+ * FencedDirectory}. A claim aborts unfinished replacements, and seals each log after its last
+ * acknowledged record. It takes no lock, so it never waits for a paused process. It also deletes
+ * the unfinished files of dead processes.
  *
  * <p>Not guaranteed: fencing of writes that bypass this class; atomicity across several files; any
  * network or FUSE file system, of which the known types are rejected. A system call that hangs on a

@@ -34,8 +34,9 @@ import javax.net.ssl.SSLHandshakeException;
  * The caller's side of a fence that an HTTP service keeps. A claim is a PUT to the service's claim
  * endpoint, and {@link #send} adds the {@link FencingHeader} to a request.
  *
- * <p>Guarantees: S-3 and S-4, provided that the service handles claims with {@link ClaimEndpoint}
- * and writes through the same fence. No request other than GET and HEAD is sent twice.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a>, provided that the
+ * service handles claims with {@link ClaimEndpoint} and writes through the same fence. No request
+ * other than GET and HEAD is sent twice.
  *
  * <p>Not guaranteed: effects outside the service's fenced write; requests that a proxy repeats.
  *

@@ -28,9 +28,9 @@ import org.apache.kafka.common.KafkaException;
  * A fence for Kafka transactions. Each leadership gets a producer with a transactional id of its
  * own. Its claim is recorded in a fence topic, and fences the producers of all earlier leaderships.
  *
- * <p>Guarantees: S-3 and S-4 for records and offsets sent through {@link #transaction}, as seen by
- * consumers with {@code isolation.level=read_committed}. A claim aborts the open transaction of a
- * paused predecessor.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a> for records and offsets
+ * sent through {@link #transaction}, as seen by consumers with {@code
+ * isolation.level=read_committed}. A claim aborts the open transaction of a paused predecessor.
  *
  * <p>Not guaranteed: other producers; consumers that read uncommitted records, which is Kafka's
  * default; that a leader notices the deletion of the fence topic.

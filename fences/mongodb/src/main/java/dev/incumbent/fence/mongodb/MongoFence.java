@@ -21,9 +21,9 @@ import java.util.function.Function;
 /**
  * A fence in a MongoDB replica set. Each transaction of a leader first checks the fence's token.
  *
- * <p>Guarantees: S-3 and S-4 for operations that use the session of {@link #transaction}. A claim
- * waits briefly for the transactions that have passed their check, and then aborts them. The
- * transactions of one leader do not conflict over the fence.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a> for operations that use
+ * the session of {@link #transaction}. A claim waits briefly for the transactions that have passed
+ * their check, and then aborts them. The transactions of one leader do not conflict over the fence.
  *
  * <p>Not guaranteed: fencing of an operation that omits the session. Aborting the transaction of
  * another database user requires the privilege {@code killAnySession}; without it, the claim waits.

@@ -26,9 +26,9 @@ import java.util.function.Supplier;
 /**
  * A fence in Redis or Valkey. A leader runs commands and scripts through {@link #as(Leadership)}.
  *
- * <p>Guarantees: S-3 and S-4 for writes through {@link FencedRedis}, on one primary. A failover or
- * restart can lose a claim, so afterwards the fence rejects all writes until a new leadership has
- * claimed it.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a> for writes through {@link
+ * FencedRedis}, on one primary. A failover or restart can lose a claim, so afterwards the fence
+ * rejects all writes until a new leadership has claimed it.
  *
  * <p>Not guaranteed: anything while two primaries accept writes; that an acknowledged write
  * survives a failover or restart; fencing of writes that bypass this class. Redis Cluster and the

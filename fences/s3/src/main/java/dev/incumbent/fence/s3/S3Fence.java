@@ -29,11 +29,11 @@ import software.amazon.awssdk.services.s3.S3Client;
  * A fence for one object in S3 or a compatible store. A leader reads and replaces its content
  * through {@link #as(Leadership)}.
  *
- * <p>Guarantees: S-3 and S-4 for writes through {@link FencedObject}. The object's first line holds
- * the token, and every change is a PUT with {@code If-Match}. A claim rewrites the object, which
- * makes all earlier conditions fail, so it never waits for a paused process. The first claim
- * rejects a server that ignores conditions, by probing the object {@code .incumbent-probe} next to
- * the fence.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a> for writes through {@link
+ * FencedObject}. The object's first line holds the token, and every change is a PUT with {@code
+ * If-Match}. A claim rewrites the object, which makes all earlier conditions fail, so it never
+ * waits for a paused process. The first claim rejects a server that ignores conditions, by probing
+ * the object {@code .incumbent-probe} next to the fence.
  *
  * <p>Not guaranteed: other objects; an unconditional PUT; a server whose conditional writes are not
  * atomic, which {@code incumbent doctor} tests; several copies of a replicated bucket.

@@ -37,9 +37,9 @@ import org.apache.zookeeper.data.ACL;
  * PATH/TOKEN-GRANT-HASH   the marker, which is empty; HASH covers the whole record
  * </pre>
  *
- * <p>Guarantees: S-3 and S-4. A write checks that its marker exists, and a claim replaces the
- * marker, each in one transaction. Node versions are not used, because they restart when a node is
- * deleted and created again. No write is sent twice.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3 and S-4</a>. A write checks that its
+ * marker exists, and a claim replaces the marker, each in one transaction. Node versions are not
+ * used, because they restart when a node is deleted and created again. No write is sent twice.
  *
  * <p>Not guaranteed: fencing of writes that bypass this class, or across a restore of ZooKeeper.
  *
