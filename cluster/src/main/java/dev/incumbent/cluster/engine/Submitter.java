@@ -81,10 +81,6 @@ final class Submitter {
     return latency;
   }
 
-  int outstanding() {
-    return outstanding.get();
-  }
-
   /**
    * Called just before an append. A thread that does not hold the lock is appending another kind of
    * entry.

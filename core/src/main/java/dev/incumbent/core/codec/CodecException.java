@@ -10,20 +10,18 @@ public final class CodecException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final long position;
-  private final String expected;
 
   /**
    * @param position the offset in bytes from the start of the input or output
    * @param expected what was expected there
    */
   public CodecException(long position, String expected) {
-    this("at byte " + position + ": expected " + expected, position, expected);
+    this("at byte " + position + ": expected " + expected, position);
   }
 
-  private CodecException(String message, long position, String expected) {
+  private CodecException(String message, long position) {
     super(message);
     this.position = position;
-    this.expected = expected;
   }
 
   /**
@@ -33,9 +31,7 @@ public final class CodecException extends RuntimeException {
    */
   public static CodecException unknownFormat(String what, int found, int known) {
     return new CodecException(
-        what + " format " + found + " is unknown: this node reads " + known,
-        0,
-        what + " format " + known);
+        what + " format " + found + " is unknown: this node reads " + known, 0);
   }
 
   /** Rejects well-formed bytes that encode an invalid value. */
@@ -48,10 +44,5 @@ public final class CodecException extends RuntimeException {
   /** The offset in bytes from the start; 0 for an unknown format. */
   public long position() {
     return position;
-  }
-
-  /** What was expected at that position. */
-  public String expected() {
-    return expected;
   }
 }

@@ -72,10 +72,6 @@ record Campaign(
     return new Place(priority, order);
   }
 
-  boolean isNamed(SessionId otherSession, CandidateName otherName) {
-    return session.equals(otherSession) && name.equals(otherName);
-  }
-
   /** A place in an election's queue: the higher priority first, then the older campaign. */
   record Place(int priority, long order) implements Comparable<Place> {
     @Override

@@ -84,11 +84,6 @@ final class NodeLinks {
     return leader.main();
   }
 
-  /** The Raft term in which the main node leads. */
-  long term() {
-    return leader.term();
-  }
-
   List<NodeLink> allUp() {
     return byAddress.values().stream().filter(NodeLink::isUp).toList();
   }
@@ -406,10 +401,6 @@ final class NodeLinks {
 
     Optional<NodeLink> main() {
       return main;
-    }
-
-    long term() {
-      return term;
     }
 
     /** Whether some node named a leader in the newest term. */

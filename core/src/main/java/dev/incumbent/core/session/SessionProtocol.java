@@ -86,10 +86,6 @@ final class SessionProtocol {
     return state == State.OPEN;
   }
 
-  boolean isNone() {
-    return state == State.NONE;
-  }
-
   boolean isClosed() {
     return state == State.CLOSED;
   }

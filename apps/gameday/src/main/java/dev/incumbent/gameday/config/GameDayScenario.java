@@ -5,29 +5,27 @@ import java.util.stream.Collectors;
 
 /** What a game day does to a running election. */
 public enum GameDayScenario {
-  LEADER_CRASH("leader-crash", "kills every process of the leader with SIGKILL"),
-  LEADER_PAUSE("leader-pause", "pauses every process of the leader, then resumes them"),
-  HANDOVER("handover", "asks the leader to hand over"),
-  COORDINATOR_CRASH("coordinator-crash", "kills one coordinator node with SIGKILL"),
-  PARTITION("partition", "partitions one coordinator node from the others, then reconnects it"),
-  SPLIT_BRAIN_ATTEMPT(
-      "split-brain-attempt",
-      "pauses the leader past its lease, resumes it, and checks that its write is rejected");
+  /** Kills every process of the leader with SIGKILL. */
+  LEADER_CRASH("leader-crash"),
+  /** Pauses every process of the leader, then resumes them. */
+  LEADER_PAUSE("leader-pause"),
+  /** Asks the leader to hand over. */
+  HANDOVER("handover"),
+  /** Kills one coordinator node with SIGKILL. */
+  COORDINATOR_CRASH("coordinator-crash"),
+  /** Partitions one coordinator node from the others, then reconnects it. */
+  PARTITION("partition"),
+  /** Pauses the leader past its lease, resumes it, and checks that its write is rejected. */
+  SPLIT_BRAIN_ATTEMPT("split-brain-attempt");
 
   private final String word;
-  private final String summary;
 
-  GameDayScenario(String word, String summary) {
+  GameDayScenario(String word) {
     this.word = word;
-    this.summary = summary;
   }
 
   public String word() {
     return word;
-  }
-
-  String summary() {
-    return summary;
   }
 
   /**

@@ -21,14 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The observer's thread and the scenario's thread update it.
  */
 public final class Timeline implements ElectionObserver {
-  /** More than any game day produces. Further events are counted but not kept. */
+  /** More than any game day produces. Further events are not kept. */
   private static final int MAX_EVENTS = 10_000;
 
   private final long startNanos = System.nanoTime();
   private final List<TimelineEvent> events = new ArrayList<>();
   private final Consumer<TimelineEvent> listener;
   private final List<Span> leaderless = new ArrayList<>();
-  private long dropped;
   private boolean known;
   private @Nullable Holding holding;
   private @Nullable Long downSince;
@@ -63,8 +62,6 @@ public final class Timeline implements ElectionObserver {
     if (events.size() < MAX_EVENTS) {
       events.add(event);
       listener.accept(event);
-    } else {
-      dropped++;
     }
     notifyAll();
     return event;
@@ -107,10 +104,6 @@ public final class Timeline implements ElectionObserver {
 
   public synchronized List<TimelineEvent> events() {
     return List.copyOf(events);
-  }
-
-  synchronized long dropped() {
-    return dropped;
   }
 
   public synchronized Optional<Holding> holding() {
