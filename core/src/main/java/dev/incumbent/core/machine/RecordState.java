@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * One election as stored in a record: the state machine's state for that election alone, plus the
@@ -329,17 +328,6 @@ public final class RecordState {
       return Optional.empty();
     }
     return Optional.of(extras.events().stream().filter(e -> e.position().index() > index).toList());
-  }
-
-  /**
-   * The time left to the holder's lease.
-   *
-   * @param watchedNanos how long the observer has seen its heartbeat unchanged
-   */
-  public OptionalLong leaseLeftMillis(long watchedNanos) {
-    return lease()
-        .map(lease -> OptionalLong.of(Math.max(0, lease.ttlMillis() - watchedNanos / 1_000_000)))
-        .orElse(OptionalLong.empty());
   }
 
   /**
