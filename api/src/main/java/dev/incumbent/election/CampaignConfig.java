@@ -1,6 +1,7 @@
 package dev.incumbent.election;
 
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.internal.Ranges;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FencingStep;
 import java.time.Duration;

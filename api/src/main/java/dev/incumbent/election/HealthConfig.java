@@ -1,5 +1,6 @@
 package dev.incumbent.election;
 
+import dev.incumbent.election.internal.Ranges;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -1,5 +1,7 @@
 package dev.incumbent.cluster.engine;
 
+import dev.incumbent.election.internal.Ranges;
+
 /**
  * The bounds of the engine's queues and files.
  *
@@ -18,21 +20,14 @@ public record EngineLimits(
   private static final int MAX_OUTSTANDING = 65_536;
 
   public EngineLimits {
-    requireInRange("entry bytes", maxEntryBytes, 1, LARGEST_ENTRY);
-    requireInRange("outstanding submissions", maxOutstanding, 1, MAX_OUTSTANDING);
-    requireInRange("entries per snapshot", snapshotEveryEntries, 1, Long.MAX_VALUE);
-    requireInRange("bytes per snapshot", snapshotEveryBytes, 1, Long.MAX_VALUE);
+    Ranges.require("entry bytes", maxEntryBytes, 1, LARGEST_ENTRY);
+    Ranges.require("outstanding submissions", maxOutstanding, 1, MAX_OUTSTANDING);
+    Ranges.require("entries per snapshot", snapshotEveryEntries, 1, Long.MAX_VALUE);
+    Ranges.require("bytes per snapshot", snapshotEveryBytes, 1, Long.MAX_VALUE);
   }
 
   /** Returns limits that suit batches of commands whose values are at most 64 KiB. */
   public static EngineLimits defaults() {
     return new EngineLimits(512 << 10, 4_096, 100_000, 64 << 20);
-  }
-
-  private static void requireInRange(String name, long value, long smallest, long largest) {
-    if (value < smallest || value > largest) {
-      throw new IllegalArgumentException(
-          "%s %d is out of range: expected %d to %d".formatted(name, value, smallest, largest));
-    }
   }
 }

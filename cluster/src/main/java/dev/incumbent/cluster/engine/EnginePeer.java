@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.engine;
 
+import dev.incumbent.election.internal.Ranges;
 import java.util.Objects;
 
 /**
@@ -29,10 +30,7 @@ public record EnginePeer(String nodeId, HostPort raftAddress, HostPort frontAddr
         throw new IllegalArgumentException(
             "the host must not be empty: expected a host name or an IP address");
       }
-      if (port < 1 || port > 65_535) {
-        throw new IllegalArgumentException(
-            "port " + port + " is out of range: expected 1 to 65535");
-      }
+      Ranges.require("port", port, 1, 65_535);
     }
 
     @Override

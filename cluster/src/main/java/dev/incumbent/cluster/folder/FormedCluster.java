@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.folder;
 
 import dev.incumbent.core.machine.Backup;
+import dev.incumbent.election.internal.Ranges;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -90,11 +91,7 @@ public record FormedCluster(
         throw new IllegalArgumentException(
             "digest '" + digest + "' is malformed: expected 64 hexadecimal digits");
       }
-      if (offset < Backup.MIN_OFFSET || offset > Backup.MAX_OFFSET) {
-        throw new IllegalArgumentException(
-            "offset %d is out of range: expected %d to %d"
-                .formatted(offset, Backup.MIN_OFFSET, Backup.MAX_OFFSET));
-      }
+      Ranges.require("offset", offset, Backup.MIN_OFFSET, Backup.MAX_OFFSET);
     }
 
     /** A backup whose offset is not recorded. */

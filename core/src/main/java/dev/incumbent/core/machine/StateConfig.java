@@ -1,5 +1,6 @@
 package dev.incumbent.core.machine;
 
+import dev.incumbent.election.internal.Ranges;
 import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 
@@ -19,8 +20,8 @@ public record StateConfig(int historyKept, Duration maxTtl, Bounds bounds) {
   private static final Duration DEFAULT_MAX_TTL = Duration.ofSeconds(60);
 
   public StateConfig {
-    requireRange("history kept", historyKept, 0, MAX_HISTORY_KEPT);
-    requireRange(
+    Ranges.require("history kept", historyKept, 0, MAX_HISTORY_KEPT);
+    Ranges.require(
         "maximum ttl in ms",
         maxTtl.toMillis(),
         LeaseTimings.MIN_TTL.toMillis(),
@@ -60,24 +61,17 @@ public record StateConfig(int historyKept, Duration maxTtl, Bounds bounds) {
   public record Bounds(
       int sessions, int elections, int candidates, int keys, long storedBytes, int unacknowledged) {
     public Bounds {
-      requireRange("session limit", sessions, 1, Integer.MAX_VALUE);
-      requireRange("election limit", elections, 1, Integer.MAX_VALUE);
-      requireRange("candidate limit", candidates, 1, Integer.MAX_VALUE);
-      requireRange("key limit", keys, 0, Integer.MAX_VALUE);
-      requireRange("limit on stored bytes", storedBytes, 0, Long.MAX_VALUE);
-      requireRange("limit on unacknowledged replies", unacknowledged, 1, Integer.MAX_VALUE);
+      Ranges.require("session limit", sessions, 1, Integer.MAX_VALUE);
+      Ranges.require("election limit", elections, 1, Integer.MAX_VALUE);
+      Ranges.require("candidate limit", candidates, 1, Integer.MAX_VALUE);
+      Ranges.require("key limit", keys, 0, Integer.MAX_VALUE);
+      Ranges.require("limit on stored bytes", storedBytes, 0, Long.MAX_VALUE);
+      Ranges.require("limit on unacknowledged replies", unacknowledged, 1, Integer.MAX_VALUE);
     }
 
     /** The defaults of the specification. */
     public static Bounds defaults() {
       return new Bounds(100_000, 2_000_000, 1_000, 100_000, 256L << 20, 1_024);
-    }
-  }
-
-  private static void requireRange(String what, long value, long min, long max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          what + " " + value + " is out of range: expected " + min + " to " + max);
     }
   }
 }

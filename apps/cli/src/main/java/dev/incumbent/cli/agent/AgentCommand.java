@@ -9,6 +9,7 @@ import dev.incumbent.cli.ProcessLabel;
 import dev.incumbent.cli.http.ApiOptions;
 import dev.incumbent.cli.run.Signals;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.internal.Ranges;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
 import dev.incumbent.spi.ClientConfig;
@@ -90,8 +91,8 @@ public final class AgentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    requireRange("--max-candidacies", maxCandidacies, MAX_CANDIDACIES);
-    requireRange("--max-concurrent-runs", maxConcurrentRuns, MAX_CONCURRENT_RUNS);
+    Ranges.require("--max-candidacies", maxCandidacies, 1, MAX_CANDIDACIES);
+    Ranges.require("--max-concurrent-runs", maxConcurrentRuns, 1, MAX_CONCURRENT_RUNS);
     NamedFences named =
         NamedFences.parse(
             fences, options, it -> it.maxConcurrentRuns(maxConcurrentRuns).secondary(secondary));
@@ -114,12 +115,5 @@ public final class AgentCommand implements Callable<Integer> {
       agent.shutDown();
     }
     return ExitCode.DONE;
-  }
-
-  private static void requireRange(String option, int value, int max) {
-    if (value < 1 || value > max) {
-      throw new IllegalArgumentException(
-          option + " " + value + " is out of range: expected 1 to " + max);
-    }
   }
 }

@@ -1,20 +1,20 @@
-package dev.incumbent.election;
+package dev.incumbent.election.internal;
 
 import java.time.Duration;
 import java.util.Objects;
 
 /** Range checks for settings. The error names the setting and the allowed range. */
-final class Ranges {
+public final class Ranges {
   private Ranges() {}
 
-  static void require(String what, long value, long min, long max) {
+  public static void require(String what, long value, long min, long max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
           what + " " + value + " is out of range: expected " + min + " to " + max);
     }
   }
 
-  static void require(String what, Duration value, Duration min, Duration max) {
+  public static void require(String what, Duration value, Duration min, Duration max) {
     Objects.requireNonNull(value, what);
     if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
       throw new IllegalArgumentException(
