@@ -37,7 +37,7 @@ final class CoordinatorsTest {
     "//h:1, //h:1",
     "'', ''"
   })
-  void refusesASchemeThatNobodyKnowsAndShowsNoPassword(String uri, String shown) {
+  void rejectsAnUnknownSchemeWithoutShowingThePassword(String uri, String shown) {
     assertThatThrownBy(() -> Coordinators.connect(uri, CONFIG))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("coordinator '" + shown + "' has no known scheme; allowed: none");

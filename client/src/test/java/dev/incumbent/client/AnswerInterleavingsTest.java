@@ -23,12 +23,12 @@ class AnswerInterleavingsTest {
   }
 
   @Test
-  void anAnswerIsNeverLeftToWhoHasGivenUp() {
+  void anAnswerIsNeverLeftToAWaiterThatHasGivenUp() {
     Interleavings.run(() -> new AnsweredWhileGivenUp(new Shipped()));
   }
 
   @Test
-  void convictsOneThatLooksForWaitersBeforeItTellsThem() {
+  void detectsCheckingForWaitersBeforePublishingTheAnswer() {
     Interleavings.convict(() -> new AnsweredWhileGivenUp(new LooksFirst()));
   }
 

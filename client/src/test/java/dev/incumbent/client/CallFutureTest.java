@@ -39,7 +39,7 @@ class CallFutureTest {
   }
 
   @Test
-  void wakesWhoWaitsAndNobodyElse() throws Exception {
+  void wakesOnlyTheWaitingThread() throws Exception {
     CompletableFuture<Object> joined = waiter();
 
     answer.answered("four");
@@ -50,7 +50,7 @@ class CallFutureTest {
   }
 
   @Test
-  void c2_completesWhereCallbacksRunIfNobodyWaits() {
+  void c2_completesOnTheCallbackExecutorIfNoThreadWaits() {
     CompletableFuture<Thread> ran = answer.thenApply(value -> Thread.currentThread());
 
     answer.answered("four");
@@ -62,7 +62,7 @@ class CallFutureTest {
   }
 
   @Test
-  void whoWaitedInVainLeavesItToCallbacks() {
+  void completesOnTheCallbackExecutorAfterAWaiterTimesOut() {
     assertThatThrownBy(() -> answer.get(1, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
 
@@ -85,7 +85,7 @@ class CallFutureTest {
   }
 
   @Test
-  void whatAUserCompletesWakesWhoWaits() throws Exception {
+  void completionByTheUserWakesTheWaitingThread() throws Exception {
     CompletableFuture<Object> joined = waiter();
 
     var unused = answer.orTimeout(1, TimeUnit.MILLISECONDS);

@@ -25,7 +25,7 @@ class CallsInterleavingsTest {
   }
 
   @Test
-  void convictsCallsThatLookAtTheDoorBeforeTheyAreCounted() {
+  void detectsCallsThatCheckForCloseBeforeTheyAreCounted() {
     Interleavings.convict(() -> new ClosedWhileAsked(new LooksFirst()));
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class DaemonTest {
   @Test
-  void lastingWorkBeginsAgainAfterAnErrorAndEndsWhenItReturns() throws InterruptedException {
+  void longRunningWorkRestartsAfterAnErrorAndEndsWhenItReturns() throws InterruptedException {
     AtomicInteger begun = new AtomicInteger();
     Thread thread =
         Daemon.thread(

@@ -118,7 +118,7 @@ class HeldLeadershipTest {
   }
 
   @Test
-  void aWallClockSetForwardEndsItForGood() {
+  void aForwardJumpOfTheWallClockEndsItPermanently() {
     wallMillis.addAndGet(501);
     assertThat(held.remaining()).isZero();
 
@@ -153,7 +153,7 @@ class HeldLeadershipTest {
   }
 
   @Test
-  void s7_aMachineThatSleptFindsItsLeadershipLostThoughItsMonotonicClockStoodStill() {
+  void s7_aSuspendedMachineLosesItsLeadershipAlthoughItsMonotonicClockPaused() {
     wallMillis.addAndGet(3_600_000);
 
     assertThatThrownBy(held::requireValid).isInstanceOf(LeadershipLostException.class);
@@ -178,7 +178,7 @@ class HeldLeadershipTest {
   }
 
   @Test
-  void refusesCallsOnceToldToStop() throws Exception {
+  void rejectsCallsAfterTheStopSignal() throws Exception {
     assertThat(held.<Integer>call(() -> 5)).isEqualTo(5);
 
     held.stop(Cause.HANDOVER);
@@ -199,7 +199,7 @@ class HeldLeadershipTest {
   }
 
   @Test
-  void waitsForTheSignalOnlyAsLongAsToldTo() throws Exception {
+  void waitsForTheSignalOnlyUntilTheTimeout() throws Exception {
     assertThat(held.stopSignal().await(Duration.ofMillis(1))).isFalse();
 
     held.stop(Cause.CLOSING);

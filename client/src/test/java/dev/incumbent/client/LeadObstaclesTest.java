@@ -14,7 +14,7 @@ final class LeadObstaclesTest {
   private final Queue<Optional<String>> told = new ArrayDeque<>();
 
   @Test
-  void tellsOfWhatIsInTheWayOfAny() {
+  void reportsAnObstacleWhileAnyCandidacyHasOne() {
     LeadObstacles obstacles = new LeadObstacles(Duration.ofHours(1), told::add);
 
     obstacles.met(new ClientAction.CannotLead(1, "no table"));

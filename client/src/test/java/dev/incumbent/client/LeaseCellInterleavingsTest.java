@@ -38,12 +38,12 @@ class LeaseCellInterleavingsTest {
   }
 
   @Test
-  void itsEndIsToldOnce() {
+  void reportsItsEndOnce() {
     Interleavings.run(() -> new AskedByTwo(new Shipped()));
   }
 
   @Test
-  void convictsALeaseThatTellsItsEndTwice() {
+  void detectsALeaseThatReportsItsEndTwice() {
     Interleavings.convict(() -> new AskedByTwo(new Unlocked()));
   }
 

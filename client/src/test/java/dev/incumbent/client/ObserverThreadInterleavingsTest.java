@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ObserverThreadInterleavingsTest {
   @Test
-  void tellsInOrderAndNothingAfterClose() {
+  void deliversInOrderAndNothingAfterClose() {
     Interleavings.run(() -> new ClosedWhileTelling(ObserverThread::close));
   }
 
   @Test
-  void convictsACloseThatDoesNotWaitForTheCallUnderWay() {
+  void detectsACloseThatDoesNotWaitForTheCallInProgress() {
     Interleavings.convict(() -> new ClosedWhileTelling(ObserverThread::stop));
   }
 

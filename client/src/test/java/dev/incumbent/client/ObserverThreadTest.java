@@ -74,7 +74,7 @@ class ObserverThreadTest {
   }
 
   @Test
-  void tellsInOrderAndGoesOnAfterAThrow() {
+  void deliversInOrderAndContinuesAfterAnException() {
     thread.start();
     thread.resync(new ElectionEvent.Position(11, 0), List.of());
     thread.told(events(12, 14));
@@ -86,7 +86,7 @@ class ObserverThreadTest {
   }
 
   @Test
-  void i13_dropsBeyondItsBoundAndTellsNothingBeforeTheNextResync() throws Exception {
+  void i13_dropsEventsBeyondItsBoundAndDeliversNoneUntilTheNextResync() throws Exception {
     gate = new CountDownLatch(1);
     thread.start();
     thread.told(events(1, 1));

@@ -52,7 +52,7 @@ class SerialExecutorTest {
   }
 
   @Test
-  void whatKeepsItsTurnGoesOnBeforeAnythingElse() throws Exception {
+  void aTaskThatKeepsItsTurnResumesBeforeOtherTasks() throws Exception {
     List<String> ran = new CopyOnWriteArrayList<>();
     CompletableFuture<Thread> kept = new CompletableFuture<>();
     executor.execute(
@@ -72,7 +72,7 @@ class SerialExecutorTest {
   }
 
   @Test
-  void whatGoesOnBeforeItReturnsKeepsItsThread() {
+  void aTaskResumedBeforeItReturnsKeepsItsThread() {
     List<String> ran = new CopyOnWriteArrayList<>();
     executor.execute(
         () -> {

@@ -73,7 +73,7 @@ class SerialLoopTest {
   }
 
   @Test
-  void goesOnAfterATurnThatThrew() {
+  void continuesAfterATurnThrows() {
     Timed timed = new Timed();
     SerialLoop<String> loop = new SerialLoop<>(timed, Clocks.ofSystem());
     loop.start("test-loop", "throw");

@@ -31,7 +31,7 @@ class SignalInterleavingsTest {
   }
 
   @Test
-  void c2_whoAsksWhenTimeIsOutAgreesWithWhoSetsIt() {
+  void c2_aReaderAtTheDeadlineAgreesWithTheThreadThatSetsTheSignal() {
     Interleavings.run(() -> new SetByTwo(new Shipped(0)));
   }
 

@@ -26,7 +26,7 @@ class TaskExecutorTest {
   }
 
   @Test
-  void runsAllWorkAtOnceThoughEachWaitsForAllOthers() throws Exception {
+  void runsTasksConcurrentlyEvenIfEachWaitsForAllOthers() throws Exception {
     CountDownLatch met = new CountDownLatch(MANY);
     CountDownLatch returned = new CountDownLatch(MANY);
 

@@ -207,7 +207,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void standsAgainAfterItsWorkThrew() throws Exception {
+  void rejoinsAfterItsWorkThrows() throws Exception {
     Incumbent replica = replicas.add("a");
     replica.observe(listener());
     AtomicInteger runs = new AtomicInteger();
@@ -234,7 +234,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void tellsNothingOfWhoIsClosedDuringAPause() throws Exception {
+  void reportsNothingForACandidacyClosedWhileWaitingToRejoin() throws Exception {
     Incumbent replica = replicas.add("a");
     replica.observe(listener());
     // Long enough for a busy machine to close it meanwhile, and over before the last wait is.
@@ -251,7 +251,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void standsAgainAfterAStageFailed() throws Exception {
+  void rejoinsAfterAStageFails() throws Exception {
     AtomicInteger runs = new AtomicInteger();
     CompletableFuture<Leadership> second = new CompletableFuture<>();
     AsyncLeaderTask work =
@@ -273,7 +273,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void standsAgainAfterAReturnIfAskedTo() throws Exception {
+  void rejoinsAfterItsWorkReturnsIfConfiguredTo() throws Exception {
     LeadOptions again = LeadOptions.defaults().again(Duration.ZERO);
 
     replicas.add("a").lead("mail", again, leadership -> tell("led"));
@@ -303,7 +303,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void runsOncePerPeriodWhoeverLeads() throws Exception {
+  void runsOncePerPeriodWhicheverReplicaLeads() throws Exception {
     Duration period = Duration.ofSeconds(4);
     BlockingQueue<Long> runs = new LinkedBlockingQueue<>();
     Incumbent first = replicas.add("a");
@@ -337,7 +337,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void standsAgainIfItHearsOfItsLossByAnAnswer() throws Exception {
+  void rejoinsIfAReplyRevealsThatItsLeadershipWasLost() throws Exception {
     Failure lost = Failure.of(FailureCode.LEADERSHIP_LOST, "the leadership has ended");
     Incumbent replica = Incumbent.with(refusingRuns(replicas.add("a").coordinator(), lost, 1));
 
@@ -369,7 +369,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void tellsOfARefusedStaleWrite() throws Exception {
+  void reportsARejectedStaleWrite() throws Exception {
     Incumbent replica = replicas.add("a");
     replica.observe(listener());
     StaleTokenException refusal = new StaleTokenException(Failure.staleToken("the table", 3, 4));
@@ -403,7 +403,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void closingTellsAllWorkToStopAtOnceAndLeavesAnothersCoordinatorOpen() throws Exception {
+  void closingSignalsAllWorkTogetherAndLeavesASuppliedCoordinatorOpen() throws Exception {
     Incumbent owner = replicas.add("a", Duration.ofSeconds(30));
     CountDownLatch allTold = new CountDownLatch(20);
     Incumbent guest = Incumbent.with(owner.coordinator());
@@ -470,7 +470,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void handsOverToNobodyWhoDoesNotWait() throws Exception {
+  void handsOverOnlyToAWaitingCandidate() throws Exception {
     CompletableFuture<Leadership> led = new CompletableFuture<>();
     Candidacy candidacy =
         replicas

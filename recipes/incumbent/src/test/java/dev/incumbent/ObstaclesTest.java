@@ -59,7 +59,7 @@ final class ObstaclesTest {
   }
 
   @Test
-  void saysOnceWhyItsPromotionFailsUntilItLeads() throws Exception {
+  void reportsOnceWhyItsPromotionFailsUntilItLeads() throws Exception {
     Incumbent replica = replicas.add("a");
     CompletableFuture<String> led = new CompletableFuture<>();
 
@@ -153,7 +153,7 @@ final class ObstaclesTest {
   }
 
   @Test
-  void saysItWhileAnotherLeads() throws Exception {
+  void reportsAnObstacleWhileAnotherReplicaLeads() throws Exception {
     CompletableFuture<String> led = new CompletableFuture<>();
     replicas
         .add("a")
@@ -175,7 +175,7 @@ final class ObstaclesTest {
   }
 
   @Test
-  void saysOnceThatTheDatabaseDoesNotAnswer() throws Exception {
+  void reportsAnUnresponsiveDatabaseOnce() throws Exception {
     AtomicInteger calls = new AtomicInteger();
     try (ServerSocket hangsUp = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String place = "127.0.0.1:" + hangsUp.getLocalPort();
@@ -204,7 +204,7 @@ final class ObstaclesTest {
   }
 
   @Test
-  void saysOnceThatThePasswordIsWrong(@TempDir Path folder) throws Exception {
+  void reportsAWrongPasswordOnce(@TempDir Path folder) throws Exception {
     Server server =
         Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", folder.toString())
             .start();

@@ -132,19 +132,19 @@ class ArrowRulesTest {
     "PEERS, PeersUseApi",
     "EXAMPLES, ExampleUsesCli",
   })
-  void convictsAnArrowThatPointsTheWrongWay(Module module, String culprit) {
+  void detectsADependencyInTheWrongDirection(Module module, String culprit) {
     assertThat(offenders(ArrowRules.dependsOnlyOnItsOwn(SEEDED, module), SEEDS))
         .containsExactly(culprit);
   }
 
   @Test
-  void convictsAnApiThatNeedsMoreThanJavaBase() {
+  void detectsAnApiThatNeedsMoreThanJavaBase() {
     assertThat(offenders(ArrowRules.apiAndCoreNeedOnlyJavaBase(SEEDED), SEEDS))
         .containsExactly("ApiUsesSql");
   }
 
   @Test
-  void convictsPackagesOfCoreThatRunInACircle() {
+  void detectsAPackageCycleInCore() {
     assertThat(
             ArrowRules.corePackagesRunInNoCircle(SEEDED)
                 .evaluate(SEEDS)
@@ -154,20 +154,20 @@ class ArrowRulesTest {
   }
 
   @Test
-  void convictsACommandThatBypassesThePortsAndLetsTheServerPass() {
+  void detectsACommandThatBypassesThePortsButAllowsTheServer() {
     assertThat(offenders(ArrowRules.commandsUsePorts(SEEDED), SEEDS))
         .containsExactly("StatusUsesCluster");
   }
 
   @Test
-  void convictsAFenceThatSeesAnother() {
+  void detectsAFenceThatDependsOnAnother() {
     assertThat(
             ArrowRules.noFenceSeesAnother(SEEDED).evaluate(SEEDS).getFailureReport().getDetails())
         .anySatisfy(line -> assertThat(line).contains("FenceUsesOtherFence"));
   }
 
   @Test
-  void convictsACoordinatorThatSeesAnother() {
+  void detectsACoordinatorThatDependsOnAnother() {
     assertThat(
             ArrowRules.noCoordinatorSeesAnother(SEEDED)
                 .evaluate(SEEDS)

@@ -27,7 +27,7 @@ final class ArtifactsTest {
   }
 
   @Test
-  void theBomNamesNobodyElsesArtifacts() {
+  void theBomListsNoThirdPartyArtifacts() {
     assertThat(MANAGED.matcher(ProjectFiles.read(BOM)).results().map(it -> it.group(1)).distinct())
         .containsExactly("dev.incumbent");
   }

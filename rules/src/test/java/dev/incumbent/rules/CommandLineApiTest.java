@@ -45,7 +45,7 @@ class CommandLineApiTest {
   }
 
   @Test
-  void convictsAnOptionThatIsNotUnderstoodAsBefore() {
+  void detectsAnIncompatibleChangeToAnOption() {
     convicts(option(), OptionSpec.builder("-a"), "no longer has: --all");
     convicts(option(), OptionSpec.builder("--all"), "no longer has: -a");
     convicts(option(), option().arity("1"), "no longer has: --all");
@@ -71,7 +71,7 @@ class CommandLineApiTest {
   }
 
   @Test
-  void convictsAnArgumentThatIsNotUnderstoodAsBefore() {
+  void detectsAnIncompatibleChangeToAnArgument() {
     convicts(argument(0, "1"), argument(1, "1"), "no longer has: argument 0");
     convicts(
         argument(0, "0..1"),
@@ -81,7 +81,7 @@ class CommandLineApiTest {
   }
 
   @Test
-  void convictsACommandThatIsGoneAndLetsAdditionsPass() {
+  void detectsARemovedCommandAndAllowsAdditions() {
     CommandSpec old = command().addSubcommand("get", CommandSpec.create().aliases("read"));
     CommandSpec grown =
         command()
@@ -95,7 +95,7 @@ class CommandLineApiTest {
   }
 
   @Test
-  void convictsAnotherExitCode() throws Exception {
+  void detectsAChangedExitCode() throws Exception {
     assertThat(CommandLineApi.exitCodes(ExitCode.class)).contains("1 is NO");
     assertThat(CommandLineApi.exitCodes(OtherCodes.class)).contains("0 is DONE", "5 is NO");
     assertThat(CommandLineApi.failures(ExitCode::of)).contains("no-quorum ends with 3");

@@ -44,7 +44,7 @@ class DeterminismRulesTest {
   }
 
   @Test
-  void convictsEverySeedAndNoOther() {
+  void detectsExactlyTheSeededViolations() {
     Set<String> guilty =
         SEEDS.stream()
             .filter(type -> type.getEnclosingClass().isEmpty())

@@ -299,7 +299,7 @@ class JavaApiTest {
   }
 
   @Test
-  void convictsEachBreakingChangeAndNoAddition(@TempDir Path folder) throws Exception {
+  void detectsEachBreakingChangeAndAllowsAdditions(@TempDir Path folder) throws Exception {
     List<String[]> seeds = SEEDS.lines().map(line -> line.split(" \\| ")).toList();
     List<Promises> before = apis(folder.resolve("before"), seeds, 1);
     List<Promises> after = apis(folder.resolve("after"), seeds, 2);

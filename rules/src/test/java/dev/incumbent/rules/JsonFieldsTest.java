@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class JsonFieldsTest {
   @Test
-  void convictsAFieldThatIsGoneOrOfAnotherType() {
+  void detectsARemovedFieldOrAChangedType() {
     convicts("{\"a\":1}", "{\"b\":1}", "get no longer has: a is a number");
     convicts("{\"a\":1}", "{\"a\":\"1\"}", "get no longer has: a is a number");
     convicts("{\"a\":true}", "{\"a\":null}", "get no longer has: a is a boolean");

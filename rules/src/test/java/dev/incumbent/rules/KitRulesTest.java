@@ -22,7 +22,7 @@ class KitRulesTest {
   }
 
   @Test
-  void convictsAConformanceTestThatIsALineTooLong() {
+  void detectsAConformanceTestThatIsOneLineTooLong() {
     assertThat(KitRules.faults("fences/x/src/test/java/ATest.java", HEAD + ";\n".repeat(39)))
         .containsExactly(
             "fences/x/src/test/java/ATest.java lines of a conformance test: 40, allowed 39");

@@ -27,7 +27,7 @@ final class ShapeRules {
   }
 
   /** "Am I the leader?" is stale when it is answered; offer to run the work under a leadership. */
-  static ArchRule nobodyAsksWhetherItLeads() {
+  static ArchRule noTypeHasAPublicIsLeader() {
     return classes()
         .should(
             haveNo(

@@ -15,18 +15,18 @@ class ShapeRulesTest {
   }
 
   @Test
-  void nobodyAsksWhetherItLeads() {
-    ShapeRules.nobodyAsksWhetherItLeads().check(Classes.PROJECT);
+  void noTypeHasAPublicIsLeader() {
+    ShapeRules.noTypeHasAPublicIsLeader().check(Classes.PROJECT);
   }
 
   @Test
-  void convictsAPackageThatIsNotNullMarked() {
+  void detectsAPackageThatIsNotNullMarked() {
     assertThat(offenders(ShapeRules.packagesAreNullMarked(), SEEDS)).containsExactly("Unmarked");
   }
 
   @Test
-  void convictsAPublicIsLeader() {
-    assertThat(offenders(ShapeRules.nobodyAsksWhetherItLeads(), SEEDS))
+  void detectsAPublicIsLeader() {
+    assertThat(offenders(ShapeRules.noTypeHasAPublicIsLeader(), SEEDS))
         .containsExactly("AsksWhetherItLeads");
   }
 }

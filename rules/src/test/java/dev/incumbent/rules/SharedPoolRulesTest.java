@@ -14,7 +14,7 @@ class SharedPoolRulesTest {
   }
 
   @Test
-  void convictsEverySeedAndNoOther() {
+  void detectsExactlyTheSeededViolations() {
     assertThat(
             offenders(SharedPoolRules.nothingRunsOnSharedThreads(SEEDED), Classes.seeded(SEEDED)))
         .containsExactly("RunsAsync", "StreamsInParallel", "TimesOut");

@@ -120,7 +120,7 @@ class ShippedJarTest {
   }
 
   @Test
-  void containsTheProjectAndTellsItsVersion() throws IOException {
+  void containsTheProjectAndReportsItsVersion() throws IOException {
     try (JarFile jar = new JarFile(SHIPPED.toFile())) {
       assertThat(jar.stream().map(JarEntry::getName))
           .anyMatch(name -> name.startsWith("dev/incumbent/election/"))
@@ -133,7 +133,7 @@ class ShippedJarTest {
   }
 
   @Test
-  void convictsAJarWithABrokenClassAndABrokenClassThatReplacesNothing(@TempDir Path folder)
+  void detectsAJarWithABrokenClassAndABrokenClassThatReplacesNothing(@TempDir Path folder)
       throws IOException {
     Path shipped =
         jar(folder.resolve("shipped.jar"), "Fine.class", "real", "Broken.class", "broken");

@@ -20,7 +20,7 @@ class SourceRulesTest {
   }
 
   @Test
-  void convictsAMethodThatIsALineTooLong() {
+  void detectsAMethodThatIsOneLineTooLong() {
     assertThat(faults("class A {\n void longer() {\n" + lines(49) + " }\n}\n"))
         .containsExactly("core/src/main/java/A.java:2 longer() lines: 51, allowed 50");
   }
@@ -34,13 +34,13 @@ class SourceRulesTest {
   }
 
   @Test
-  void convictsAnInitializerThatIsALineTooLong() {
+  void detectsAnInitializerThatIsOneLineTooLong() {
     assertThat(faults("class A {\n static {\n" + lines(49) + " }\n}\n"))
         .containsExactly("core/src/main/java/A.java:2 initializer lines: 51, allowed 50");
   }
 
   @Test
-  void convictsATypeThatIsALineTooLongWithTheTypesInIt() {
+  void detectsATypeThatIsOneLineTooLongWithItsNestedTypes() {
     String nested = "record B() {\n" + lines(298) + "}\n";
     assertThat(faults("interface A {\n" + nested + lines(299) + "}\n"))
         .containsExactly("core/src/main/java/A.java:1 A lines: 601, allowed 600");
@@ -56,7 +56,7 @@ class SourceRulesTest {
   }
 
   @Test
-  void convictsALockInCoreOnly() {
+  void detectsALockOnlyInCore() {
     String source = "class A {\n void m() {\n  synchronized (this) {}\n }\n}\n";
     assertThat(faults(source))
         .containsExactly("core/src/main/java/A.java:3 locks: core decides without doing");
@@ -64,7 +64,7 @@ class SourceRulesTest {
   }
 
   @Test
-  void convictsWhatItCannotRead() {
+  void reportsASourceThatItCannotParse() {
     assertThat(faults("class A {")).singleElement().asString().startsWith("cannot be read: ");
   }
 

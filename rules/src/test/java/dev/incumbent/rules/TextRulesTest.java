@@ -23,7 +23,7 @@ class TextRulesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"work|wt|x", "home|somebody|.m2", "root|.m2", "Users|somebody|src"})
-  void convictsAMachinePath(String parts) {
+  void detectsAMachinePath(String parts) {
     String path = SLASH + parts.replace("|", SLASH);
     assertThat(TextRules.faults("a.md", "first\nsee " + path + "\n"))
         .singleElement()
@@ -34,7 +34,7 @@ class TextRulesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"https://repo1|example.org/maven2", "registry|example.com", "deb|example.net"})
-  void convictsARegistryHost(String host) {
+  void detectsARegistryHost(String host) {
     assertThat(TextRules.faults("a.md", "<url>" + host.replace("|", ".") + "</url>")).hasSize(1);
   }
 

@@ -28,19 +28,19 @@ class TourRulesTest {
   }
 
   @Test
-  void convictsAFileThatDoesNotExist() {
+  void detectsAMissingFile() {
     assertThat(TourRules.faults(tour(2), file -> !file.equals("core/T1.java")))
         .containsExactly("docs/internals/tour.md names core/T1.java, which does not exist");
   }
 
   @Test
-  void convictsAWayThatIsAFileTooLong() {
+  void detectsAPathWithOneFileTooMany() {
     assertThat(TourRules.faults(tour(16), file -> true))
         .containsExactly("'A fenced transaction' has 16 files: allowed 15");
   }
 
   @Test
-  void convictsAWayThatIsMissingOrMeetsAFileTwice() {
+  void detectsAPathThatIsMissingOrRepeatsAFile() {
     String renamed = tour(1).replace("## The built-in cluster", "## Renewals");
     assertThat(TourRules.faults(renamed, file -> true))
         .containsExactly("'The built-in cluster' names no file");
@@ -49,7 +49,7 @@ class TourRulesTest {
   }
 
   @Test
-  void convictsALineThatIsACharacterTooLong() {
+  void detectsALineThatIsOneCharacterTooLong() {
     String line = "ä".repeat(TourRules.MAX_LINE);
     assertThat(TourRules.longLines("docs/a.md", "first\n" + line + "\n")).isEmpty();
     assertThat(TourRules.longLines("docs/a.md", "first\n" + line + "ä\n"))

@@ -113,7 +113,7 @@ class BadInputTest {
   }
 
   @Test
-  void saysWhereAUriIsNone() {
+  void reportsThePositionOfAUriSyntaxError() {
     assertRefused(
         CommandLineRun.of("list", "--coordinator", "jdbc:a b"),
         "at index 6",
@@ -128,7 +128,7 @@ class BadInputTest {
   }
 
   @Test
-  void saysWhyTwoNodesAreRefused() {
+  void explainsWhyTwoNodesAreRejected() {
     assertRefused(
         CommandLineRun.of("dev", "--nodes", "2"), "a two-node cluster cannot survive a crash");
   }
@@ -249,7 +249,8 @@ class BadInputTest {
     "completion fish, fish, 'one of [BASH, ZSH] (case-insensitive)'",
     "run e --priority 1001 -- true, 1001, -1000 to 1000"
   })
-  void tellsProgramsTheValueAndWhatIsAllowed(String line, String value, String allowed) {
+  void reportsTheValueAndWhatIsAllowedInMachineReadableForm(
+      String line, String value, String allowed) {
     CommandLineRun run = CommandLineRun.of(("--json " + line).split(" ", -1));
 
     assertThat(run.exitCode()).as(run.err()).isEqualTo(2);
@@ -297,7 +298,7 @@ class BadInputTest {
     "--health-hold, 25h, hold time 90000000 ms is out of range",
     "--prefer-interval, 500ms, preference interval 500 ms is out of range"
   })
-  void refusesHowACandidateStandsWhenItIsOutOfRange(String option, String value, String word) {
+  void rejectsCandidateOptionsThatAreOutOfRange(String option, String value, String word) {
     assertRefused(
         CommandLineRun.of(
             "run",

@@ -33,7 +33,7 @@ class ExitCodeTest {
   @TempDir Path directory;
 
   @Test
-  void saysNoToWhatIsStaleMissingOrDiffers() throws Exception {
+  void exitsWithNoForStaleMissingOrMismatchedValues() throws Exception {
     try (Node node = start();
         Coordinator coordinator = node.connect(ClientConfig.of("anna"))) {
       Leadership leads = lead(coordinator);
@@ -66,7 +66,7 @@ class ExitCodeTest {
   }
 
   @Test
-  void cannotReachACoordinatorThatIsNotThereOrSaysNothing() throws Exception {
+  void reportsAnAbsentOrSilentCoordinatorAsUnreachable() throws Exception {
     String nobody = "incumbent://127.0.0.1:" + port();
     code(ExitCode.UNREACHABLE, nobody, "--timeout", "1s", "get", "k");
     code(ExitCode.UNREACHABLE, nobody, "--timeout", "1s", "show", "orders");

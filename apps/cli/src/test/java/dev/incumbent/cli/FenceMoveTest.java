@@ -80,7 +80,7 @@ class FenceMoveTest {
   }
 
   @Test
-  void saysItAsJson() {
+  void printsTheResultAsJson() {
     assertThat(move("--to-cluster", "cluster-2", "--floor", "100", "--json").out())
         .isEqualTo(
             "{\"scope\":\"orders\",\"cluster\":\"cluster-2\",\"election\":\"orders\",\"floor\":100}\n");
@@ -113,7 +113,7 @@ class FenceMoveTest {
   }
 
   @Test
-  void asksTheCoordinatorForItsClusterAndSaysSoIfItIsNotThere() {
+  void asksTheCoordinatorForItsClusterAndReportsIfItIsUnreachable() {
     CommandLineRun run = move("--coordinator", "incumbent://127.0.0.1:1", "--timeout", "300ms");
     assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(run.err()).contains("--to-cluster");

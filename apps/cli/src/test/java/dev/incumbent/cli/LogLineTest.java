@@ -39,7 +39,7 @@ final class LogLineTest {
   }
 
   @Test
-  void tellsCausesInTheSameLine() {
+  void printsCausesOnTheSameLine() {
     LogRecord event = new LogRecord(Level.INFO, "it\nfailed {0}");
     event.setThrown(new IOException("outer", new IOException("two\n  lines")));
     assertThat(line(event).strip())
@@ -48,11 +48,11 @@ final class LogLineTest {
   }
 
   @Test
-  void saysWhereAFaultIs() {
+  void printsWhereAnExceptionWasThrown() {
     LogRecord event = new LogRecord(Level.SEVERE, "failed");
     event.setThrown(new IllegalStateException("why"));
     assertThat(line(event).strip())
-        .contains("IllegalStateException: why at " + LogLineTest.class.getName() + ".saysWhere")
+        .contains("IllegalStateException: why at " + LogLineTest.class.getName() + ".printsWhere")
         .doesNotContain("\n");
   }
 }

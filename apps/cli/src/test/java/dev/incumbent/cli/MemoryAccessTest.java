@@ -24,7 +24,7 @@ class MemoryAccessTest {
   @TempDir Path directory;
 
   @Test
-  void aNodeThatCouldNeverElectSaysSoAtTheStartAndMakesNothing() throws Exception {
+  void aNodeThatCouldNeverElectFailsAtStartupAndCreatesNothing() throws Exception {
     Optional<Path> java = newerJava();
     assumeTrue(java.isPresent(), "no JDK 24 or later beside this one");
     Path data = directory.resolve("data");

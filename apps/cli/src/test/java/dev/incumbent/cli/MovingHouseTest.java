@@ -47,7 +47,7 @@ class MovingHouseTest {
   }
 
   @Test
-  void s1_tokensGrowFromOneCoordinatorToTheNextAndNobodyLeadsAtBoth() throws Exception {
+  void s1_tokensIncreaseAcrossCoordinatorsAndLeadershipsDoNotOverlap() throws Exception {
     ledger.setUrl(uri("ledger"));
     fence().create();
     try (Coordinator before = connect("old");

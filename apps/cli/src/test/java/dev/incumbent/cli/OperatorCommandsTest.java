@@ -117,7 +117,7 @@ class OperatorCommandsTest {
   }
 
   @Test
-  void s1_deletesAnElectionThatNobodyNeedsButNoToken() throws Exception {
+  void s1_deletesAnUnusedElectionButKeepsItsToken() throws Exception {
     try (Node node = start("node")) {
       try (Coordinator coordinator = node.connect(ClientConfig.of("anna"))) {
         Leadership led = lead(coordinator, "orders", fence("ledger", 0));
@@ -140,7 +140,7 @@ class OperatorCommandsTest {
   }
 
   @Test
-  void s1_raisesTheFloorToTheEndOfTheTokensByForceOnlyAndSaysThatTheyRunOut() throws Exception {
+  void s1_raisingTheFloorNearTheLastTokenRequiresForceAndWarns() throws Exception {
     String last = "9007199254740990";
     try (Node node = start("node");
         Coordinator coordinator = node.connect(ClientConfig.of("anna"))) {

@@ -93,7 +93,7 @@ class ServerRefusalsTest {
   }
 
   @Test
-  void refusesTheFolderOfAnotherNodeOrCluster() throws Exception {
+  void rejectsTheDirectoryOfAnotherNodeOrCluster() throws Exception {
     CommandProcesses.Running node = started(server(0, 1, "data", "--bootstrap"));
     refused(server(2, 3, "data"), "is in use by process " + node.child().pid());
     stop(node, "TERM");
@@ -107,7 +107,7 @@ class ServerRefusalsTest {
 
   /** It is given the folder of its own past: peers know a later start. */
   @Test
-  void s11_refusesACopyOfItsOwnFolder() throws Exception {
+  void s11_rejectsACopyOfItsOwnDirectory() throws Exception {
     String peers = "--peers=" + address(0) + "," + address(1) + "," + address(2);
     CommandProcesses.Running first = commands.start(List.of(), node(0, peers));
     CommandProcesses.Running second = commands.start(List.of(), node(1, peers));

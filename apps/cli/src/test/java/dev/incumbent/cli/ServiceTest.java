@@ -91,7 +91,7 @@ final class ServiceTest {
   }
 
   @Test
-  void aServerEndsWithZeroOnSigtermAndGoesOnAfterSighup() throws Exception {
+  void aServerExitsWithZeroOnSigtermAndSurvivesSighup() throws Exception {
     CommandProcesses.Running server = startServer();
     assertThat(server.line()).startsWith("ready " + address(0));
     await(2, "/ready", OK);

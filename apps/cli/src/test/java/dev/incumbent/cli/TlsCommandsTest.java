@@ -68,7 +68,7 @@ class TlsCommandsTest {
   }
 
   @Test
-  void credentialInTheUriIsMadeAbsoluteForTheCommandOfRun() {
+  void runPassesTheUrisCredentialToItsCommandAsAnAbsolutePath() {
     String relative = uri + "?credential=a%20b.pem&wall-clock=ignored";
 
     CommandLineRun absent = run("other.pem", "list", "--coordinator", relative);
@@ -77,7 +77,7 @@ class TlsCommandsTest {
   }
 
   @Test
-  void statusSaysThatNothingIsProtectedDuringAMigration() throws Exception {
+  void statusReportsThatNothingIsProtectedDuringAMigration() throws Exception {
     try (CommandProcesses commands = new CommandProcesses(directory, uri)) {
       server(commands, "insecure-network: true");
 

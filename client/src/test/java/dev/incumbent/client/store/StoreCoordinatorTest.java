@@ -148,7 +148,7 @@ final class StoreCoordinatorTest {
   }
 
   @Test
-  void refusesTheStorageThatItDoesNotHave() {
+  void rejectsKeyValueOperations() {
     assertThat(coordinator.capabilities().keepsValues()).isFalse();
     FencedStore store = coordinator.store();
     assertThatThrownBy(() -> within(store.get("key", Freshness.LINEARIZABLE)))
@@ -190,7 +190,7 @@ final class StoreCoordinatorTest {
   }
 
   @Test
-  void backupIsTheStoragesOwn() {
+  void rejectsABackupAndAdvisesBackingUpTheStore() {
     assertThatThrownBy(() -> within(coordinator.elections().backup()))
         .hasCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("back up the store");

@@ -53,7 +53,7 @@ class AsyncLeadingTest extends ScriptedCoordinator {
   }
 
   @Test
-  void whatThrowsAsItBeginsFinishesWithThat() {
+  void aTaskThatThrowsOnStartFinishesWithThatException() {
     AsyncLeaderTask task =
         held -> {
           throw new IOException("no disk");

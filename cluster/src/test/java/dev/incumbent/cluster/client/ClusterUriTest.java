@@ -72,7 +72,7 @@ class ClusterUriTest {
   }
 
   @Test
-  void watchesTheWallClockUnlessToldNotTo() {
+  void watchesTheWallClockUnlessDisabled() {
     assertThat(ClusterUri.watchesWallClock(URI.create("incumbent://a:1"))).isTrue();
     assertThat(ClusterUri.watchesWallClock(URI.create("incumbent://a:1?wall-clock=watched")))
         .isTrue();

@@ -99,7 +99,7 @@ class CoordinatorCallsTest extends ScriptedCoordinator {
   }
 
   @Test
-  void refusesAValueThatIsTooLargeWithoutAskingAnybody() {
+  void rejectsAnOversizedValueWithoutSendingIt() {
     FencedStore.Writer writer =
         new FencedStore.Writer(
             ELECTION,

@@ -145,7 +145,7 @@ class EndingTest extends ScriptedCoordinator {
   }
 
   @Test
-  void theCoordinatorsWordEndsTheLeadershipAtOnce() throws Exception {
+  void theCoordinatorsEndEventEndsTheLeadershipImmediately() throws Exception {
     UntilStopped task = new UntilStopped();
     coordinator.campaign(config().finishAfterLoss().build(), task);
     Await.until(task.leads);

@@ -43,7 +43,7 @@ class FencingTest extends ScriptedCoordinator {
   }
 
   @Test
-  void callsNoActionWhenThereIsNobodyToFence() throws Exception {
+  void callsNoActionWithoutAPredecessor() throws Exception {
     UntilStopped task = new UntilStopped();
 
     coordinator.campaign(
@@ -54,7 +54,7 @@ class FencingTest extends ScriptedCoordinator {
   }
 
   @Test
-  void s4_anActionThatMustSucceedAndDoesNotFailsThePromotionAndSaysWhy() {
+  void s4_aFailedRequiredActionFailsThePromotionWithItsReason() {
     node.addPredecessor(predecessor(7));
 
     coordinator.campaign(
@@ -73,7 +73,7 @@ class FencingTest extends ScriptedCoordinator {
   }
 
   @Test
-  void goesOnWithoutAnActionThatNeedNotSucceed() throws Exception {
+  void continuesAfterAnOptionalActionFails() throws Exception {
     node.addPredecessor(predecessor(7));
     UntilStopped task = new UntilStopped();
 
@@ -125,7 +125,7 @@ class FencingTest extends ScriptedCoordinator {
   }
 
   @Test
-  void c3_anActionThatNeverEndsHoldsUpItsOwnCandidacyOnlyAndIsNotBegunTwice() throws Exception {
+  void c3_aHangingActionBlocksOnlyItsOwnCandidacyAndIsNotStartedTwice() throws Exception {
     node.addPredecessor(predecessor(7));
     CountDownLatch let = new CountDownLatch(1);
     AtomicInteger begun = new AtomicInteger();
@@ -157,7 +157,7 @@ class FencingTest extends ScriptedCoordinator {
   }
 
   @Test
-  void s4_beginsNoActionOnceItWasToldToStop() {
+  void s4_startsNoActionAfterTheStopSignal() {
     node.addPredecessor(predecessor(7));
     FencingAction revoked = action("first", this::revokeSuccessor);
 

@@ -83,7 +83,7 @@ class HealthTest extends ScriptedCoordinator {
   }
 
   @Test
-  void tellsTheTaskOfJeopardyAndSafetyOnAThreadBesideItsWork() throws Exception {
+  void notifiesTheTaskOfJeopardyAndSafetyOnASeparateThread() throws Exception {
     JeopardyTask task = new JeopardyTask();
     coordinator.campaign(config().build(), task);
     Leadership held = Await.answer(task.leadership);
@@ -123,7 +123,7 @@ class HealthTest extends ScriptedCoordinator {
   }
 
   @Test
-  void tellsWhatTheCoordinatorCanDoWhenItChanges() throws Exception {
+  void reportsChangesInTheCoordinatorsAvailability() throws Exception {
     ConcurrentLinkedQueue<CoordinatorHealth.State> states = new ConcurrentLinkedQueue<>();
     Await.until("it is connected", () -> state() == CoordinatorHealth.State.AVAILABLE);
     Observation observation = coordinator.observeHealth(health -> states.add(health.state()));
@@ -144,7 +144,7 @@ class HealthTest extends ScriptedCoordinator {
   }
 
   @Test
-  void c2_aSlowOrThrowingHealthObserverHoldsNobodyUp() throws Exception {
+  void c2_aSlowOrThrowingHealthObserverBlocksNothingElse() throws Exception {
     CountDownLatch let = new CountDownLatch(1);
     coordinator.observeHealth(
         health -> {
@@ -184,7 +184,7 @@ class HealthTest extends ScriptedCoordinator {
   }
 
   @Test
-  void tellsWhichProcessAndClientItIs() throws Exception {
+  void identifiesItsProcessAndClient() throws Exception {
     UntilStopped task = new UntilStopped();
     coordinator.campaign(config().build(), task);
     Await.until(task.leads);

@@ -45,7 +45,7 @@ class DurabilityTest {
   }
 
   @Test
-  void s8_thatCheckConvictsASyncThatDoesNothing() throws IOException {
+  void s8_theDurabilityCheckDetectsASyncThatDoesNothing() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 3)) {
       cluster.ids().forEach(id -> cluster.sync(id).lie());
       cluster.startAll().write("a");
@@ -181,7 +181,7 @@ class DurabilityTest {
   }
 
   @Test
-  void s8_refusesAFolderThatCannotBeSynced() throws IOException {
+  void s8_rejectsADirectoryThatCannotBeSynced() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 1)) {
       cluster.sync("n1").fail();
       assertThatThrownBy(() -> cluster.start("n1"))

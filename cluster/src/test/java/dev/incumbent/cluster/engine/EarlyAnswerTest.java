@@ -77,7 +77,7 @@ class EarlyAnswerTest {
 
   /** As leader it would count itself for them. */
   @Test
-  void s8_nobodyStandsForElectionWhileItsDiskHasOtherEntriesThanItsLog() throws IOException {
+  void s8_aNodeDoesNotCampaignWhileItsDiskDiffersFromItsLog() throws IOException {
     try (Divided divided = new Divided()) {
       divided.letAnotherLead();
       assertNotAnsweredWhenSentAgain(divided.toFirst);

@@ -23,7 +23,7 @@ class FirstEntryTest {
   private final AtomicInteger heartbeats = new AtomicInteger();
 
   @Test
-  void aFirstLeaderWhoseFirstEntryNobodyHasFollowsTheNext() throws IOException {
+  void aFirstLeaderWhoseFirstEntryWasNotReplicatedFollowsTheNext() throws IOException {
     EngineCluster cluster = new EngineCluster(directory, 3);
     try (MessageProxy toFirst = new MessageProxy(cluster.raftPort("n1"));
         MessageProxy toSecond = new MessageProxy(cluster.raftPort("n2"));

@@ -37,7 +37,7 @@ final class KeptVoteTest {
   }
 
   @Test
-  void s8_goesOnFromTheLastVoteThatAnybodyWasTold() throws IOException {
+  void s8_resumesFromTheLastVoteThatWasSent() throws IOException {
     replace(SECOND);
     KeptVote.keep(vote);
     KeptVote.keep(vote);
@@ -58,7 +58,7 @@ final class KeptVoteTest {
 
   /** As on some memory cards and network drives; a zip file has none either. */
   @Test
-  void keepsNoOlderVoteWhereNoLinkCanBeMade() throws IOException {
+  void keepsNoOlderVoteIfALinkCannotBeCreated() throws IOException {
     URI zip = URI.create("jar:" + directory.resolve("disk.zip").toUri());
     try (FileSystem disk = FileSystems.newFileSystem(zip, Map.of("create", "true"))) {
       Path file = Files.writeString(disk.getPath("raft-meta"), SECOND);

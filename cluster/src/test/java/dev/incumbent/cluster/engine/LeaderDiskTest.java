@@ -24,7 +24,7 @@ class LeaderDiskTest {
   }
 
   @Test
-  void aDiskThatMakesProgressIsNoAlarm() {
+  void aProgressingDiskRaisesNoAlarm() {
     assertThat(LongStream.range(0, 20).filter(s -> disk.hangs(true, s / 4, s * SECOND))).isEmpty();
   }
 

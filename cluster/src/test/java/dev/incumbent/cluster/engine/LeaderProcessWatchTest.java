@@ -59,7 +59,7 @@ class LeaderProcessWatchTest {
    * then wait for another election timeout.
    */
   @Test
-  void tellsOnlyOnceOfALeaderWhoseConnectionsEndAndNewOnesAreAccepted() throws IOException {
+  void reportsALeaderAsUpOnlyOnceWhileItKeepsAcceptingReconnects() throws IOException {
     try (ServerSocket server = listen()) {
       follow(server, 1);
       for (int i = 0; i < 4; i++) {

@@ -217,7 +217,7 @@ class LifecycleTest {
   }
 
   @Test
-  void refusesAFolderOfAnotherGroup() throws IOException {
+  void rejectsTheDirectoryOfAnotherGroup() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 1)) {
       String other = "00000000-0000-4321-0000-000000008765";
       Files.createDirectories(cluster.folder("n1").resolve(other));

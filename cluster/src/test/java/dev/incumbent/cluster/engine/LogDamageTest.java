@@ -50,7 +50,7 @@ class LogDamageTest {
   }
 
   @Test
-  void goesOnWritingWhereTheTornEntryWas() throws IOException {
+  void resumesWritingAtTheTornEntry() throws IOException {
     Path file = logWithUncommittedLastEntry();
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
@@ -176,7 +176,7 @@ class LogDamageTest {
   }
 
   @Test
-  void refusesAFolderInUse() throws IOException {
+  void rejectsADirectoryInUse() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       assertThatThrownBy(restart()).hasMessageContaining("is in use");

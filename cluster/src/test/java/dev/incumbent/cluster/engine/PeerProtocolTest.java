@@ -67,7 +67,7 @@ class PeerProtocolTest {
   }
 
   @Test
-  void refusesWhoeverDoesNotSayHello() throws IOException {
+  void rejectsAPeerThatSendsNoHello() throws IOException {
     assertThat(said(frame(2, new byte[40]))).contains("does not start with a hello");
   }
 

@@ -127,7 +127,7 @@ class QuorumTest {
   }
 
   @Test
-  void theLostLeaderIsTold() throws IOException {
+  void reportsTheLossOfTheLeader() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
@@ -147,7 +147,7 @@ class QuorumTest {
 
   /** Often, because it may fail before the library looks, which then refuses all changes. */
   @Test
-  void aHandoverToANodeThatIsAwayGivesUpAndTheClusterGoesOn() throws IOException {
+  void aHandoverToAnUnreachableNodeFailsAndTheClusterContinues() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       String away = cluster.other(cluster.leader()).id();

@@ -60,7 +60,7 @@ class RaftEngineTest {
   }
 
   @Test
-  void readinessIsToldOnceATermWithTheTermOfTheEntriesThatFollow() throws IOException {
+  void signalsReadinessOncePerTermWithTheTermOfTheFollowingEntries() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       Node leader = cluster.leader();
       SubmitOutcome.Applied applied = (SubmitOutcome.Applied) leader.submit("a");
@@ -91,7 +91,7 @@ class RaftEngineTest {
   }
 
   @Test
-  void handsLeadershipToTheNamedNodeAndToldSoOnce() throws IOException {
+  void transfersLeadershipToTheNamedNodeAndReportsItOnce() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       Node leader = cluster.leader();
       leader.submit("a");

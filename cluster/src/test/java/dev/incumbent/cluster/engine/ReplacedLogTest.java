@@ -35,7 +35,7 @@ class ReplacedLogTest {
 
   /** Were it to keep them, it would send them as leader, in the place of what is committed. */
   @Test
-  void s8_entriesThatNobodyElseHadEndWithTheSnapshotThatReplacesThem() throws IOException {
+  void s8_aSnapshotDiscardsTheUnreplicatedEntriesThatItReplaces() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 3).timings(PATIENT).startAll()) {
       Node divided = cluster.leader();
       writeToAll(cluster, "a");
@@ -87,7 +87,7 @@ class ReplacedLogTest {
    * may rely on all of it.
    */
   @Test
-  void s8_aLogThatGoesFurtherThanTheSnapshotStaysAndGoesOn() throws IOException {
+  void s8_aLogThatExtendsPastTheSnapshotIsKeptAndContinued() throws IOException {
     EngineCluster cluster = new EngineCluster(directory, 3).timings(PATIENT);
     try (MessageProxy proxy = new MessageProxy(cluster.raftPort("n3"));
         cluster) {

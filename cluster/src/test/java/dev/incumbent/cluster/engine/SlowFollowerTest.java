@@ -87,7 +87,7 @@ class SlowFollowerTest {
    * A leader that the follower is needed for would lose its office, and the next one begin anew.
    */
   @Test
-  void heartbeatsGoOnWhileASnapshotArrivesSlowly() throws IOException {
+  void heartbeatsContinueDuringASlowSnapshotTransfer() throws IOException {
     Node follower = fallenBehind();
     Node leader = cluster.leader();
     proxy.rule(this::isSlowAtFirst);

@@ -98,7 +98,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aFailedWriteIsToldAndCountsAsNoSnapshot() throws IOException {
+  void aFailedWriteIsReportedAndDoesNotCountAsASnapshot() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       cluster.write("a");

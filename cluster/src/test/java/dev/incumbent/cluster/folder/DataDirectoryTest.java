@@ -48,7 +48,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void keepsTheRandomIdThatItMade() throws IOException {
+  void keepsItsGeneratedId() throws IOException {
     RandomId made;
     try (DataDirectory folder = open()) {
       made = folder.identity().node();
@@ -88,7 +88,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void joinsAGroupOnceAndForGood() throws IOException {
+  void joinsAGroupOnceAndPermanently() throws IOException {
     FormedCluster group;
     try (DataDirectory folder = open()) {
       group = group(folder.identity().node());
@@ -222,7 +222,7 @@ class DataDirectoryTest {
 
   /** Whichever sync fails, as if the power went there: the next opening goes on from it. */
   @Test
-  void goesOnFromAnyDirectorySyncThatFailed() throws IOException {
+  void recoversFromAnyFailedDirectorySync() throws IOException {
     int failed = 0;
     for (int at = 1; at <= 12; at++) {
       Path dir = temporary.resolve("crash" + at);
@@ -247,7 +247,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void refusesAFolderWithOtherThingsInIt() throws IOException {
+  void rejectsADirectoryWithUnrelatedFiles() throws IOException {
     Files.createDirectories(path());
     Files.writeString(path().resolve("holiday.jpg"), "x");
     assertThatThrownBy(this::open)
@@ -257,7 +257,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void refusesAFileAsFolder() throws IOException {
+  void rejectsAFileAsTheDirectory() throws IOException {
     Files.createDirectories(path().getParent());
     Files.writeString(path(), "x");
     assertThatThrownBy(this::open)
@@ -278,7 +278,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void refusesAVotersFolderThatLostItsVotes() throws IOException {
+  void rejectsAVotersDirectoryThatLostItsVotes() throws IOException {
     Path vote;
     try (DataDirectory folder = open()) {
       vote = folder.raft().resolve("vote");

@@ -84,7 +84,7 @@ class DirectoryFormatTest {
   }
 
   @Test
-  void remembersTheBackupThatItsClusterGoesOnFrom() throws IOException {
+  void remembersTheBackupThatItsClusterWasRestoredFrom() throws IOException {
     FormedCluster.Copy copy =
         new FormedCluster.Copy(new RandomId(1, 2), "0123456789abcdef".repeat(4));
     try (DataDirectory folder = open()) {

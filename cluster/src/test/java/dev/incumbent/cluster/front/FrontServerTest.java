@@ -139,7 +139,7 @@ class FrontServerTest {
   }
 
   @Test
-  void tellsAClosingByTheOtherSide() throws Exception {
+  void reportsARemoteClose() throws Exception {
     try (Caller caller = new Caller(port, 10)) {
       take(sessions.opened);
       caller.stream.send(new byte[] {7});
@@ -150,7 +150,7 @@ class FrontServerTest {
   }
 
   @Test
-  void tellsAConnectionThatWasResetAsAClosingByTheOtherSide() throws Exception {
+  void reportsAConnectionResetAsARemoteClose() throws Exception {
     try (TcpProxy proxy = new TcpProxy(port);
         Caller caller = new Caller(proxy.port(), 10)) {
       take(sessions.opened);
@@ -174,7 +174,7 @@ class FrontServerTest {
 
   /** A silence is no closing. */
   @Test
-  void tellsAConnectionThatFellSilentAsEndedByUs() throws Exception {
+  void reportsASilentConnectionAsClosedLocally() throws Exception {
     listenImpatiently();
     try (TcpProxy proxy = new TcpProxy(port);
         Caller caller = new Caller(proxy.port(), 10)) {
@@ -197,7 +197,7 @@ class FrontServerTest {
   }
 
   @Test
-  void tellsItsOwnClosingAsEndedByUsAndSendsWhatWasSentBefore() throws Exception {
+  void reportsItsOwnCloseAsLocalAndFlushesEarlierMessages() throws Exception {
     try (Caller caller = new Caller(port, 10)) {
       WireStream stream = take(sessions.opened);
       stream.send(new byte[] {1});
@@ -211,7 +211,7 @@ class FrontServerTest {
 
   /** Also when the other side goes on sending: its words are not an error that takes them back. */
   @Test
-  void tellsWhyItRefusesAStream() throws Exception {
+  void reportsWhyItRejectsAStream() throws Exception {
     try (Caller caller = new Caller(port, 10)) {
       WireStream stream = take(sessions.opened);
       for (int i = 0; i < 10; i++) {
@@ -224,7 +224,7 @@ class FrontServerTest {
   }
 
   @Test
-  void tellsTheClosingsOfAServerThatStopsAsEndedByUs() throws Exception {
+  void reportsStreamsAsClosedLocallyWhenTheServerStops() throws Exception {
     try (Caller caller = new Caller(port, 10)) {
       take(sessions.opened);
       server.close();
@@ -256,7 +256,7 @@ class FrontServerTest {
   }
 
   @Test
-  void saysThatASlowReaderIsCongestedAndWhenItIsNoMore() throws Exception {
+  void reportsWhenASlowReaderBecomesCongestedAndWhenItRecovers() throws Exception {
     try (Caller caller = new Caller(port, 1)) {
       WireStream stream = take(sessions.opened);
       int sent = 0;
@@ -302,7 +302,7 @@ class FrontServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"GET / HTTP/1.1\r\n\r\n", "\0\0\0\0\1", "\0\0\0\13\0INCUMBENT\2\1"})
-  void refusesWhoeverSpeaksAnotherLanguage(String words) throws Exception {
+  void rejectsAClientOfAnotherProtocol(String words) throws Exception {
     try (Socket stranger = new Socket(InetAddress.getLoopbackAddress(), port)) {
       stranger.getOutputStream().write(words.getBytes(StandardCharsets.ISO_8859_1));
       stranger.setSoTimeout(10_000);
@@ -328,7 +328,7 @@ class FrontServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\0\0\0\13\0INCUMBENT\1\2", "\0\0\0\13\0INCUMBENT\1\3"})
-  void tellsNodesOfVersion1WhatIsSpoken(String hello) throws Exception {
+  void repliesToVersion1NodesWithTheSupportedVersion(String hello) throws Exception {
     try (Socket node = new Socket(InetAddress.getLoopbackAddress(), port)) {
       node.getOutputStream().write(hello.getBytes(StandardCharsets.ISO_8859_1));
       node.setSoTimeout(10_000);
@@ -340,7 +340,7 @@ class FrontServerTest {
 
   /** The system gives a dead node's port to whoever connects, and sometimes to several. */
   @Test
-  void listensAtAPortThatAConnectionOfOursWasGiven() throws Exception {
+  void listensOnAPortThatItsOwnOutgoingConnectionWasAssigned() throws Exception {
     int attempts = 1;
     while (!listensAtAPortOfOurs(attempts)) {
       attempts++;
@@ -362,7 +362,7 @@ class FrontServerTest {
   }
 
   @Test
-  void saysThatItsPortIsInUse() {
+  void reportsThatItsPortIsInUse() {
     assertThatThrownBy(() -> start(port, SHORT))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("127.0.0.1:" + port)
@@ -371,7 +371,7 @@ class FrontServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"192.0.2.1", "no-such-host.invalid"})
-  void saysThatAnAddressIsNotOfThisMachine(String host) {
+  void reportsThatAnAddressIsNotLocal(String host) {
     FrontServer.Services services =
         new FrontServer.Services(sessions, sessions, sessions, FrontServerTest::form);
     assertThatThrownBy(() -> FrontServer.start(new Address(host, port), services))

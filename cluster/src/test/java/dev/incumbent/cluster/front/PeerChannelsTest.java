@@ -53,7 +53,7 @@ class PeerChannelsTest {
   }
 
   @Test
-  void saysWithinItsBoundThatNobodyAnswersFormation() throws Exception {
+  void reportsAnUnansweredFormationRequestWithinItsTimeout() throws Exception {
     try (PeerChannels peers = new PeerChannels();
         TcpProxy silent = new TcpProxy(port)) {
       silent.fallSilent();
@@ -65,7 +65,7 @@ class PeerChannelsTest {
   }
 
   @Test
-  void saysThatAHostIsUnknown() throws Exception {
+  void reportsAnUnknownHost() throws Exception {
     CompletableFuture<String> why = new CompletableFuture<>();
     try (PeerChannels peers = new PeerChannels()) {
       WireStream stream =

@@ -308,7 +308,7 @@ class MemberChangesTest {
   }
 
   @Test
-  void aNodeThatLostItsDiskIsToldToJoin() throws Exception {
+  void aNodeThatLostItsDiskIsAdvisedToJoin() throws Exception {
     try (ChangingCluster cluster = new ChangingCluster(directory).form(3)) {
       cluster.loseDisk(1);
 

@@ -131,7 +131,7 @@ class FormationExplorationTest {
   }
 
   @Test
-  void s11_letsNobodyIntoWhatItForgotNorASecondClusterBesideOneThatIsRemembered() {
+  void s11_anEmptiedNodeNeitherRejoinsNorFormsASecondClusterBesideAKnownOne() {
     int forgot = 0;
     int divided = 0;
     for (int seed = 0; seed < SCHEDULES; seed++) {
@@ -146,7 +146,7 @@ class FormationExplorationTest {
 
   @ParameterizedTest
   @CsvSource({"IDENTITY, which it forgot", "EVERY_ANSWER, is remembered"})
-  void s11_convictsWhoKnowsMembersByAddressOrTakesSilenceForAnEmptyFolder(
+  void s11_detectsIdentifyingMembersByAddressOrTreatingSilenceAsAnEmptyDirectory(
       Undone undone, String why) {
     assertThat(IntStream.range(0, SCHEDULES).mapToObj(seed -> Emptied.run(seed, undone)))
         .anySatisfy(run -> assertThat(run.violation().orElse("")).contains(why));

@@ -40,7 +40,7 @@ class FormationTest {
   }
 
   @Test
-  void formsAGroupOfOneAtOnce() {
+  void formsASingleNodeGroupImmediately() {
     FormedCluster group = written(formation(empty(0, 1)).start()).orElseThrow();
     assertThat(group)
         .isEqualTo(new FormedCluster(new RandomId(42, 42), Nodes.SETTINGS, group.members()));
@@ -48,7 +48,7 @@ class FormationTest {
   }
 
   @Test
-  void formsTheGroupWhenAllAnsweredWithAnEmptyFolderAndTheSameList() {
+  void formsTheGroupWhenAllReportAnEmptyDirectoryAndTheSameList() {
     Formation decider = formation(empty(0, 3));
     assertThat(decider.start()).containsExactly(new Action.Ask(front(1)), new Action.Ask(front(2)));
     assertThat(decider.answered(front(1), empty(1, 3))).isEmpty();
@@ -80,7 +80,7 @@ class FormationTest {
   }
 
   @Test
-  void saysAnObstacleOnce() {
+  void reportsAnObstacleOnce() {
     Formation decider = formation(empty(0, 3));
     List<String> lines = new ArrayList<>();
     for (int round = 0; round < 3; round++) {
@@ -210,7 +210,7 @@ class FormationTest {
   }
 
   @Test
-  void refusesToBeAMemberUnderAKnownAddressWithANewFolder() {
+  void refusesToJoinUnderAKnownAddressWithANewDirectory() {
     RandomId wiped = new RandomId(77, 77);
     NodeState self =
         new NodeState(Nodes.member(2, wiped), Nodes.fronts(3), Nodes.SETTINGS, Optional.empty());

@@ -42,7 +42,7 @@ class JoiningTest {
   }
 
   @Test
-  void entersAloneAtOnce() {
+  void aSingleNodeJoinsImmediately() {
     assertThat(joining(1).start()).containsExactly(new Action.Enter());
   }
 
@@ -120,7 +120,7 @@ class JoiningTest {
   }
 
   @Test
-  void countsNobodyWhoseAddressLeadsElsewhere() {
+  void doesNotCountAMemberWhoseAddressReachesAnotherNode() {
     Joining joining = joining(3);
     joining.start();
     joining.answered(front(1), new FormReply.CannotVouch(false, "it leads back to the node"));
@@ -153,7 +153,7 @@ class JoiningTest {
   }
 
   @Test
-  void saysOnceForWhatItWaits() {
+  void reportsOnceWhatItIsWaitingFor() {
     Joining joining = joining(3);
     joining.start();
     joining.failed(front(1));

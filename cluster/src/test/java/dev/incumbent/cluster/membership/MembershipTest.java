@@ -200,7 +200,7 @@ class MembershipTest {
 
   /** The check above, of peers that remember nothing. */
   @Test
-  void s11_aCopyEntersWhereNobodyRemembersStarts() throws Exception {
+  void s11_aCopyCanJoinIfNoPeerRemembersEarlierStarts() throws Exception {
     peersForget = true;
     formAll();
     stop(2);
@@ -233,7 +233,7 @@ class MembershipTest {
    * the one that answers had left before that.
    */
   @Test
-  void s11_refusesACopyMadeSinceTheLastStartByAPeerThatLeftLater() throws Exception {
+  void s11_aPeerThatLeftLaterExposesACopyTakenSinceTheLastStart() throws Exception {
     formAll();
     copy(path(0), temporary.resolve("copy"));
     leave(2);
@@ -246,7 +246,7 @@ class MembershipTest {
 
   /** The same peer crashed: it has seen what was shown in time. */
   @Test
-  void s11_refusesACopyMadeSinceTheLastStartByAPeerThatCrashedLater() throws Exception {
+  void s11_aPeerThatCrashedLaterExposesACopyTakenSinceTheLastStart() throws Exception {
     markPeriod = Duration.ofMillis(20);
     formAll();
     copy(path(0), temporary.resolve("copy"));
@@ -293,7 +293,7 @@ class MembershipTest {
 
   /** No periodic mark comes between the copy and the stop. */
   @Test
-  void s11_refusesACopyMadeJustBeforeItsNodeStopped() throws Exception {
+  void s11_rejectsACopyTakenJustBeforeItsNodeStopped() throws Exception {
     formAll();
     copy(path(0), temporary.resolve("copy"));
     leave(0);
@@ -422,7 +422,7 @@ class MembershipTest {
   }
 
   @Test
-  void refusesMalformedRequestsAndGoesOn() throws Exception {
+  void rejectsMalformedRequestsAndContinues() throws Exception {
     formAll();
     CompletableFuture<byte[]> reply = at(0).answer(new byte[] {9}).toCompletableFuture();
     assertThatThrownBy(() -> reply.get(20, TimeUnit.SECONDS))

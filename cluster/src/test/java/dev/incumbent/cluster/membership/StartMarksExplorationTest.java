@@ -157,7 +157,7 @@ class StartMarksExplorationTest {
   }
 
   @Test
-  void s11_refusesNoHonestFolderWhateverIsLostLateOrCutShort() throws IOException {
+  void s11_acceptsEveryGenuineDirectoryDespiteLossesDelaysAndInterruptions() throws IOException {
     int copied = 0;
     int late = 0;
     for (int seed = 0; seed < SCHEDULES; seed++) {

@@ -98,7 +98,7 @@ class AuditLogTest {
   }
 
   @Test
-  void linesCarryTheAuthenticatedNameWhateverTheLabelSays(@TempDir Path data) throws Exception {
+  void linesCarryTheAuthenticatedNameRegardlessOfTheLabel(@TempDir Path data) throws Exception {
     CertificateAuthority ca = CertificateAuthority.create();
     Path nodeFile = data.resolve("node.pem");
     Path opsFile = data.resolve("ops.pem");

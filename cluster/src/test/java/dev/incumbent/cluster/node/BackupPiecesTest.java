@@ -67,7 +67,7 @@ class BackupPiecesTest {
   }
 
   @Test
-  void saysThatASnapshotCannotBeWritten() {
+  void reportsThatASnapshotCannotBeWritten() {
     BackupPieces pieces =
         BackupPieces.of(
             out -> {

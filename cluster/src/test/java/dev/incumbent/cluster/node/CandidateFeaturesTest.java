@@ -111,7 +111,7 @@ class CandidateFeaturesTest {
 
   /** What fails then keeps nobody from standing. */
   @Test
-  void aCandidateThatWaitsRehearsesItsClaims() throws Exception {
+  void aWaitingCandidateRunsPreflightChecksOfItsClaims() throws Exception {
     CompletableFuture<String> rehearsed = new CompletableFuture<>();
     try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);

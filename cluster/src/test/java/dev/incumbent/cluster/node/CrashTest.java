@@ -23,7 +23,7 @@ class CrashTest {
   @TempDir Path directory;
 
   @Test
-  void goesOnWithoutACrashedNodeAndTakesItBack() throws Exception {
+  void continuesWithoutACrashedNodeAndLetsItRejoin() throws Exception {
     try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       NodeConfig third = cluster.config(2).build();
       Process process = NodeProcess.start(third, directory.resolve("third.log"));

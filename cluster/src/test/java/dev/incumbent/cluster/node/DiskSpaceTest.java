@@ -27,7 +27,7 @@ final class DiskSpaceTest {
   }
 
   @Test
-  void countsWhatIsLeftAndSaysWhenItIsLittle() {
+  void measuresFreeSpaceAndWarnsWhenItIsLow() {
     look();
     assertThat(counters.snapshot())
         .containsEntry("disk.free.bytes", DiskSpace.FEW_BYTES)
@@ -40,7 +40,7 @@ final class DiskSpaceTest {
   }
 
   @Test
-  void goesOnWithoutFreeSpaceWhileItCanWrite() {
+  void continuesWithoutFreeSpaceWhileWritesSucceed() {
     free.set(0);
     look();
     assertThat(failures).isEmpty();

@@ -72,7 +72,7 @@ class ListenPolicyTest {
     "10.0.0.1:1, 10.0.0.2:1, false",
     "10.0.0.1:1, 127.0.0.1:2, false"
   })
-  void tellsOfAnAddressThatNodesElsewhereCannotReach(String own, String other, boolean told) {
+  void warnsOfAnAddressThatRemoteNodesCannotReach(String own, String other, boolean told) {
     Address listen = Address.parse(own);
 
     assertThat(

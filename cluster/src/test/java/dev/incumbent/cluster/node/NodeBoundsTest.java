@@ -240,7 +240,7 @@ class NodeBoundsTest {
 
   /** What a session holds can be more than one message tells: that must not end the node. */
   @Test
-  void endsTheStreamOfAClientThatCannotBeToldAll() throws Exception {
+  void closesAClientsStreamIfAMessageIsTooLargeToSend() throws Exception {
     loop.start();
     ServerMessage endless =
         new ServerMessage.Refused(Failure.of(FailureCode.REJECTED, "x".repeat(17 << 20)));

@@ -90,7 +90,7 @@ class NodeLoopTest {
   }
 
   @Test
-  void runsOnTheThreadOnWhichSomethingArrivedIfNobodyTakesTurns() throws Exception {
+  void runsOnTheDeliveringThreadWhenTheLoopIsIdle() throws Exception {
     loop.start();
     awaitTasks();
     List<String> ran = new CopyOnWriteArrayList<>();

@@ -37,7 +37,7 @@ class NodeRefusalsTest {
   }
 
   @Test
-  void refusesAnEmptyFolderWithoutBootstrapAndMakesNothing() throws Exception {
+  void rejectsAnEmptyDirectoryWithoutBootstrapAndCreatesNothing() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       assertThatThrownBy(() -> cluster.start(0, false))
           .isInstanceOf(RejectedException.class)
@@ -50,7 +50,7 @@ class NodeRefusalsTest {
 
   /** Formation was cut short: the folder has an id and no group, and counts as empty. */
   @Test
-  void refusesAFolderThatWasNeverInAClusterWithoutBootstrap() throws Exception {
+  void requiresBootstrapForADirectoryThatWasNeverInACluster() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       DataDirectory.open(cluster.folder(0), () -> 7).close();
       assertThatThrownBy(() -> cluster.start(0, false))
@@ -99,7 +99,7 @@ class NodeRefusalsTest {
   }
 
   @Test
-  void refusesAFolderInUse() throws Exception {
+  void rejectsADirectoryInUse() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       assertStarts(cluster);
       NodeConfig second =
@@ -113,7 +113,7 @@ class NodeRefusalsTest {
   }
 
   @Test
-  void refusesAnUnknownFolderFormatByName() throws Exception {
+  void rejectsAnUnknownDirectoryFormatAndNamesIt() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       assertStarts(cluster);
       cluster.stop(0);

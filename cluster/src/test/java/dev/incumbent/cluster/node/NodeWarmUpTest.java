@@ -32,7 +32,7 @@ final class NodeWarmUpTest {
   }
 
   @Test
-  void doesNothingOnABusyMachineAndStopsAtOnce() throws Exception {
+  void doesNothingOnABusyMachineAndStopsImmediately() throws Exception {
     CountDownLatch looked = new CountDownLatch(1);
     NodeWarmUp warmUp =
         new NodeWarmUp(

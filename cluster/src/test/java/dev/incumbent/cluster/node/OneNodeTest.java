@@ -90,7 +90,7 @@ class OneNodeTest {
   }
 
   @Test
-  void saysWhatItIs() throws Exception {
+  void reportsItsIdentityAndStatus() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll(true);
       try (RawClient client = RawClient.greeted(cluster.address(0))) {
@@ -109,7 +109,7 @@ class OneNodeTest {
   }
 
   @Test
-  void stopsWithinFiveSecondsAndTellsItsClientsToMove() throws Exception {
+  void stopsWithinFiveSecondsAndRedirectsItsClients() throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll(true);

@@ -29,7 +29,7 @@ class QuorumWatchTest {
 
   /** As a leader says it whose followers have not answered yet. */
   @Test
-  void seesNoQuorumWhereNobodyHasEverAnswered() {
+  void seesNoQuorumIfNoPeerHasEverAnswered() {
     EngineStatus.Contact never =
         new EngineStatus.Contact(List.of(), OptionalLong.of(Long.MAX_VALUE));
     assertThat(watch.sees(never, 5)).isFalse();
@@ -55,7 +55,7 @@ class QuorumWatchTest {
 
   /** Asked as often as it wants to be, however the questions fall. */
   @Test
-  void saysNoAtMostTwoElectionTimeoutsAfterTheLastAnswer() {
+  void reportsNoQuorumWithinTwoElectionTimeoutsOfTheLastAnswer() {
     long period = QuorumWatch.periodNanos(TIMEOUT);
     for (long offset = 0; offset < period; offset += MILLI) {
       QuorumWatch each = new QuorumWatch(TIMEOUT);

@@ -190,7 +190,7 @@ class RestoreTest {
   }
 
   @Test
-  void refusesAFolderThatHasLostTheBackup() throws Exception {
+  void rejectsADirectoryThatHasLostTheBackup() throws Exception {
     try (TestCluster restored = new TestCluster(directory.resolve("new"), 1)) {
       Restore.prepare(backup, restored.folder(0));
       assertThat(start(restored, 0).awaitReady(TestCluster.BOUND)).isTrue();

@@ -75,7 +75,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void goesOnWhenTheLeaderStopsAndItsMovingNoticeIsNoClosing() throws Exception {
+  void continuesWhenTheLeaderStopsAndDoesNotTreatItsRedirectAsAClose() throws Exception {
     try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       String first;
@@ -99,7 +99,7 @@ class ThreeNodesTest {
 
   /** Each node tells the leader what it saw, so the 60 s of the lease need not pass. */
   @Test
-  void endsAFencedLeadershipAtOnceWhenEveryNodeSawItsStreamsClose() throws Exception {
+  void endsAFencedLeadershipAsSoonAsEveryNodeSeesItsStreamsClose() throws Exception {
     try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       TestSession session = new TestSession(1, cluster.addresses()).open();
@@ -139,7 +139,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void refusesANodeWhoseFolderWasEmptied() throws Exception {
+  void rejectsANodeWhoseDirectoryWasEmptied() throws Exception {
     try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       String known = cluster.node(2).id();
@@ -163,7 +163,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void refusesAFolderThatWasPutBackFromACopyForEver() throws Exception {
+  void permanentlyRejectsADirectoryRestoredFromACopy() throws Exception {
     Path copy = directory.resolve("copy");
     try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
@@ -189,7 +189,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void refusesTheFolderOfAnotherNodeAndOfAnotherCluster() throws Exception {
+  void rejectsTheDirectoryOfAnotherNodeOrCluster() throws Exception {
     try (TestCluster cluster = new TestCluster(directory.resolve("a"), 3);
         TestCluster other = new TestCluster(directory.resolve("b"), 3)) {
       cluster.startAll(true);
@@ -216,7 +216,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void waitsForAMajorityBeforeItTakesPart() throws Exception {
+  void waitsForAMajorityBeforeParticipating() throws Exception {
     try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       for (int number = 0; number < 3; number++) {

@@ -79,7 +79,7 @@ class TlsClusterTest {
   }
 
   @Test
-  void aRevokedClientIsToldWhyAndRecoversWhenItsFileIsReplaced() throws Exception {
+  void aRevokedClientGetsTheReasonAndRecoversWhenItsFileIsReplaced() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Node node = start(cluster, it -> it.credential(credentials.node()));
       String uri = node.uri() + "?credential=" + credentials.admin("anna");

@@ -38,7 +38,7 @@ class HandshakeGateTest {
   }
 
   @Test
-  void anAddressThatFillsItWithWorkNeitherKeepsOthersOutNorMakesThemWait() throws Exception {
+  void aFloodFromOneAddressNeitherExcludesNorDelaysOthers() throws Exception {
     List<CompletableFuture<Void>> flood = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       flood.add(submit(admit(1, "flood-" + i), "flood-" + i));

@@ -9,7 +9,7 @@ class RefusalLogTest {
   private final RefusalLog log = new RefusalLog(System.getLogger("test"));
 
   @Test
-  void tellsALineAgainOnlyAfterAWhile() {
+  void repeatsALineOnlyAfterAnInterval() {
     assertThat(log.shouldLog("a", 0)).isTrue();
     assertThat(log.shouldLog("a", TimeUnit.MINUTES.toNanos(9))).isFalse();
     assertThat(log.shouldLog("b", TimeUnit.MINUTES.toNanos(9))).isTrue();

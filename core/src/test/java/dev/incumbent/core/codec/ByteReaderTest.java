@@ -106,7 +106,7 @@ final class ByteReaderTest {
   }
 
   @Test
-  void refusesALengthOrCountLargerThanWhatIsLeftBeforeMakingAnything() {
+  void rejectsALengthOrCountBeyondTheInputBeforeAllocating() {
     assertRefused("ffffffff0f00", ByteReader::bytes, "a length up to 1, not 4294967295");
     assertRefused("ffffffff0700", ByteReader::string, "a length up to 1, not 2147483647");
     assertRefused("ffffffff0700", in -> in.list(ByteReader::u8), "a count up to 1, not 2147483647");
@@ -133,7 +133,7 @@ final class ByteReaderTest {
   }
 
   @Test
-  void refusesWhatAValuesOwnConstructorRefusesAndSaysWhere() {
+  void reportsThePositionOfAValueThatItsConstructorRejects() {
     ByteReader in = new ByteReader(new ByteWriter().u8(9).string(" a").toArray());
     in.u8();
 
@@ -182,7 +182,7 @@ final class ByteReaderTest {
   }
 
   @Test
-  void writesANameThatCannotBeSaidInUtf8WithAQuestionMark() {
+  void writesAQuestionMarkForACharacterThatUtf8CannotEncode() {
     assertThat(new ByteReader(new ByteWriter().string("a\ud800b").toBytes()).string())
         .isEqualTo("a?b");
     assertThat(ValueCodec.readElectionName(new ByteReader(Golden.bytes("0161"))))

@@ -77,7 +77,7 @@ final class LogEntryCodecTest {
   }
 
   @Test
-  void measuresACommandByTheBytesThatItTakesInAnEntry() {
+  void measuresACommandByItsEncodedSizeInAnEntry() {
     int empty = LogEntryCodec.encode(Samples.entry()).length;
     for (Command command : Samples.commands().values()) {
       assertThat(LogEntryCodec.encode(Samples.entry(command)))

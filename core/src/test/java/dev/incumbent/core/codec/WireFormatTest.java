@@ -124,7 +124,7 @@ class WireFormatTest {
   }
 
   @Test
-  void tellsASessionOfThreeHundredThousandLeaderships() {
+  void roundTripsASessionWithThreeHundredThousandLeaderships() {
     SessionId session = new SessionId(-1, -1);
     List<ServerMessage.Held> held = new ArrayList<>();
     for (long number = 1; number <= 300_000; number++) {

@@ -20,10 +20,10 @@ class CandidacyMutationsTest {
       value = {
         "c.priority() > g.candidate()"
             + "|c.priority() >= g.candidate()"
-            + "|saysNothingOfAHolderThatIsNotLower",
+            + "|doesNotReportAHolderOfEqualOrHigherPriority",
         "prefer.against().equals(Optional.of(grant.token())) && !alreadyEnding"
             + "|!alreadyEnding"
-            + "|asksNobodyWhenAnotherLeadershipHoldsThanWasSeen",
+            + "|requestsNoHandoverIfTheLeadershipChangedSinceItWasSeen",
         "prefer.against().equals(Optional.of(grant.token())) && !alreadyEnding"
             + "|prefer.against().equals(Optional.of(grant.token()))"
             + "|leavesAWithdrawnLeadershipToItsEnd",
@@ -31,7 +31,7 @@ class CandidacyMutationsTest {
             + "|"
             + "|showsObserversTheNewMetadataOfOneThatWaits"
       })
-  void isConvicted(String sound, String broken, String by) {
+  void detectsEachMutation(String sound, String broken, String by) {
     String replacement = broken == null ? "" : broken;
     assertThat(failures(sound, sound)).doesNotContain(by);
     assertThat(failures(sound, replacement)).contains(by);

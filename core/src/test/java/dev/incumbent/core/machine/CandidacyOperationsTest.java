@@ -30,7 +30,7 @@ final class CandidacyOperationsTest {
   private static final OperationResult DONE = new OperationResult.Done();
 
   @Test
-  void tellsAPreferredCandidateWhichLowerOneHoldsAndAsksNobody() {
+  void reportsALowerPriorityHolderWithoutRequestingAHandover() {
     Rig rig = lowHolderAndHighWaiter();
 
     assertThat(rig.ask(S2, prefer(Optional.empty())))
@@ -55,7 +55,7 @@ final class CandidacyOperationsTest {
   }
 
   @Test
-  void asksNobodyWhenAnotherLeadershipHoldsThanWasSeen() {
+  void requestsNoHandoverIfTheLeadershipChangedSinceItWasSeen() {
     Rig rig = lowHolderAndHighWaiter();
 
     assertThat(rig.ask(S2, prefer(Optional.of(token(7)))))
@@ -65,7 +65,7 @@ final class CandidacyOperationsTest {
   }
 
   @Test
-  void saysNothingOfAHolderThatIsNotLower() {
+  void doesNotReportAHolderOfEqualOrHigherPriority() {
     for (int priority : new int[] {5, 6}) {
       Rig rig = Rig.open(S1, S2);
       rig.ask(S1, campaign(ORDERS, ANNA, priority));
@@ -78,7 +78,7 @@ final class CandidacyOperationsTest {
   }
 
   @Test
-  void refusesNothingToOneThatDoesNotWaitAndAsksNobody() {
+  void ignoresThePreferenceOfACandidateThatIsNotWaiting() {
     Rig rig = lowHolderAndHighWaiter();
     rig.ask(S2, new Operation.Cancel(ORDERS, BERT));
 
@@ -89,7 +89,7 @@ final class CandidacyOperationsTest {
   }
 
   @Test
-  void doesNotReplaceAWishThatStands() {
+  void doesNotReplaceAPendingHandoverRequest() {
     Rig rig = lowHolderAndHighWaiter();
     rig.ask(S3, campaign(ORDERS, CARL));
     rig.ask(S3, new Operation.RequestHandover(ORDERS, CARL));
@@ -155,7 +155,7 @@ final class CandidacyOperationsTest {
   }
 
   @Test
-  void saysNothingOfMetadataThatIsTheSame() {
+  void emitsNoEventForUnchangedMetadata() {
     Rig rig = lowHolderAndHighWaiter();
     rig.ask(S2, update(BERT, "http://b2"));
 
@@ -165,7 +165,7 @@ final class CandidacyOperationsTest {
   }
 
   @Test
-  void updatesNobodyThatDoesNotStandInThatSession() {
+  void doesNotUpdateACandidateThatIsNotInTheSession() {
     Rig rig = lowHolderAndHighWaiter();
 
     assertThat(rig.failure(S1, update(BERT, "x")).code()).isEqualTo(FailureCode.NOT_FOUND);

@@ -75,7 +75,7 @@ final class GrantsTest {
   }
 
   @Test
-  void s1_makesAnotherGrantIdOfTheSameTokenWhenAnotherHistoryGoesOn() {
+  void s1_divergentHistoriesGiveTheSameTokenDifferentGrantIds() {
     CoordinatorStateMachine one = new CoordinatorStateMachine(StateConfig.defaults());
     CoordinatorStateMachine other = new CoordinatorStateMachine(StateConfig.defaults());
     List<Command> commands =
@@ -141,7 +141,7 @@ final class GrantsTest {
   }
 
   @Test
-  void refusesACandidateThatStandsAlready() {
+  void rejectsACandidateThatIsAlreadyCampaigning() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, campaign(ORDERS, ANNA));
     rig.ask(S2, campaign(ORDERS, ANNA));

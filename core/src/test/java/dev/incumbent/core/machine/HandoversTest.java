@@ -41,7 +41,7 @@ final class HandoversTest {
   }
 
   @Test
-  void refusesAHandoverToNobodyToTheHolderAndToAnAmbiguousName() {
+  void rejectsAHandoverToAnUnknownNameTheHolderOrAnAmbiguousName() {
     Rig rig = Rig.open(S1, S2, S3);
     assertThat(rig.failure(S1, new Operation.RequestHandover(ORDERS, BERT)).code())
         .isEqualTo(FailureCode.NOT_FOUND);

@@ -163,7 +163,7 @@ final class KeyValuesTest {
   }
 
   @Test
-  void deletesAKeyAndSaysWhichVersionItHad() {
+  void deletesAKeyAndReturnsItsLastVersion() {
     Rig rig = led();
     write(rig, "a", "1");
     GrantId grant = rig.holder(ORDERS).grant();

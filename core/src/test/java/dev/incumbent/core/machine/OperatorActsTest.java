@@ -60,7 +60,7 @@ final class OperatorActsTest {
   }
 
   @Test
-  void namesAFenceThatNobodyWouldClaim() {
+  void refusesToRetireAnUnknownFenceAndNamesIt() {
     Rig rig = predecessor("old");
 
     var failure =
@@ -104,7 +104,7 @@ final class OperatorActsTest {
   }
 
   @Test
-  void endsTheLeadershipOfADeadHolderAtOnceAndCleanly() {
+  void endsADeadHoldersLeadershipImmediatelyAndCleanly() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, lockDelayed(ORDERS, ANNA, 15_000));
     rig.ask(S1, new Operation.ReportPromoted(ORDERS, token(1)));
@@ -150,7 +150,7 @@ final class OperatorActsTest {
   }
 
   @Test
-  void notesARevocationWithWhoDidIt() {
+  void recordsARevocationWithItsOperator() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, campaign(ORDERS, ANNA));
 

@@ -30,12 +30,12 @@ final class OperatorMutationsTest {
   private long sequence;
 
   @Test
-  void convictsAGrantOfAPausedElection() {
+  void detectsAGrantInAPausedElection() {
     assertConvicted("granted though kept", conditions -> conditions.withPaused(true));
   }
 
   @Test
-  void convictsAGrantWithinALockDelay() {
+  void detectsAGrantDuringALockDelay() {
     assertConvicted(
         "granted though kept",
         conditions -> conditions.withLockDelay(Optional.of(new Conditions.LockDelay(token(1), 5))));
@@ -64,7 +64,7 @@ final class OperatorMutationsTest {
   }
 
   @Test
-  void s1_convictsACounterThatGoesBack() {
+  void s1_detectsADecreasingTokenCounter() {
     open();
     check(campaign(E0, ANNA));
     CoordinatorState before = machine.state();
@@ -92,7 +92,7 @@ final class OperatorMutationsTest {
   }
 
   @Test
-  void s1_convictsACounterThatNobodyRaised() {
+  void s1_detectsAnUnexplainedIncreaseOfTheTokenCounter() {
     open();
     CoordinatorState before = machine.state();
     ApplyResult granted = ask(campaign(E0, ANNA));

@@ -35,7 +35,7 @@ final class PausesTest {
   private static final OperatorAct RESUME = new OperatorAct.Resume();
 
   @Test
-  void grantsAPausedElectionToNobodyAndLeavesItsHolderAlone() {
+  void aPausedElectionKeepsItsHolderAndIssuesNoGrant() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, campaign(ORDERS, ANNA));
     rig.ask(S2, campaign(ORDERS, BERT));

@@ -117,7 +117,7 @@ final class PredecessorsTest {
   }
 
   @Test
-  void forgetsAPredecessorWhoseCandidateCampaignsAnewInTheSameSession() {
+  void forgetsAPredecessorThatCampaignsAgainInTheSameSession() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, fenced(ORDERS, ANNA, "a"));
     suspect(rig);
@@ -137,7 +137,7 @@ final class PredecessorsTest {
   }
 
   @Test
-  void forgetsAPredecessorWhoseClientCampaignsAnewInALaterSession() {
+  void forgetsAPredecessorWhoseClientCampaignsAgainInALaterSession() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, from("web-1/7/1000/c0ffee", ANNA, "a"));
     suspect(rig);
@@ -168,7 +168,7 @@ final class PredecessorsTest {
   }
 
   @Test
-  void tellsTheNewLeaderWhomToFenceOldestFirst() {
+  void givesTheNewLeaderItsPredecessorsOldestFirst() {
     Rig rig = Rig.open(S1, S2, S3);
     rig.ask(S1, from("web-1/7/1000/c0ffee", ANNA, "a"));
     GrantId first = rig.holder(ORDERS).grant();

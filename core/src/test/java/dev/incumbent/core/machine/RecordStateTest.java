@@ -150,7 +150,7 @@ final class RecordStateTest {
   }
 
   @Test
-  void beatIsTheHoldersLastWrite() {
+  void onlyTheHoldersWritesAdvanceTheHeartbeat() {
     write(ONE, true, 0, campaign("a"));
     write(TWO, true, 0, campaign("b"));
     long before = state.lease().orElseThrow().heartbeat();
@@ -182,7 +182,7 @@ final class RecordStateTest {
   }
 
   @Test
-  void i13_keepsTheLastEventsAndSaysWhatItForgot() {
+  void i13_keepsTheLatestEventsAndReportsTheTruncation() {
     write(ONE, true, 0, campaign("a"));
     assertThat(state.eventsAfter(0).orElseThrow())
         .extracting(ElectionEvent::kind)
@@ -197,7 +197,7 @@ final class RecordStateTest {
   }
 
   @Test
-  void forgetsWhoStandsNowhere() {
+  void eventuallyForgetsSessionsWithoutACandidacy() {
     write(ONE, true, 0, campaign("a"));
     for (int i = 10; i < 40; i++) {
       write(new SessionId(i, i), true, 0, new Operation.Cancel(ELECTION, new CandidateName("x")));
@@ -208,7 +208,7 @@ final class RecordStateTest {
   }
 
   @Test
-  void refusesTheStorageThatItDoesNotKeep() {
+  void rejectsKeyValueOperations() {
     write(ONE, true, 0, campaign("a"));
     Operation put =
         new Operation.Put(

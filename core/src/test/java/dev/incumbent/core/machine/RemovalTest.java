@@ -51,7 +51,7 @@ final class RemovalTest {
   }
 
   @Test
-  void removesNothingInWhichSomebodyStands() {
+  void doesNotRemoveAnElectionThatHasACandidate() {
     rig.ask(S1, campaign(ORDERS, ANNA));
     Failure led = rig.failure(S2, REMOVE);
     assertThat(led.code()).isEqualTo(FailureCode.REJECTED);
@@ -78,7 +78,7 @@ final class RemovalTest {
 
   /** A compare-and-set that was meant for a deleted key finds no key that has its version. */
   @Test
-  void keysOfARemovedElectionGoOnWithTheirVersions() throws IOException {
+  void keyVersionsContinueAfterTheirElectionIsRemoved() throws IOException {
     GrantId first = lead(1);
     rig.ask(S1, put(ORDERS, token(1), first, "kept", "v"));
     for (int i = 0; i < 3; i++) {

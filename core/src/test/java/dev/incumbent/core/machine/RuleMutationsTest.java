@@ -77,7 +77,7 @@ class RuleMutationsTest {
                 "ElectionConditions",
                 "it.beganAtMillis() >= run.beganAtMillis()",
                 "it.beganAtMillis() < 0"),
-            "neverGoesBackToAnEarlierRun"),
+            "neverRevertsToAnEarlierRun"),
         arguments(
             "formats: writes what a program in the record cannot read",
             RecordFormatTest.class,
@@ -108,7 +108,7 @@ class RuleMutationsTest {
                 "OperatorActs",
                 "if (kept.isPresent()) {",
                 "if (kept.isPresent() && kept.isEmpty()) {"),
-            "removesNothingInWhichSomebodyStands"));
+            "doesNotRemoveAnElectionThatHasACandidate"));
   }
 
   private static Stream<Arguments> ofEnds() {
@@ -160,7 +160,7 @@ class RuleMutationsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mutations")
-  void isConvicted(String fault, Class<?> tests, SeededMutation mutation, String by) {
+  void detectsEachMutation(String fault, Class<?> tests, SeededMutation mutation, String by) {
     assertThat(mutation.convictedBy(tests)).as(fault).contains(by);
   }
 }

@@ -40,7 +40,7 @@ final class RunsTest {
   }
 
   @Test
-  void showsWhenTheLastCompletedRunBegan() {
+  void showsTheStartTimeOfTheLastCompletedRun() {
     assertThat(lastRun()).isEmpty();
     assertThat(rig.ask(S1, run(1, 5_000))).isEqualTo(DONE);
     assertThat(lastRun()).contains(new ElectionView.Run(token(1), 5_000));
@@ -51,7 +51,7 @@ final class RunsTest {
 
   /** Clocks of replicas differ: what is due later must not come earlier for that. */
   @Test
-  void neverGoesBackToAnEarlierRun() {
+  void neverRevertsToAnEarlierRun() {
     rig.ask(S1, run(1, 5_000));
     assertThat(rig.ask(S1, run(1, 4_000))).isEqualTo(DONE);
     assertThat(lastRun()).contains(new ElectionView.Run(token(1), 5_000));

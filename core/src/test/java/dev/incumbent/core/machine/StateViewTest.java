@@ -67,7 +67,7 @@ final class StateViewTest {
   }
 
   @Test
-  void tellsWhichLeadershipsOfASessionCanBeSuspected() {
+  void listsTheLeadershipsOfASessionThatCanBeSuspected() {
     Rig rig = Rig.open(S1);
     rig.ask(S1, fenced(ORDERS, ANNA, "ledger"));
     rig.ask(S1, campaign(new ElectionName("plain"), ANNA));

@@ -29,7 +29,7 @@ final class TokenFloorTest {
   private static final OperationResult DONE = new OperationResult.Done();
 
   @Test
-  void s1_grantsAnewAboveTheRefusedTokenToTheSameCandidate() {
+  void s1_grantsTheSameCandidateATokenAboveTheRejectedOne() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, fenced(ORDERS, ANNA, "ledger"));
     rig.ask(S2, campaign(ORDERS, BERT, 1_000));
@@ -48,7 +48,7 @@ final class TokenFloorTest {
   }
 
   @Test
-  void s1_grantsAnewAboveAnEqualTokenOfAnotherGrant() {
+  void s1_grantsAHigherTokenIfAnotherGrantHasTheSameOne() {
     Rig rig = Rig.open(S1);
     rig.ask(S1, fenced(ORDERS, ANNA, "ledger"));
 
@@ -113,7 +113,7 @@ final class TokenFloorTest {
   }
 
   @Test
-  void s1_countsARaiseUntilTheLeaderOfThisVeryTermSaysThatTheHourHasPassed() {
+  void s1_countsARaiseUntilTheCurrentTermsLeaderReportsThatAnHourHasPassed() {
     Rig rig = Rig.open(S1);
     rig.ask(S1, fenced(ORDERS, ANNA, "ledger"));
     raise(rig);
@@ -173,7 +173,7 @@ final class TokenFloorTest {
   }
 
   @Test
-  void s1_whatTheLogSaysIsRaisedWithoutBoundAndTouchesNoLeadership() {
+  void s1_appliesALoggedRaiseOfAnySizeWithoutAffectingLeaderships() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, campaign(ORDERS, ANNA));
     long above = FencingToken.MAX_VALUE - 1;

@@ -27,7 +27,7 @@ final class WithdrawalsTest {
   private static final OperationResult DONE = new OperationResult.Done();
 
   @Test
-  void leaseRule5_withdrawsARevokedLeadershipAndGrantsNobodyElseYet() {
+  void leaseRule5_withdrawsARevokedLeadershipWithoutElectingASuccessorYet() {
     Rig rig = Rig.open(S1, S2, S3);
     rig.ask(S1, campaign(ORDERS, ANNA));
     rig.ask(S2, campaign(ORDERS, BERT));
@@ -48,7 +48,7 @@ final class WithdrawalsTest {
   }
 
   @Test
-  void leaseRule5_endsAWithdrawnLeadershipWhenTheCoordinatorSaysSo() {
+  void leaseRule5_endsAWithdrawnLeadershipOnTheCoordinatorsCommand() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, campaign(ORDERS, ANNA));
     rig.ask(S2, campaign(ORDERS, BERT));
@@ -66,7 +66,7 @@ final class WithdrawalsTest {
   }
 
   @Test
-  void leaseRule5_grantsAtOnceWhenTheHolderReleasesAWithdrawnLeadership() {
+  void leaseRule5_grantsImmediatelyWhenAWithdrawnLeadershipIsReleased() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, campaign(ORDERS, ANNA));
     rig.ask(S2, campaign(ORDERS, BERT));
@@ -124,7 +124,7 @@ final class WithdrawalsTest {
   }
 
   @Test
-  void revokesAtOnceAHolderWhoseEveryWriteIsFenced() {
+  void immediatelyRevokesAHolderWhoseWritesAreAllFenced() {
     Rig rig = Rig.open(S1, S2);
     rig.ask(S1, fenced(ORDERS, ANNA, "ledger"));
     rig.ask(S2, campaign(ORDERS, BERT));

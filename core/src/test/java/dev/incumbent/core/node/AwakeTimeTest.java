@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** A silence counts only while this node ran and had read what had arrived. */
 class AwakeTimeTest extends SilencesScene {
   @Test
-  void aNodeThatWasPausedSuspectsNobody() {
+  void aNodeThatWasPausedSuspectsNoSession() {
     leading();
     renewBoth(MANY);
     holderSilent(200);
@@ -55,7 +55,7 @@ class AwakeTimeTest extends SilencesScene {
 
   /** What waits in the node's queue is read late, and so is a tick that waits among it. */
   @Test
-  void aNodeWhoseQueueIsBehindSuspectsNobody() {
+  void aNodeWithABacklogSuspectsNoSession() {
     leading();
     renewBoth(MANY);
 
@@ -71,7 +71,7 @@ class AwakeTimeTest extends SilencesScene {
   }
 
   @Test
-  void aNodeThatHearsNobodySuspectsNobody() {
+  void aNodeThatReceivesNothingSuspectsNoSession() {
     leading();
     renewBoth(MANY);
 
@@ -96,7 +96,7 @@ class AwakeTimeTest extends SilencesScene {
   }
 
   @Test
-  void isWokenForTicksOnlyWhileSomebodyMayBeSuspected() {
+  void schedulesTicksOnlyWhileASessionCanBeSuspected() {
     leading(Revocation.AFTER_LEASE);
     node.advance(ProposalQueue.PATIENCE_MILLIS);
     node.commitAll(1);

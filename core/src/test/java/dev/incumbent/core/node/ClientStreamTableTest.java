@@ -30,7 +30,7 @@ class ClientStreamTableTest {
   }
 
   @Test
-  void welcomesAndTellsWhoLeads() {
+  void welcomesAClientAndNamesTheLeader() {
     node.follow("b", 3);
 
     greet(1, HostHarness.FORMAT, Optional.of(HostHarness.CLUSTER));
@@ -105,7 +105,7 @@ class ClientStreamTableTest {
   }
 
   @Test
-  void tellsEveryStreamAtOnceWhoLeads() {
+  void announcesTheLeaderOnEveryStreamImmediately() {
     node.connect(1);
     node.connect(2);
     node.on(new HostEvent.StreamOpened(3, Principal.UNAUTHENTICATED));

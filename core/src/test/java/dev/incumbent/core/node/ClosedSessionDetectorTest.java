@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Revocation on suspicion, by closing: the leader is a, the others are b and c. */
 class ClosedSessionDetectorTest extends ClosingsScene {
   @Test
-  void endsALeadershipAtOnceWhenItsSessionIsClosedAtEveryNodeHeard() {
+  void endsALeadershipAsSoonAsItsSessionIsClosedOnEveryLiveNode() {
     SessionEvent.Granted grant = granted(Revocation.ON_SUSPICION);
 
     tell("b", 2, true);
@@ -70,7 +70,7 @@ class ClosedSessionDetectorTest extends ClosingsScene {
   }
 
   @Test
-  void judgesAnewWhenANodeIsNoLongerHeard() {
+  void reevaluatesWhenANodeFallsSilent() {
     SessionEvent.Granted grant = granted(Revocation.ON_SUSPICION);
     node.on(new HostEvent.StreamClosed(1, true));
     tell("b", 2, true);
@@ -163,7 +163,7 @@ class ClosedSessionDetectorTest extends ClosingsScene {
   }
 
   @Test
-  void aNodeIsHeardOnlyOnceItHasToldEverything() {
+  void aNodeCountsAsLiveOnlyAfterItsFullReport() {
     granted(Revocation.ON_SUSPICION);
     node.on(new HostEvent.PeerConnected("c", false));
     node.on(new HostEvent.PeerConnected("c", true));
@@ -180,7 +180,7 @@ class ClosedSessionDetectorTest extends ClosingsScene {
   }
 
   @Test
-  void anEndThatWasNotAppliedIsJudgedAnew() {
+  void reevaluatesAnEndThatWasNotApplied() {
     SessionEvent.Granted grant = granted(Revocation.ON_SUSPICION);
     node.on(new HostEvent.StreamClosed(1, true));
     tell("b", 2, true);
@@ -230,7 +230,7 @@ class ClosedSessionDetectorTest extends ClosingsScene {
   }
 
   @Test
-  void aGrantToASessionThatIsClosedAlreadyEndsAtOnce() {
+  void aGrantToAnAlreadyClosedSessionEndsImmediately() {
     TestClient holder = new TestClient(9);
     SessionEvent.Granted first = granted(Revocation.ON_SUSPICION);
     holder.attach(node, 9);

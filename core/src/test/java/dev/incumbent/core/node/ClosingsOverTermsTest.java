@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** What was told of closings counts in the term in which it was told. */
 final class ClosingsOverTermsTest extends ClosingsScene {
   @Test
-  void anotherLeadersTimeForgetsWhatWasTold() {
+  void discardsPeerReportsAfterAnotherLeadersTerm() {
     granted(Revocation.ON_SUSPICION);
     tell("b", 2, true);
     tell("c", 3, true);
@@ -25,7 +25,7 @@ final class ClosingsOverTermsTest extends ClosingsScene {
 
   /** Between two of its terms a node is told nothing: what it knew may be outdated. */
   @Test
-  void itsOwnNextTermForgetsWhatWasTold() {
+  void discardsPeerReportsInItsOwnNextTerm() {
     granted(Revocation.ON_SUSPICION);
     tell("b", 2, true);
     tell("c", 3, true);
@@ -41,7 +41,7 @@ final class ClosingsOverTermsTest extends ClosingsScene {
   }
 
   @Test
-  void aNewLeaderEndsItOnceItWasToldAgain() {
+  void aNewLeaderEndsTheLeadershipAfterThePeersReportAgain() {
     SessionEvent.Granted grant = granted(Revocation.ON_SUSPICION);
     node.follow("b", 2);
     node.on(new HostEvent.StreamClosed(1, true));

@@ -43,7 +43,7 @@ final class DelayTimersTest {
   }
 
   @Test
-  void s1_aNewLeaderCountsTheHoldOffAnew() throws IOException {
+  void s1_aNewLeaderRestartsTheHoldOff() throws IOException {
     restore();
     node.lead(1);
     node.advance(MAX_TTL - 1);
@@ -84,7 +84,7 @@ final class DelayTimersTest {
   }
 
   @Test
-  void aLockDelayIsCountedFromTheEndThatBeganIt() {
+  void aLockDelayCountsFromTheEndThatCausedIt() {
     lockDelayed();
     node.advance(LOCK - 1);
     assertThat(elapsed()).isEmpty();
@@ -94,7 +94,7 @@ final class DelayTimersTest {
   }
 
   @Test
-  void aNewLeaderCountsALockDelayAnew() {
+  void aNewLeaderRestartsALockDelay() {
     lockDelayed();
     node.advance(LOCK - 1);
     node.on(new HostEvent.LostLeadership());

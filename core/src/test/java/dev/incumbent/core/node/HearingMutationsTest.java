@@ -21,18 +21,18 @@ class HearingMutationsTest {
         arguments(
             "overlooks a sign of life",
             "!silence && Objects.equals(members, state.members())",
-            "aSignOfLifeMakesANodeHeard"),
+            "aHeartbeatMarksANodeAsLive"),
         arguments(
             "overlooks a silence",
             "!changed && Objects.equals(members, state.members())",
             "aNodeFallsSilentThoughNothingHappens"),
         arguments(
-            "overlooks other members", "!changed && !silence", "whoIsNoLongerAMemberIsNotHeard"));
+            "overlooks other members", "!changed && !silence", "aRemovedMemberDoesNotCountAsLive"));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mutations")
-  void hearingTestConvicts(String fault, String reviewed, String by) {
+  void peerLivenessTestDetectsEachMutation(String fault, String reviewed, String by) {
     SeededMutation mutation =
         SeededMutation.of(PeerLivenessTest.class, "PeerLiveness", REVIEWED, reviewed);
 

@@ -24,7 +24,7 @@ class LeaseMutationsTest {
             "S-10: makes a linearizable read wait for the quorum that is not there",
             tests,
             mutation(tests, "NodeReads", "if (!state.quorum()) {", "if (false) {"),
-            "withoutAQuorumALinearizableReadFailsAtOnce"));
+            "aLinearizableReadFailsImmediatelyWithoutAQuorum"));
   }
 
   private static Stream<Arguments> ofRule1() {
@@ -82,7 +82,7 @@ class LeaseMutationsTest {
                 "WithdrawalTimers",
                 "deadlines.set(event.token(), state.now() + ttlMillis * NANOS_PER_MILLI);",
                 "deadlines.set(event.token(), state.now());"),
-            "rule5_aNewLeaderCountsTheFullTtlOfAWithdrawalAnew"));
+            "rule5_aNewLeaderRestartsTheFullTtlOfAWithdrawal"));
   }
 
   private static SeededMutation mutation(Class<?> tests, String name, String sound, String broken) {
@@ -91,7 +91,7 @@ class LeaseMutationsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mutations")
-  void isConvicted(String fault, Class<?> tests, SeededMutation mutation, String by) {
+  void detectsEachMutation(String fault, Class<?> tests, SeededMutation mutation, String by) {
     assertThat(mutation.convictedBy(tests)).as(fault).contains(by);
   }
 }

@@ -35,7 +35,7 @@ final class LeaseRule5Test extends LeaseRules {
   }
 
   @Test
-  void rule5_aNewLeaderCountsTheFullTtlOfAWithdrawalAnew() {
+  void rule5_aNewLeaderRestartsTheFullTtlOfAWithdrawal() {
     TestClient client = opened();
     SessionEvent.Granted grant = client.campaign(node, 1, 1, Revocation.AFTER_LEASE);
     withdraw(client, grant);
@@ -54,7 +54,7 @@ final class LeaseRule5Test extends LeaseRules {
   }
 
   @Test
-  void rule5_theHoldersReleaseEndsAWithdrawnLeadershipAtOnce() {
+  void rule5_theHoldersReleaseEndsAWithdrawnLeadershipImmediately() {
     TestClient client = opened();
     SessionEvent.Granted grant = client.campaign(node, 1, 1, Revocation.AFTER_LEASE);
     withdraw(client, grant);

@@ -56,7 +56,7 @@ class NodeReadsTest extends Reading {
   }
 
   @Test
-  void withoutAQuorumALinearizableReadFailsAtOnce() {
+  void aLinearizableReadFailsImmediatelyWithoutAQuorum() {
     node.connect(1);
     node.lead(1);
     read(1, ELECTION, false);
@@ -94,7 +94,7 @@ class NodeReadsTest extends Reading {
   }
 
   @Test
-  void aStaleReadIsAnsweredAtOnceAndAnUnknownAgeIsSaid() {
+  void answersAStaleReadImmediatelyAndReportsAnUnknownAge() {
     node.connect(1);
 
     read(1, ELECTION, true);
@@ -151,7 +151,7 @@ class NodeReadsTest extends Reading {
   }
 
   @Test
-  void aStaleReadOlderThanASecondMakesTheNextOneYounger() {
+  void aStaleReadOlderThanASecondTriggersARefresh() {
     node.connect(1);
     node.lead(1);
     read(1, ELECTION, true);

@@ -31,14 +31,14 @@ class PeerLivenessTest {
   }
 
   @Test
-  void aSignOfLifeMakesANodeHeard() {
+  void aHeartbeatMarksANodeAsLive() {
     liveness.probe("b");
 
     assertThat(liveness.heard()).containsExactly("a", "b", "c");
   }
 
   @Test
-  void aSignOfLifeMovesTheNextSilence() {
+  void aHeartbeatPostponesTheSilenceDeadline() {
     assertThat(liveness.next()).isEqualTo(OptionalLong.of(PeerLiveness.SILENCE_NANOS));
     state.time(5);
 
@@ -59,7 +59,7 @@ class PeerLivenessTest {
   }
 
   @Test
-  void aNodeThatIsConnectedAnewOrNoLongerIsNotHeard() {
+  void aReconnectedOrDisconnectedNodeDoesNotCountAsLive() {
     liveness.connected("c", true);
     assertThat(liveness.heard()).isEqualTo(List.of("a"));
     liveness.probe("c");
@@ -71,7 +71,7 @@ class PeerLivenessTest {
   }
 
   @Test
-  void whoIsNoLongerAMemberIsNotHeard() {
+  void aRemovedMemberDoesNotCountAsLive() {
     members("a", "b");
 
     assertThat(liveness.heard()).containsExactly("a");

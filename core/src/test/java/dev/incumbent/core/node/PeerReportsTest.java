@@ -17,7 +17,7 @@ class PeerReportsTest {
   }
 
   @Test
-  void tellsANewLeaderEverythingAndThenProbes() {
+  void sendsANewLeaderAFullReportAndThenProbes() {
     client.attach(node, 1);
     node.on(new HostEvent.PeerConnected("a", true));
     assertThat(node.takePeer("a")).isEmpty();
@@ -28,7 +28,7 @@ class PeerReportsTest {
   }
 
   @Test
-  void tellsEverythingAgainToTheNextLeaderAndInTheNextTerm() {
+  void resendsTheFullReportToTheNextLeaderAndInTheNextTerm() {
     client.attach(node, 1);
     node.on(new HostEvent.PeerConnected("a", true));
     node.on(new HostEvent.PeerConnected("b", true));
@@ -44,7 +44,7 @@ class PeerReportsTest {
   }
 
   @Test
-  void tellsEverythingAgainAfterEachNewConnection() {
+  void resendsTheFullReportAfterEachReconnect() {
     client.attach(node, 1);
     node.on(new HostEvent.PeerConnected("a", true));
     node.follow("a", 2);
@@ -59,7 +59,7 @@ class PeerReportsTest {
   }
 
   @Test
-  void tellsEveryChangeAtOnce() {
+  void reportsEveryChangeImmediately() {
     node.on(new HostEvent.PeerConnected("a", true));
     node.follow("a", 2);
     node.takePeer("a");
@@ -74,7 +74,7 @@ class PeerReportsTest {
   }
 
   @Test
-  void doesNotTellOfStreamsThatItEndedItself() {
+  void doesNotReportStreamsThatItClosedItself() {
     node.on(new HostEvent.PeerConnected("a", true));
     node.follow("a", 2);
     client.attach(node, 1);
@@ -87,7 +87,7 @@ class PeerReportsTest {
   }
 
   @Test
-  void tellsInPieces() {
+  void splitsALargeReport() {
     for (int i = 1; i <= 2_001; i++) {
       new TestClient(i).attach(node, i);
     }

@@ -32,7 +32,7 @@ class ProposalQueueTest {
   private final HostHarness node = HostHarness.alone();
 
   @Test
-  void submitsAtOnceWhileFewAreInFlightAndThenCollects() {
+  void submitsImmediatelyWhileFewAreInFlightAndThenBatches() {
     node.lead(1);
     TestClient client = TestClient.open(node, 1, 7, 1, 60_000);
     for (int i = 0; i < 20; i++) {
@@ -65,7 +65,7 @@ class ProposalQueueTest {
   }
 
   @Test
-  void whatNobodyWaitsForGoesWithTheNextEntryOrAloneAfterAWhile() {
+  void defersANonUrgentProposalUntilTheNextEntryOrATimeout() {
     node.lead(1);
     TestClient client = TestClient.open(node, 1, 7, 1, 60_000);
     SessionEvent.Granted first = client.campaign(node, 1, 1, Revocation.AFTER_LEASE);
@@ -85,7 +85,7 @@ class ProposalQueueTest {
   }
 
   @Test
-  void aReleaseGoesWithTheNextEntryIfNobodyWaitsToLead() {
+  void defersAReleaseToTheNextEntryIfNoCandidateWaits() {
     node.lead(1);
     TestClient client = TestClient.open(node, 1, 7, 1, 60_000);
     SessionEvent.Granted grant = client.campaign(node, 1, 1, Revocation.AFTER_LEASE);
@@ -98,7 +98,7 @@ class ProposalQueueTest {
   }
 
   @Test
-  void aCampaignGoesWithTheNextEntryIfSomebodyLeads() {
+  void defersACampaignToTheNextEntryIfTheElectionIsHeld() {
     node.lead(1);
     TestClient holder = TestClient.open(node, 1, 7, 1, 60_000);
     holder.campaign(node, 1, 1, Revocation.AFTER_LEASE);
@@ -112,7 +112,7 @@ class ProposalQueueTest {
   }
 
   @Test
-  void l4_aReleaseGoesAtOnceIfSomebodyWaitsToLead() {
+  void l4_submitsAReleaseImmediatelyIfACandidateWaits() {
     node.lead(1);
     TestClient holder = TestClient.open(node, 1, 7, 1, 60_000);
     SessionEvent.Granted grant = holder.campaign(node, 1, 1, Revocation.AFTER_LEASE);

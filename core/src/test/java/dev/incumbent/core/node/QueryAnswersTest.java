@@ -88,7 +88,7 @@ final class QueryAnswersTest extends Reading {
   }
 
   @Test
-  void anElectionThatWouldNotFitAMessageShowsWhoWaitsByNameOnly() {
+  void anElectionTooLargeForAMessageListsOnlyItsWaitersNames() {
     node.lead(1);
     TestClient client = TestClient.open(node, 1, 7, 1, 5_000);
     for (int i = 0; i < 140; i++) {

@@ -29,7 +29,7 @@ class RenewalArrivalsTest {
   }
 
   @Test
-  void judgesNobodyBeforeItHasSeenEnough() {
+  void suspectsNoSessionBeforeItHasEnoughSamples() {
     gaps(RenewalArrivals.ENOUGH, 100);
     assertThat(arrivals.isEnough()).isFalse();
 

@@ -81,7 +81,7 @@ class RequestTableTest extends Requesting {
   }
 
   @Test
-  void withoutAQuorumRefusesAtOnce() {
+  void rejectsImmediatelyWithoutAQuorum() {
     TestClient client = opened();
     node.on(new HostEvent.QuorumSeen(false));
 
@@ -92,7 +92,7 @@ class RequestTableTest extends Requesting {
   }
 
   @Test
-  void aFollowerWithoutAQuorumSaysNoQuorum() {
+  void aFollowerWithoutAQuorumRepliesNoQuorum() {
     TestClient client = new TestClient(7);
     client.attach(node, 1);
 
@@ -102,7 +102,7 @@ class RequestTableTest extends Requesting {
   }
 
   @Test
-  void aFollowerSaysThatItDoesNotLead() {
+  void aFollowerRepliesThatItIsNotTheLeader() {
     TestClient client = new TestClient(7);
     node.on(new HostEvent.QuorumSeen(true));
     client.attach(node, 1);
@@ -266,7 +266,7 @@ class RequestTableTest extends Requesting {
 
   /** As a client of an earlier version does it, which does not ask for the stored name. */
   @Test
-  void anElectionIsNotMadeTwiceInTwoFormsOfItsName() {
+  void doesNotCreateAnElectionUnderTwoUnicodeFormsOfItsName() {
     TestClient client = opened();
     node.receive(1, client.request(campaign("Cafe\u0301")));
     node.receive(1, client.request(campaign("Caf\u00e9")));

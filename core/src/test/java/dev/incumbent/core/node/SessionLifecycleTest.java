@@ -67,7 +67,7 @@ class SessionLifecycleTest {
   }
 
   @Test
-  void answersThenTellsEventsThenAcknowledges() {
+  void sendsTheReplyThenTheEventsThenTheAcknowledgement() {
     node.lead(1);
     TestClient opened = TestClient.open(node, 1, 7, 1, 5_000);
     node.receive(1, opened.renew());
@@ -155,7 +155,7 @@ class SessionLifecycleTest {
   }
 
   @Test
-  void closesASessionAndSaysSoAfterItsEvents() {
+  void confirmsASessionsCloseAfterItsEvents() {
     node.lead(1);
     TestClient opened = TestClient.open(node, 1, 7, 1, 5_000);
     opened.campaign(node, 1, 1, Revocation.AFTER_LEASE);
@@ -173,7 +173,7 @@ class SessionLifecycleTest {
   }
 
   @Test
-  void saysThatAnUnknownSessionIsGoneOnceConfirmed() {
+  void reportsAnUnknownSessionAsGoneOnceThatIsConfirmed() {
     node.lead(1);
     client.attach(node, 1);
 

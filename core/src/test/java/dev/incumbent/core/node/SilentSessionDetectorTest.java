@@ -67,7 +67,7 @@ class SilentSessionDetectorTest extends SilencesScene {
   }
 
   @Test
-  void saysWhy() {
+  void logsTheReasonForASuspicion() {
     leading();
     renewBoth(MANY);
 
@@ -122,7 +122,7 @@ class SilentSessionDetectorTest extends SilencesScene {
   }
 
   @Test
-  void suspectsNobodyBeforeEnoughHasArrived() {
+  void suspectsNoSessionBeforeEnoughRenewalsHaveArrived() {
     leading();
     renewBoth(RenewalArrivals.ENOUGH);
 
@@ -132,7 +132,7 @@ class SilentSessionDetectorTest extends SilencesScene {
   }
 
   @Test
-  void aNewLeaderSuspectsNobodyBeforeEnoughHasArrivedThere() {
+  void aNewLeaderSuspectsNoSessionBeforeItHasReceivedEnoughRenewals() {
     leading();
     renewBoth(MANY);
     node.on(new HostEvent.LostLeadership());
@@ -258,7 +258,7 @@ class SilentSessionDetectorTest extends SilencesScene {
   }
 
   @Test
-  void aLeaderThatWasDeposedSuspectsNobody() {
+  void aDeposedLeaderSuspectsNoSession() {
     leading();
     renewBoth(MANY);
 
@@ -286,7 +286,7 @@ class SilentSessionDetectorTest extends SilencesScene {
   }
 
   @Test
-  void oneThatComesBackCampaignsInTheSameSessionAndIsCountedAnew() {
+  void aReturningClientCampaignsInTheSameSessionAndCanBeSuspectedAgain() {
     leading();
     renewBoth(MANY);
     holderSilent(600);
@@ -308,7 +308,7 @@ class SilentSessionDetectorTest extends SilencesScene {
   }
 
   @Test
-  void aGrantToASessionThatIsSilentEndsAtOnce() {
+  void aGrantToASilentSessionEndsImmediately() {
     leading();
     renewBoth(MANY);
     holderSilent(600);

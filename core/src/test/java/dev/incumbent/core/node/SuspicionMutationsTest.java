@@ -20,12 +20,12 @@ class SuspicionMutationsTest {
             "its own pause counts as silence",
             SeededMutation.of(
                 AwakeTimeTest.class, "AwakeTime", "if (tick.isPresent()) {", "if (false) {"),
-            "aNodeThatWasPausedSuspectsNobody"),
+            "aNodeThatWasPausedSuspectsNoSession"),
         arguments(
             "what waits in its queue counts as silence",
             SeededMutation.of(
                 AwakeTimeTest.class, "AwakeTime", "if (tick.isPresent()) {", "if (false) {"),
-            "aNodeWhoseQueueIsBehindSuspectsNobody"),
+            "aNodeWithABacklogSuspectsNoSession"),
         arguments(
             "a node that hears nobody suspects all",
             SeededMutation.of(
@@ -33,7 +33,7 @@ class SuspicionMutationsTest {
                 "AwakeTime",
                 "DEAF_NANOS = 150_000_000",
                 "DEAF_NANOS = 1L << 40"),
-            "aNodeThatHearsNobodySuspectsNobody"));
+            "aNodeThatReceivesNothingSuspectsNoSession"));
   }
 
   static Stream<Arguments> ofTicks() {
@@ -45,7 +45,7 @@ class SuspicionMutationsTest {
                 "SilentSessionDetector",
                 "&& state.state().isSuspectable(grant.election(), grant.token())",
                 ""),
-            "isWokenForTicksOnlyWhileSomebodyMayBeSuspected"));
+            "schedulesTicksOnlyWhileASessionCanBeSuspected"));
   }
 
   static Stream<Arguments> ofArrivals() {
@@ -54,7 +54,7 @@ class SuspicionMutationsTest {
             "judges at once",
             SeededMutation.of(
                 RenewalArrivalsTest.class, "SilentSessionDetector", "ENOUGH = 32", "ENOUGH = 1"),
-            "judgesNobodyBeforeItHasSeenEnough"),
+            "suspectsNoSessionBeforeItHasEnoughSamples"),
         arguments(
             "an irregular client has the same fuse",
             SeededMutation.of(
@@ -123,7 +123,7 @@ class SuspicionMutationsTest {
             "what arrived in another term counts",
             SeededMutation.of(
                 SilentSessionDetectorTest.class, "SilentSessionDetector", "sessions.clear();", ""),
-            "aNewLeaderSuspectsNobodyBeforeEnoughHasArrivedThere"));
+            "aNewLeaderSuspectsNoSessionBeforeItHasReceivedEnoughRenewals"));
   }
 
   static Stream<Arguments> ofSilencesThatLast() {
@@ -143,7 +143,7 @@ class SuspicionMutationsTest {
                 "SilentSessionDetector",
                 "if (silent.contains(session)) {",
                 "if (false) {"),
-            "aGrantToASessionThatIsSilentEndsAtOnce"),
+            "aGrantToASilentSessionEndsImmediately"),
         arguments(
             "an end that failed is forgotten",
             SeededMutation.of(
@@ -164,19 +164,19 @@ class SuspicionMutationsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource({"ofOwnTime", "ofTicks"})
-  void ownTimeTestConvicts(String fault, SeededMutation mutation, String by) {
+  void awakeTimeTestDetectsEachMutation(String fault, SeededMutation mutation, String by) {
     assertConvicts(AwakeTimeTest.class, fault, mutation, by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource({"ofArrivals", "ofWhatArrivalsRemember"})
-  void arrivalsTestConvicts(String fault, SeededMutation mutation, String by) {
+  void renewalArrivalsTestDetectsEachMutation(String fault, SeededMutation mutation, String by) {
     assertConvicts(RenewalArrivalsTest.class, fault, mutation, by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource({"ofSilences", "ofSilencesThatLast"})
-  void silencesTestConvicts(String fault, SeededMutation mutation, String by) {
+  void silentSessionTestDetectsEachMutation(String fault, SeededMutation mutation, String by) {
     assertConvicts(SilentSessionDetectorTest.class, fault, mutation, by);
   }
 

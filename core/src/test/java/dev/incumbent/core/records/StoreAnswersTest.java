@@ -94,7 +94,7 @@ final class StoreAnswersTest {
   }
 
   @Test
-  void s2_aLeaderIsToldThatItsRecordIsGoneThoughAViewHeardItFirst() {
+  void s2_aLeaderLosesItsLeaseWhenAQueryFindsItsRecordMissing() {
     campaign();
     assertThat(one.isValid()).isTrue();
     one.fate(Fate.GONE);
@@ -116,7 +116,7 @@ final class StoreAnswersTest {
   }
 
   @Test
-  void s10_saysNoQuorumWhileTheStorageIsOutOfReach() {
+  void s10_reportsNoQuorumWhileTheStoreIsUnreachable() {
     one.open();
     world.away(true);
     world.run(2_000);

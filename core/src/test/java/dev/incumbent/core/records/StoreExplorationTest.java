@@ -26,7 +26,7 @@ final class StoreExplorationTest {
   private static final long STEP_MILLIS = 100;
 
   @Test
-  void s2_leasesDoNotOverlapWhateverTheStorageAnswers() {
+  void s2_leasesDoNotOverlapWhateverTheStoreReturns() {
     for (long seed = FROM; seed < FROM + SEEDS; seed++) {
       explore(seed);
     }

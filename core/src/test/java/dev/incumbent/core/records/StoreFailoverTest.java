@@ -58,7 +58,7 @@ final class StoreFailoverTest {
   }
 
   @Test
-  void s2_countsNothingInWhichItStoodStill() {
+  void s2_doesNotCountTimeDuringWhichItWasPaused() {
     world.servedBy("the only one");
     lead();
     Optional<StoredRecord> replica = world.stored();
@@ -69,7 +69,7 @@ final class StoreFailoverTest {
   }
 
   @Test
-  void s2_countsALeaseAnewAfterOneReadThatFailed() {
+  void s2_restartsTheLeaseWaitAfterOneFailedRead() {
     world.servedBy("the only one");
     lead();
     Optional<StoredRecord> replica = lastRenewalUnseen();
@@ -91,7 +91,7 @@ final class StoreFailoverTest {
   }
 
   @Test
-  void s2_countsALeaseAnewAfterAnyFailedCallOfAStorageThatNamesNoServer() {
+  void s2_restartsTheLeaseWaitAfterAnyFailedCallIfTheStoreNamesNoServer() {
     lead();
     Optional<StoredRecord> replica = lastRenewalUnseen();
     two.resume();
@@ -100,7 +100,7 @@ final class StoreFailoverTest {
   }
 
   @Test
-  void s2_countsALeaseAnewWhenAnotherServerAnswers() {
+  void s2_restartsTheLeaseWaitWhenAnotherServerAnswers() {
     world.servedBy("primary");
     lead();
     Optional<StoredRecord> replica = lastRenewalUnseen();
@@ -110,7 +110,7 @@ final class StoreFailoverTest {
   }
 
   @Test
-  void s2_grantsNothingForALeaseAfterAnotherServerAnsweredThoughNobodySeemsToLead() {
+  void s2_waitsALeaseAfterAServerChangeEvenIfTheElectionLooksVacant() {
     world.servedBy("primary");
     two.open();
     two.campaign("b");

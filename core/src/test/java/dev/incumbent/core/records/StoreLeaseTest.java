@@ -32,14 +32,14 @@ final class StoreLeaseTest {
   }
 
   @Test
-  void grantsAVacantElectionAtOnce() {
+  void grantsAVacantElectionImmediately() {
     assertThat(leadOne()).isEqualTo(new FencingToken(1));
     assertThat(world.stored().orElseThrow().holder()).isEqualTo("a");
     assertThat(world.stored().orElseThrow().token()).isEqualTo(1);
   }
 
   @Test
-  void s2_keepsWhoRenews() {
+  void s2_keepsAHolderThatRenews() {
     leadOne();
     waitTwo();
     world.run(10 * TTL);
@@ -74,7 +74,7 @@ final class StoreLeaseTest {
   }
 
   @Test
-  void s2_takesAReleasedElectionAtOnce() {
+  void s2_acquiresAReleasedElectionImmediately() {
     FencingToken token = leadOne();
     waitTwo();
     one.release(token, EndReason.RESIGNED, Optional.empty());
@@ -83,7 +83,7 @@ final class StoreLeaseTest {
   }
 
   @Test
-  void s1_keepsTheTokenWhenNobodyLeads() {
+  void s1_keepsTheTokenWhileTheElectionIsVacant() {
     for (int i = 1; i <= 3; i++) {
       if (i == 1) {
         leadOne();
@@ -101,7 +101,7 @@ final class StoreLeaseTest {
   }
 
   @Test
-  void eachWriteRaisesTheVersionByAStepThatNobodyGuesses() {
+  void eachWriteRaisesTheVersionByAnUnpredictableStep() {
     leadOne();
     long before = world.stored().orElseThrow().version();
     one.renewEvery(0);
@@ -114,7 +114,7 @@ final class StoreLeaseTest {
   }
 
   @Test
-  void leaseRule1_acknowledgesARenewalOnlyAfterAWriteThatBeganLater() {
+  void leaseRule1_acknowledgesARenewalOnlyAfterAWriteThatStartedLater() {
     leadOne();
     one.renewEvery(0);
     world.run(100);

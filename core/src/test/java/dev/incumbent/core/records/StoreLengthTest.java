@@ -77,7 +77,7 @@ final class StoreLengthTest {
   }
 
   @Test
-  void s5_everybodyWhoStandsRenewsAndGivesBackThoughTheRecordIsFull() {
+  void s5_everyCandidateCanRenewAndReleaseWhenTheRecordIsFull() {
     world.saysThatItTakes(LEAST);
     world.takes(LEAST);
     List<StoreClient> standing = fill(4_096);
@@ -93,7 +93,7 @@ final class StoreLengthTest {
   }
 
   @Test
-  void s4_everyFenceOfThoseWhoCrashedIsClaimedThoughTheRecordIsFull() {
+  void s4_claimsEveryFenceOfCrashedLeadersWhenTheRecordIsFull() {
     world.saysThatItTakes(LEAST);
     world.takes(LEAST);
     List<StoreClient> standing = fill(0);
@@ -119,7 +119,7 @@ final class StoreLengthTest {
 
   /** Nobody who stands is thrown out, nobody stops renewing, and what is there may get shorter. */
   @Test
-  void clientsThatWereToldOfDifferentBoundsShareARecord() {
+  void clientsWithDifferentSizeLimitsShareARecord() {
     world.saysThatItTakes(LEAST);
     StoreClient leader = enter(0, 0);
     world.saysThatItTakes(StoreCapabilities.DEFAULT_BODY_BYTES);

@@ -258,7 +258,7 @@ final class StoreLoadTest {
   }
 
   @Test
-  void makesNoCallForAsLongAsTheStoreAsks() {
+  void backsOffForAsLongAsTheStoreRequests() {
     join("holder");
     StoreClient waiter = join("waiter");
     Failure busy = Failure.of(FailureCode.UNAVAILABLE, "too many requests");

@@ -63,7 +63,7 @@ class StoreMutationsTest {
                 "Participation",
                 "return writtenStamp < renewal && binds(known);",
                 "return false;"),
-            "leaseRule1_acknowledgesARenewalOnlyAfterAWriteThatBeganLater"),
+            "leaseRule1_acknowledgesARenewalOnlyAfterAWriteThatStartedLater"),
         arguments(
             "lease rule 1: acknowledges while a grant is under way",
             tests,
@@ -91,7 +91,7 @@ class StoreMutationsTest {
                 "Participation",
                 ": version + 1 + step.random().nextLong(MAX_VERSION_STEP);",
                 ": version;"),
-            "eachWriteRaisesTheVersionByAStepThatNobodyGuesses"));
+            "eachWriteRaisesTheVersionByAnUnpredictableStep"));
   }
 
   private static Stream<Arguments> ofAnswers() {
@@ -137,7 +137,7 @@ class StoreMutationsTest {
                 "StaleReadGuard",
                 "return (refuted && !retryTimer.isWaiting()) || isPatienceOver();",
                 "return true;"),
-            "s1_takesAnOlderRecordForOldAndNotForOneThatWentBack"),
+            "s1_doesNotMistakeAStaleReadForARollback"),
         arguments(
             "S-2: grants with the write that shows that a record went back",
             StoreStaleReadsTest.class,
@@ -146,7 +146,7 @@ class StoreMutationsTest {
                 "RecordKnowledge",
                 "return step.nanos() + 1;",
                 "return rollbacks.guardNanos(OptionalLong.empty());"),
-            "s2_grantsNothingWithTheWriteThatShowsThatARecordWentBack"),
+            "s2_grantsNothingWithTheWriteThatRevealsARollback"),
         arguments(
             "S-10: refuses by a read alone",
             StoreStaleReadsTest.class,
@@ -164,7 +164,7 @@ class StoreMutationsTest {
                 "RecordSync",
                 "if (!step.capabilities().staleReads()) {",
                 "if (sentNanos != 0) {"),
-            "s10_callsNothingLinearizableAndSaysHowOldItCanBe"));
+            "s10_marksNoReadAsLinearizableAndReportsItsMaximumAge"));
   }
 
   private static Stream<Arguments> ofTurns() {
@@ -183,7 +183,7 @@ class StoreMutationsTest {
                 "TakeoverOrder",
                 "ahead.forEach(session ->",
                 "List.<SessionId>of().forEach(session ->"),
-            "l4_passesOverWhoeverIsSilentAheadAndLetsItEnterAgain"),
+            "l4_skipsASilentWaiterAndLetsItRejoin"),
         arguments(
             "S-2: ends a lease by its timestamp",
             StoreDeadProcessesTest.class,
@@ -197,7 +197,7 @@ class StoreMutationsTest {
             "lease rule 5: tells no withdrawal",
             tests,
             mutation(tests, "ReportedState", "now.withdrawn().ifPresent(session::emit);", ""),
-            "s5_revocationIsToldAndFollowedByAFullLease"));
+            "s5_aRevocationNotifiesTheHolderAndWaitsAFullLease"));
   }
 
   private static Stream<Arguments> ofRecords() {
@@ -217,7 +217,7 @@ class StoreMutationsTest {
 
   private static Stream<Arguments> ofLengths() {
     Class<?> tests = StoreLengthTest.class;
-    String convicting = "s5_everybodyWhoStandsRenewsAndGivesBackThoughTheRecordIsFull";
+    String convicting = "s5_everyCandidateCanRenewAndReleaseWhenTheRecordIsFull";
     return Stream.of(
         arguments(
             "S-5: lets so many stand that a release does not fit",
@@ -246,7 +246,7 @@ class StoreMutationsTest {
             "S-2: counts on after a read that failed",
             tests,
             mutation(tests, "ReadContinuity", "&& !missed", ""),
-            "s2_countsALeaseAnewAfterOneReadThatFailed"),
+            "s2_restartsTheLeaseWaitAfterOneFailedRead"),
         arguments(
             "S-2: counts the time in which it stood still",
             tests,
@@ -255,17 +255,17 @@ class StoreMutationsTest {
                 "ReadContinuity",
                 "nanos - lastNanos.getAsLong() <= patienceNanos",
                 "nanos != 0"),
-            "s2_countsNothingInWhichItStoodStill"),
+            "s2_doesNotCountTimeDuringWhichItWasPaused"),
         arguments(
             "S-2: does not care which server answers",
             tests,
             mutation(tests, "ServerChanges", "return confirmedStamp > stamp;", "return false;"),
-            "s2_countsALeaseAnewWhenAnotherServerAnswers"),
+            "s2_restartsTheLeaseWaitWhenAnotherServerAnswers"),
         arguments(
             "S-2: goes on counting though the storage may have failed over",
             tests,
             mutation(tests, "ReadContinuity", "failedCalls == failures", "failedCalls >= failures"),
-            "s2_countsALeaseAnewAfterAnyFailedCallOfAStorageThatNamesNoServer"),
+            "s2_restartsTheLeaseWaitAfterAnyFailedCallIfTheStoreNamesNoServer"),
         arguments(
             "S-2: writes to whichever server answers",
             tests,
@@ -279,7 +279,7 @@ class StoreMutationsTest {
                 "RollbackGuard",
                 "anotherSinceNanos = OptionalLong.of(nanos);",
                 "anotherSinceNanos = OptionalLong.empty();"),
-            "s2_grantsNothingForALeaseAfterAnotherServerAnsweredThoughNobodySeemsToLead"));
+            "s2_waitsALeaseAfterAServerChangeEvenIfTheElectionLooksVacant"));
   }
 
   private static Stream<Arguments> ofServerChanges() {
@@ -349,7 +349,7 @@ class StoreMutationsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mutations")
-  void eachIsConvicted(String rule, Class<?> tests, SeededMutation mutation, String by) {
+  void detectsEachMutation(String rule, Class<?> tests, SeededMutation mutation, String by) {
     assertThat(mutation.convictedBy(tests)).as(rule).contains(by);
   }
 }

@@ -11,7 +11,7 @@ final class StoreReachabilityTest {
   private final StoreClient one = world.client("one");
 
   @Test
-  void s10_tellsThatTheStorageIsOutOfReachAndWhenItIsBack() {
+  void s10_reportsWhenTheStoreBecomesUnreachableAndWhenItRecovers() {
     one.greet();
     assertThat(one.last(ServerMessage.Leader.class).ready()).isTrue();
     world.away(true);

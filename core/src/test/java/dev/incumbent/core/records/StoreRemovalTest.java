@@ -57,7 +57,7 @@ final class StoreRemovalTest {
 
   /** Who saw the record before takes what is left for what follows it, and not for an old copy. */
   @Test
-  void nobodyWritesARemovedElectionAnew() {
+  void noClientRecreatesARemovedElection() {
     StoreClient follower = world.client("follower");
     one.open();
     one.campaign("a");

@@ -17,7 +17,7 @@ final class StoreRunsTest {
   private final StoreClient two = world.client("two");
 
   @Test
-  void s5_isRecordedByWhoLeadsAndByNobodyElse() {
+  void s5_onlyTheLeaderCanRecordARun() {
     one.open();
     one.campaign("a");
     two.open();

@@ -49,7 +49,7 @@ final class StoreStaleReadsTest {
   }
 
   @Test
-  void s10_callsNothingLinearizableAndSaysHowOldItCanBe() {
+  void s10_marksNoReadAsLinearizableAndReportsItsMaximumAge() {
     lead();
     StoreClient reader = world.client("reader");
     reader.greet();
@@ -76,7 +76,7 @@ final class StoreStaleReadsTest {
 
   /** Nothing is written anew, and nobody waits for a lease that nobody has. */
   @Test
-  void s1_takesAnOlderRecordForOldAndNotForOneThatWentBack() {
+  void s1_doesNotMistakeAStaleReadForARollback() {
     one.open();
     one.campaign("a");
     world.run(50);
@@ -168,7 +168,7 @@ final class StoreStaleReadsTest {
 
   /** The holder's next write shows that its record is gone. */
   @Test
-  void s1_writesARecordAnewThatAWriteHasShownToBeGone() {
+  void s1_recreatesARecordThatAWriteFoundMissing() {
     lead();
     world.put(Optional.empty());
     world.run(StoreWorld.TTL_MILLIS);
@@ -181,7 +181,7 @@ final class StoreStaleReadsTest {
   }
 
   @Test
-  void s2_grantsNothingWithTheWriteThatShowsThatARecordWentBack() {
+  void s2_grantsNothingWithTheWriteThatRevealsARollback() {
     one.open();
     one.campaign("a");
     world.run(50);

@@ -77,7 +77,7 @@ final class StoreTurnsTest {
   }
 
   @Test
-  void l4_passesOverWhoeverIsSilentAheadAndLetsItEnterAgain() {
+  void l4_skipsASilentWaiterAndLetsItRejoin() {
     FencingToken token = lead();
     two.stop();
     one.release(token, EndReason.RESIGNED, Optional.empty());
@@ -151,7 +151,7 @@ final class StoreTurnsTest {
   }
 
   @Test
-  void s5_revocationIsToldAndFollowedByAFullLease() {
+  void s5_aRevocationNotifiesTheHolderAndWaitsAFullLease() {
     FencingToken token = lead();
     three.request(new Operation.Revoke(StoreWorld.ELECTION, token));
     world.run(FEW_POLLS);

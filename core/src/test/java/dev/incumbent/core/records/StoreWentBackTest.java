@@ -94,7 +94,7 @@ final class StoreWentBackTest {
   }
 
   @Test
-  void healingKeepsAPauseThatAnOperatorMadeAfterTheRollback() {
+  void healingKeepsAnOperatorsPauseFromAfterTheRollback() {
     lead();
     Optional<StoredRecord> old = world.stored();
     world.run(StoreWorld.TTL_MILLIS);
@@ -235,7 +235,7 @@ final class StoreWentBackTest {
   }
 
   @Test
-  void s1_writesADeletedRecordAnew() {
+  void s1_recreatesADeletedRecord() {
     lead();
     world.put(Optional.empty());
     world.run(StoreWorld.TTL_MILLIS);
@@ -248,7 +248,7 @@ final class StoreWentBackTest {
   }
 
   @Test
-  void s1_grantsNoTokenAgainAfterTheRecordWasDeletedWhileNobodyLed() {
+  void s1_reusesNoTokenAfterAVacantElectionsRecordIsDeleted() {
     lead();
     two.close();
     one.release(one.token(), EndReason.RESIGNED, Optional.empty());
@@ -325,7 +325,7 @@ final class StoreWentBackTest {
   }
 
   @Test
-  void l2_entersAgainThoughARecordThatWasPutBackSaysThatItStands() {
+  void l2_rejoinsEvenIfARestoredRecordListsItAsACandidate() {
     lead();
     Optional<StoredRecord> old = world.stored();
     two.request(new Operation.Cancel(StoreWorld.ELECTION, new CandidateName("b")));
@@ -340,7 +340,7 @@ final class StoreWentBackTest {
   }
 
   @Test
-  void s2_countsALeaseAnewWhenAWriteHasTheNumberOfOneThatItSaw() {
+  void s2_restartsTheLeaseWaitWhenAWriteReusesAnObservedIndex() {
     lead();
     Optional<StoredRecord> old = world.stored();
     world.run(StoreWorld.TTL_MILLIS + StoreWorld.TTL_MILLIS / 2);

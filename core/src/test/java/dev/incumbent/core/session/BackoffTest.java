@@ -26,7 +26,7 @@ class BackoffTest {
   }
 
   @Test
-  void beginsAnewAfterASuccess() {
+  void resetsAfterASuccess() {
     Backoff backoff = drawing(-1);
     assertThat(backoff.hasFailed()).isFalse();
     backoff.nextNanos(1 << 20);
@@ -38,7 +38,7 @@ class BackoffTest {
   }
 
   @Test
-  void waitsForAtLeastHalfOfTheBoundWhereNothingIsToBeAskedAtOnce() {
+  void waitsAtLeastHalfTheBoundWhenAnImmediateRetryIsUnwanted() {
     assertThat(drawing(0).nextAtLeastHalfNanos(1_000)).isEqualTo(64);
     assertThat(drawing(-1).nextAtLeastHalfNanos(1_000)).isEqualTo(127);
     assertThat(drawing(0).nextAtLeastHalfNanos(0)).isZero();

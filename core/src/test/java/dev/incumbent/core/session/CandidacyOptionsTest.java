@@ -86,7 +86,7 @@ final class CandidacyOptionsTest {
   }
 
   @Test
-  void updatesWhatObserversAreShownWhileItStands() {
+  void updatesWhatObserversSeeWhileItCampaigns() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
 
     rig.tell(new ClientEvent.UpdateMetadata(7, 1, Bytes.utf8("b2")));

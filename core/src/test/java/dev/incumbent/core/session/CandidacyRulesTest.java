@@ -147,7 +147,7 @@ class CandidacyRulesTest {
   }
 
   @Test
-  void finishesAfterALossIfToldTo() {
+  void finishesAfterALossIfConfiguredTo() {
     ClientRig rig = ClientRig.led();
     rig.tell(
         new ClientEvent.Campaign(
@@ -178,7 +178,7 @@ class CandidacyRulesTest {
   }
 
   @Test
-  void givesBackAGrantThatCrossedItsLeaving() {
+  void releasesAGrantThatRacedWithItsWithdrawal() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.tell(new ClientEvent.Leave(1));
 
@@ -233,7 +233,7 @@ class CandidacyRulesTest {
   }
 
   @Test
-  void campaignsAnewWhenItWasGrantedAndEndedUnseen() {
+  void campaignsAgainAfterMissingBothAGrantAndItsEnd() {
     ClientRig rig = ClientRig.led();
     rig.campaign(1, Revocation.AFTER_LEASE);
     rig.open(A);

@@ -20,7 +20,7 @@ class CandidateMutationsTest {
             "HealthWatch",
             "settings.isPresent() ? State.UNKNOWN : State.FIT",
             "State.FIT",
-            "doesNotStandBeforeItIsKnownToBeHealthy"),
+            "doesNotCampaignUntilItIsKnownToBeHealthy"),
         mutation(
             "comes back at once",
             "HealthWatch",
@@ -32,7 +32,7 @@ class CandidateMutationsTest {
             "HealthWatch",
             "passedInARow = 0;\n    healthySinceNanos = OptionalLong.empty();",
             "",
-            "oneFailureDuringTheHoldTimeBeginsItAnew"));
+            "oneFailureRestartsTheHoldTime"));
   }
 
   static Stream<Arguments> checks() {
@@ -42,13 +42,13 @@ class CandidateMutationsTest {
             "HealthWatch",
             "if (running) {",
             "if (false) {",
-            "aCheckThatDoesNotReturnFailsOnceAPeriodAndIsNotBegunTwice"),
+            "aHangingCheckFailsOncePerPeriodAndIsNotStartedTwice"),
         mutation(
             "takes a late answer for news",
             "HealthWatch",
             "if (late) {",
             "if (false) {",
-            "aLateAnswerIsNoNewsAndLetsTheNextCheckBegin"));
+            "ignoresALateResultAndStartsTheNextCheck"));
   }
 
   static Stream<Arguments> unhealthy() {
@@ -74,7 +74,7 @@ class CandidateMutationsTest {
             "PriorityTakeover",
             "Math.max(how.afterNanos(), how.intervalNanos())",
             "how.intervalNanos()",
-            "asksForTheLeadershipOnceItHasStoodForLongEnough"),
+            "requestsTheLeadershipAfterWaitingLongEnough"),
         mutation(
             "asks for a leadership that has just begun",
             "PriorityTakeover",
@@ -90,7 +90,7 @@ class CandidateMutationsTest {
             "PriorityTakeover",
             "seen = lower;",
             "seen = lower.or(() -> seen);",
-            "forgetsWhatItSawWhenNobodyLowerHolds"),
+            "forgetsTheObservedHolderWhenNoLowerPriorityCandidateLeads"),
         mutation(
             "asks on when it leads",
             "PriorityTakeover",
@@ -160,13 +160,13 @@ class CandidateMutationsTest {
             "LeadershipProtocol",
             "step().settings().ttlNanos() + fencing",
             "step().settings().ttlNanos()",
-            "s4_promotesWithWhomToFenceAndGivesTheActionsTheirTime"),
+            "s4_passesThePredecessorsToThePromotionAndAllowsTimeForActions"),
         mutation(
             "does not say why it failed",
             "EndReasonRules",
             "detail(why.message());",
             "",
-            "saysWhyAPromotionFailed"));
+            "reportsWhyAPromotionFailed"));
   }
 
   static Stream<Arguments> wallClock() {
@@ -192,37 +192,41 @@ class CandidateMutationsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource({"health", "checks", "unhealthy"})
-  void healthIsConvicted(String fault, String name, String sound, String broken, String by) {
+  void detectsHealthMutations(String fault, String name, String sound, String broken, String by) {
     assertConvicted(HealthRulesTest.class, fault, name, sound, broken, by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource({"preference", "preferenceThatEnds"})
-  void preferenceIsConvicted(String fault, String name, String sound, String broken, String by) {
+  void detectsPreferenceMutations(
+      String fault, String name, String sound, String broken, String by) {
     assertConvicted(PreferenceRulesTest.class, fault, name, sound, broken, by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource({"jeopardy", "availability"})
-  void jeopardyIsConvicted(String fault, String name, String sound, String broken, String by) {
+  void detectsJeopardyMutations(String fault, String name, String sound, String broken, String by) {
     assertConvicted(JeopardyRulesTest.class, fault, name, sound, broken, by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("standing")
-  void standingIsConvicted(String fault, String name, String sound, String broken, String by) {
+  void detectsCandidacyOptionMutations(
+      String fault, String name, String sound, String broken, String by) {
     assertConvicted(CandidacyOptionsTest.class, fault, name, sound, broken, by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("promotion")
-  void promotionIsConvicted(String fault, String name, String sound, String broken, String by) {
+  void detectsPromotionMutations(
+      String fault, String name, String sound, String broken, String by) {
     assertConvicted(PromotionRulesTest.class, fault, name, sound, broken, by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("wallClock")
-  void wallClockIsConvicted(String fault, String name, String sound, String broken, String by) {
+  void detectsWallClockMutations(
+      String fault, String name, String sound, String broken, String by) {
     assertConvicted(LeaseRulesTest.class, fault, name, sound, broken, by);
   }
 

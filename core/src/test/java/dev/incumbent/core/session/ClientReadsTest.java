@@ -94,7 +94,7 @@ class ClientReadsTest {
   }
 
   @Test
-  void s10_failsAtOnceWithoutAQuorum() {
+  void s10_failsImmediatelyWithoutAQuorum() {
     ClientRig rig = ClientRig.led();
     ask(rig, 1, false);
 
@@ -105,7 +105,7 @@ class ClientReadsTest {
   }
 
   @Test
-  void failsWhenNobodyAnswersInTime() {
+  void failsWhenNoNodeAnswersInTime() {
     ClientRig rig = new ClientRig();
     ask(rig, 1, false);
 
@@ -159,7 +159,7 @@ class ClientReadsTest {
   }
 
   @Test
-  void beginsABackupAnewOnAnotherNode() {
+  void restartsABackupOnAnotherNode() {
     ClientRig rig = ClientRig.led();
     rig.tell(new ClientEvent.Ask(1, new Query.Backup(), false, Optional.empty()));
     rig.receive(A, answer(rig, new Answer.Piece(Bytes.utf8("ab"))));

@@ -118,7 +118,7 @@ class ClientRequestsTest {
   }
 
   @Test
-  void s10_failsAtOnceWhenEveryAttemptWasRefusedForLackOfAQuorum() {
+  void s10_failsImmediatelyWhenEveryAttemptWasRejectedForLackOfAQuorum() {
     ClientRig rig = open();
 
     refuse(rig, A, NO_QUORUM);
@@ -139,7 +139,7 @@ class ClientRequestsTest {
   }
 
   @Test
-  void isUnknownWhenALaterAttemptIsRefusedForGood() {
+  void theOutcomeIsUnknownWhenARetryIsPermanentlyRejected() {
     ClientRig rig = open();
     rig.leads(B, 2);
 
@@ -183,7 +183,7 @@ class ClientRequestsTest {
   }
 
   @Test
-  void s10_asksSomeNodeWhenNobodyLeadsToBeToldSo() {
+  void s10_sendsToAnyNodeWhenThereIsNoLeaderToGetARejection() {
     ClientRig rig = new ClientRig();
     rig.welcome(B);
     change(rig, 1);
@@ -316,7 +316,7 @@ class ClientRequestsTest {
   }
 
   @Test
-  void failsAtOnceWhatIsAskedForAfterTheClose() {
+  void aRequestAfterCloseFailsImmediately() {
     ClientRig rig = open();
     rig.tell(new ClientEvent.Close());
     rig.receive(A, new ServerMessage.SessionGone(rig.session()));

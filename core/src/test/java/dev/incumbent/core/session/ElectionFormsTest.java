@@ -34,7 +34,7 @@ class ElectionFormsTest {
   private static final ElectionName DECOMPOSED = new ElectionName("Cafe\u0301");
 
   @Test
-  void anAsciiNameIsEnteredAtOnce() {
+  void campaignsImmediatelyUnderAnAsciiName() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
 
     assertThat(rig.sent(ClientMessage.Read.class)).isEmpty();
@@ -123,7 +123,7 @@ class ElectionFormsTest {
   }
 
   @Test
-  void whoLeavesBeforeTheNameIsKnownHasNeverStood() {
+  void aCandidateThatLeavesBeforeTheNameIsResolvedNeverCampaigns() {
     ClientRig rig = campaigning(DECOMPOSED);
 
     rig.tell(new ClientEvent.Leave(1));
@@ -134,7 +134,7 @@ class ElectionFormsTest {
   }
 
   @Test
-  void anObserverIsToldOfTheElectionThatIsMeant() {
+  void anObserverSeesOnlyTheElectionThatItsNameResolvesTo() {
     ClientRig rig = ClientRig.led();
     rig.tell(new ClientEvent.Observe(1, List.of(COMPOSED)));
     ClientMessage.Observe asked = rig.last(ClientMessage.Observe.class);
@@ -153,7 +153,7 @@ class ElectionFormsTest {
   }
 
   @Test
-  void anObserverIsToldOfAnElectionThatIsStoredInAnotherForm() {
+  void anObserverSeesAnElectionStoredUnderAnotherUnicodeForm() {
     ClientRig rig = ClientRig.led();
     rig.tell(new ClientEvent.Observe(1, List.of(COMPOSED)));
     long id = rig.last(ClientMessage.Observe.class).id();

@@ -15,7 +15,7 @@ final class EndDetailTest {
   }
 
   @Test
-  void makesOneLineOfSeveral() {
+  void joinsSeveralLinesIntoOne() {
     assertThat(EndDetail.of("one\ntwo\tthree\ud800")).isEqualTo("one two three ");
   }
 

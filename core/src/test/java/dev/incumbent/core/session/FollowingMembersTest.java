@@ -26,7 +26,7 @@ class FollowingMembersTest {
   }
 
   @Test
-  void s12_connectsToANewMemberAndForgetsItOnlyOnTheLeadersWord() {
+  void s12_connectsToANewMemberAndDropsItOnlyWhenTheLeaderOmitsIt() {
     list(A, A, B, C);
     assertThat(rig.acted(ClientAction.Disconnect.class)).isEmpty();
 

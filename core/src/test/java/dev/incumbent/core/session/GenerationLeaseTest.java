@@ -26,7 +26,7 @@ class GenerationLeaseTest {
   }
 
   @Test
-  void isRenewedUnlessSomebodyWasToldThatNoTimeIsLeft() {
+  void isRenewedUnlessAReaderHasSeenItExpire() {
     assertThat(UNTIL_10.askedAt(at(9)).renewedBy(until(20)).remainingNanos(at(10))).isEqualTo(10);
   }
 

@@ -24,7 +24,7 @@ final class HandOverRulesTest {
   private static final OperationResult DONE = new OperationResult.Done();
 
   @Test
-  void ourOwnEndEventIsNoLoss() {
+  void theEndEventOfItsOwnReleaseIsNotALoss() {
     ClientRig rig = ClientRig.led();
     rig.tell(
         new ClientEvent.Campaign(

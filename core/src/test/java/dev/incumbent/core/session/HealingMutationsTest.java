@@ -36,11 +36,11 @@ class HealingMutationsTest {
         arguments(
             "waits for the transport when every stream is silent",
             mutation("SilentStreamProbe", "&& links.anyUp()", "&& false"),
-            "l2_replacesEveryStreamWhenNobodyLeadsAndNoNodeSaysAnything"),
+            "l2_replacesEveryStreamWhenThereIsNoLeaderAndAllNodesAreSilent"),
         arguments(
             "replaces a stream without asking",
             mutation("SilentStreamProbe", "link.countSilence()", "LOOKS"),
-            "l2_leavesNodesAloneThatAnswerThoughNobodyLeads"));
+            "l2_keepsStreamsToResponsiveNodesWhenThereIsNoLeader"));
   }
 
   static Stream<Arguments> ofSessions() {
@@ -51,18 +51,18 @@ class HealingMutationsTest {
                 "CandidacyProtocol",
                 "new AnyAnswer(this::releaseCompleted));",
                 "new IgnoredAnswer()); releaseCompleted();"),
-            "l2_campaignsAgainOnceAnUnusedGrantWasGivenBackAndNotBefore"),
+            "l2_campaignsAgainOnlyAfterAnUnusedGrantIsReleased"),
         arguments(
             "takes a refusal because it stands for the last word",
             mutation("CandidacyProtocol", "count > 1", "count > 99"),
-            "l2_aCandidacyThatALeaderWhichIsBehindDidNotShowGoesOnStanding"),
+            "l2_keepsACandidacyThatALaggingLeaderOmitted"),
         arguments(
             "waits a whole TTL for an open's answer",
             mutation(
                 "SessionProtocol",
                 "Math.max(step.settings().ttlNanos() / 4,",
                 "Math.max(step.settings().ttlNanos(),"),
-            "l2_opensItsSessionElsewhereWhenTheLeaderSaysNothing"));
+            "l2_opensItsSessionElsewhereWhenTheLeaderIsSilent"));
   }
 
   static Stream<Arguments> ofReleases() {
@@ -83,19 +83,19 @@ class HealingMutationsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource({"ofLinks", "ofSessions"})
-  void isConvicted(String fault, SeededMutation mutation, String by) {
+  void detectsEachMutation(String fault, SeededMutation mutation, String by) {
     assertThat(mutation.convictedBy(HealingTest.class)).as(fault).contains(by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("ofReleases")
-  void isConvictedByWhoStandsAnew(String fault, SeededMutation mutation, String by) {
+  void campaignAgainTestDetectsEachMutation(String fault, SeededMutation mutation, String by) {
     assertThat(mutation.convictedBy(CampaignAgainTest.class)).as(fault).contains(by);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("ofSilentStreams")
-  void isConvictedByWhatHappensOnSilentStreams(String fault, SeededMutation mutation, String by) {
+  void silentStreamTestDetectsEachMutation(String fault, SeededMutation mutation, String by) {
     assertThat(mutation.convictedBy(SilentStreamProbeTest.class)).as(fault).contains(by);
   }
 }

@@ -207,7 +207,7 @@ class HealingTest {
 
   /** A campaign that overtakes the release is refused, because the candidate stands already. */
   @Test
-  void l2_campaignsAgainOnceAnUnusedGrantWasGivenBackAndNotBefore() {
+  void l2_campaignsAgainOnlyAfterAnUnusedGrantIsReleased() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.pause(5_000);
     rig.grant(1);
@@ -244,7 +244,7 @@ class HealingTest {
 
   /** A leader that is deposed and does not know may show a state from before the campaign. */
   @Test
-  void l2_aCandidacyThatALeaderWhichIsBehindDidNotShowGoesOnStanding() {
+  void l2_keepsACandidacyThatALaggingLeaderOmitted() {
     ClientRig rig = refusedBecauseItStands();
     int attaches = rig.sentTo(A, ClientMessage.Attach.class).size();
 
@@ -258,7 +258,7 @@ class HealingTest {
   }
 
   @Test
-  void aCandidacyThatIsRefusedAndDoesNotStandIsOver() {
+  void aRejectedCandidacyThatIsNotQueuedFinishes() {
     ClientRig rig = refusedBecauseItStands();
 
     rig.receive(A, state(rig, List.of()));
@@ -283,7 +283,7 @@ class HealingTest {
   }
 
   @Test
-  void l2_opensItsSessionElsewhereWhenTheLeaderSaysNothing() {
+  void l2_opensItsSessionElsewhereWhenTheLeaderIsSilent() {
     ClientRig rig = ClientRig.led();
     rig.campaign(1, Revocation.AFTER_LEASE);
     long before = rig.connection(A);

@@ -32,7 +32,7 @@ final class HealthRulesTest {
       new HealthSettings(1_000 * MILLI, 400 * MILLI, 2, 2, 5_000 * MILLI);
 
   @Test
-  void doesNotStandBeforeItIsKnownToBeHealthy() {
+  void doesNotCampaignUntilItIsKnownToBeHealthy() {
     ClientRig rig = standing();
     assertThat(checks(rig)).isEqualTo(1);
     answer(rig, PASSED);
@@ -91,7 +91,7 @@ final class HealthRulesTest {
   }
 
   @Test
-  void oneFailureDuringTheHoldTimeBeginsItAnew() {
+  void oneFailureRestartsTheHoldTime() {
     ClientRig rig = yielded();
     for (int i = 0; i < 5; i++) {
       nextCheck(rig, PASSED);
@@ -124,7 +124,7 @@ final class HealthRulesTest {
   }
 
   @Test
-  void givesBackAGrantThatCrossedItsLeavingUnhealthy() {
+  void releasesAGrantThatRacedWithAnUnhealthyWithdrawal() {
     ClientRig rig = queued();
     nextCheck(rig, FAILED);
     nextCheck(rig, FAILED);
@@ -136,7 +136,7 @@ final class HealthRulesTest {
   }
 
   @Test
-  void aCheckThatDoesNotReturnFailsOnceAPeriodAndIsNotBegunTwice() {
+  void aHangingCheckFailsOncePerPeriodAndIsNotStartedTwice() {
     ClientRig rig = leading();
     int before = checks(rig);
     rig.advance(1_000);
@@ -151,7 +151,7 @@ final class HealthRulesTest {
   }
 
   @Test
-  void aLateAnswerIsNoNewsAndLetsTheNextCheckBegin() {
+  void ignoresALateResultAndStartsTheNextCheck() {
     ClientRig rig = leading();
     int before = checks(rig);
     rig.advance(1_500);
@@ -189,7 +189,7 @@ final class HealthRulesTest {
   }
 
   @Test
-  void finishesAtOnceIfItIsUnhealthyAndWantedOnlyAVacantElection() {
+  void finishesImmediatelyIfUnhealthyAndUnwillingToWait() {
     ClientRig rig = ClientRig.led();
     Operation.Campaign tried =
         new Operation.Campaign(
@@ -212,7 +212,7 @@ final class HealthRulesTest {
   }
 
   @Test
-  void closesWhileItStandsAside() {
+  void closesWhileWaitingToBecomeHealthy() {
     ClientRig rig = standing();
 
     rig.tell(new ClientEvent.Leave(1));
@@ -235,7 +235,7 @@ final class HealthRulesTest {
   }
 
   @Test
-  void standsAsideInTheNextSessionToo() {
+  void staysOutOfTheElectionInTheNextSessionToo() {
     ClientRig rig = yielded();
 
     rig.receive(A, new ServerMessage.SessionGone(rig.session()));

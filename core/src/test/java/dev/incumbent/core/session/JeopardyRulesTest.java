@@ -71,7 +71,7 @@ final class JeopardyRulesTest {
   }
 
   @Test
-  void toldBeforeTheLossEvenAfterAPause() {
+  void signalsJeopardyBeforeTheLossEvenAfterAPause() {
     ClientRig rig = ClientRig.leading();
     rig.pause(3_000);
 
@@ -136,7 +136,7 @@ final class JeopardyRulesTest {
   }
 
   @Test
-  void saysWhichNodesAreAwayWhenNoneLeads() {
+  void namesTheUnreachableNodesWhenThereIsNoLeader() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
 
     rig.disconnect(B);

@@ -47,7 +47,7 @@ class LeaseMutationsTest {
                 "ClientLease",
                 "    if (lease.isEmpty()) {\n      generation++;",
                 "    if (lease.isEmpty()) {\n      generation = Math.max(1, generation);"),
-            "aLaterAcknowledgementBeginsAnotherGeneration"),
+            "aLaterAcknowledgementStartsANewGeneration"),
         arguments(
             "lease rule 5: takes an acknowledgement beyond what it has processed",
             mutation(
@@ -71,7 +71,7 @@ class LeaseMutationsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mutations")
-  void isConvicted(String fault, SeededMutation mutation, String by) {
+  void detectsEachMutation(String fault, SeededMutation mutation, String by) {
     assertThat(mutation.convictedBy(LeaseRulesTest.class)).as(fault).contains(by);
   }
 }

@@ -109,7 +109,7 @@ class LeaseRulesTest {
   }
 
   @Test
-  void aLaterAcknowledgementBeginsAnotherGeneration() {
+  void aLaterAcknowledgementStartsANewGeneration() {
     ClientRig rig = ClientRig.leading();
     long generation = rig.acted(ClientAction.Promote.class).get(0).grant().generation();
     rig.advance(VALID_MILLIS + 10);
@@ -122,7 +122,7 @@ class LeaseRulesTest {
   }
 
   @Test
-  void releasesALostLeadershipAfterItsWorkReturnedAndCampaignsAnew() {
+  void releasesALostLeadershipAfterItsWorkReturnsAndCampaignsAgain() {
     ClientRig rig = ClientRig.leading();
     rig.advance(VALID_MILLIS);
     rig.advance(100);

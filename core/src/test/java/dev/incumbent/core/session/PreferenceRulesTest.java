@@ -20,7 +20,7 @@ final class PreferenceRulesTest {
   private static final OperationResult DONE = new OperationResult.Done();
 
   @Test
-  void asksAtFirstOnlyWhoHolds() {
+  void initiallyOnlyQueriesTheHolder() {
     ClientRig rig = waiting(30_000, 10_000);
 
     assertThat(rig.requests(Operation.Prefer.class)).hasSize(1);
@@ -28,7 +28,7 @@ final class PreferenceRulesTest {
   }
 
   @Test
-  void asksForTheLeadershipOnceItHasStoodForLongEnough() {
+  void requestsTheLeadershipAfterWaitingLongEnough() {
     ClientRig rig = waiting(30_000, 10_000);
     noted(rig, 7);
     rig.keepAlive(29_500);
@@ -55,7 +55,7 @@ final class PreferenceRulesTest {
   }
 
   @Test
-  void forgetsWhatItSawWhenNobodyLowerHolds() {
+  void forgetsTheObservedHolderWhenNoLowerPriorityCandidateLeads() {
     ClientRig rig = waiting(1_000, 10_000);
     noted(rig, 7);
     rig.keepAlive(10_000);
@@ -91,7 +91,7 @@ final class PreferenceRulesTest {
   }
 
   @Test
-  void beginsToCountAnewInTheNextSession() {
+  void restartsTheWaitInTheNextSession() {
     ClientRig rig = waiting(1_000, 10_000);
     noted(rig, 7);
     rig.keepAlive(9_000);

@@ -109,7 +109,7 @@ class PromotionProtocolTest {
   }
 
   @Test
-  void s1_asksEveryFenceAndTellsTheHighestTokenThatOneHasSeen() {
+  void s1_triesEveryFenceAndReportsTheHighestTokenSeen() {
     PromotionProtocol promotion =
         promotion(List.of("a", "b", "c", "d"), List.of(), List.of(must("x")), 3);
     promotion.next();
@@ -140,7 +140,7 @@ class PromotionProtocolTest {
   }
 
   @Test
-  void endsWithAClaimOfWhichNobodyKnowsWhetherItTookEffect() {
+  void endsWhenAClaimsOutcomeIsUnknown() {
     PromotionProtocol promotion = promotion(List.of("a", "b"), List.of(), List.of());
     promotion.next();
     promotion.unanswered("silence");
@@ -157,7 +157,7 @@ class PromotionProtocolTest {
   }
 
   @Test
-  void s4_failsWithAnActionThatMustSucceedAndGoesOnWithoutOneThatIsTried() {
+  void s4_failsIfARequiredActionFailsAndContinuesIfAnOptionalOneDoes() {
     PromotionProtocol promotion =
         promotion(List.of(), List.of(), List.of(tried("x"), must("y"), must("z")), 3);
     promotion.notFenced((FencePredecessor) promotion.next(), "no answer");
@@ -207,7 +207,7 @@ class PromotionProtocolTest {
   }
 
   @Test
-  void isCompleteIfTheGrantItselfHasClaimedEveryFenceAndNobodyIsToBeFenced() {
+  void isCompleteIfTheGrantClaimedEveryFenceAndThereIsNoPredecessor() {
     assertThat(
             promotion(List.of("a"), List.of("a"), List.of(must("x")))
                 .isCompleteByGrant("a"::equals))

@@ -41,7 +41,7 @@ final class PromotionRulesTest {
   }
 
   @Test
-  void reportsThePromotionBeforeTheWorkBegins() {
+  void reportsThePromotionBeforeTheWorkStarts() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.grant(1);
 
@@ -100,7 +100,7 @@ final class PromotionRulesTest {
   }
 
   @Test
-  void s4_promotesWithWhomToFenceAndGivesTheActionsTheirTime() {
+  void s4_passesThePredecessorsToThePromotionAndAllowsTimeForActions() {
     ClientRig rig = ClientRig.waiting(fencingFor30Seconds());
     List<Predecessor> two = List.of(predecessor(1), predecessor(2));
 
@@ -124,7 +124,7 @@ final class PromotionRulesTest {
   }
 
   @Test
-  void saysWhyAPromotionFailed() {
+  void reportsWhyAPromotionFailed() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.grant(1);
 

@@ -109,7 +109,7 @@ class RequestWindowTest {
   }
 
   @Test
-  void saysOfWhatWasNeverSentThatOthersWereBeforeIt() {
+  void explainsThatAnUnsentRequestWaitedBehindEarlierOnes() {
     ClientRig rig = asking(RequestWindow.FIRST + 1);
 
     rig.advance(3_000);

@@ -67,7 +67,7 @@ class SessionRulesTest {
   }
 
   @Test
-  void renewsAtOnceOnEachAttachToTheLeader() {
+  void renewsImmediatelyOnEachAttachToTheLeader() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.advance(300);
 
@@ -85,7 +85,7 @@ class SessionRulesTest {
   }
 
   @Test
-  void renewsTenTimesASecondWhileASuspectableCandidacyStands() {
+  void renewsTenTimesASecondWhileACandidacyCanBeSuspected() {
     ClientRig rig = ClientRig.waiting(Revocation.ON_SUSPICION);
 
     assertThat(renewalsWithin(rig, 5_000)).isEqualTo(50);
@@ -166,7 +166,7 @@ class SessionRulesTest {
   }
 
   @Test
-  void aFollowersWordMakesNobodyTheMainNode() {
+  void aFollowersHintDoesNotSelectTheMainNode() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     int attaches = rig.sentTo(B, ClientMessage.Attach.class).size();
 
@@ -176,7 +176,7 @@ class SessionRulesTest {
   }
 
   @Test
-  void learnsNodesThatItWasNotToldOf() {
+  void discoversNodesThatWereNotConfigured() {
     ClientRig rig = ClientRig.led();
 
     rig.receive(A, new ServerMessage.Leader(2, false, Optional.of("127.0.0.1:3")));
@@ -187,7 +187,7 @@ class SessionRulesTest {
   }
 
   @Test
-  void reconnectsAtOnceAndThenBacksOffByAtMostAQuarterOfTheTimeLeft() {
+  void reconnectsImmediatelyThenBacksOffByAtMostAQuarterOfTheTimeLeft() {
     ClientRig rig = ClientRig.leading();
     rig.advance(2_000);
     rig.disconnect(A);
@@ -231,7 +231,7 @@ class SessionRulesTest {
   }
 
   @Test
-  void beginsAnotherSessionWhenItsOwnIsGone() {
+  void opensANewSessionWhenItsOwnIsGone() {
     ClientRig rig = ClientRig.leading();
     SessionId old = rig.session();
 

@@ -75,7 +75,7 @@ final class SessionStateRulesTest {
   }
 
   @Test
-  void givesBackALeadershipThatNoCandidacyKnows() {
+  void releasesALeadershipThatBelongsToNoCandidacy() {
     ClientRig rig = ClientRig.led();
     rig.tell(new ClientEvent.Change(1, new Operation.Revoke(ELECTION, ONE)));
     rig.open(A);
@@ -127,7 +127,7 @@ final class SessionStateRulesTest {
    * Over records nobody may be able to tell; then the session would hold for ever what it gave up.
    */
   @Test
-  void s5_releasesAnewWhatMayNotHaveBeenReleased() {
+  void s5_repeatsAReleaseWhoseOutcomeIsUnknown() {
     ClientRig rig = ClientRig.leading();
     rig.tell(new ClientEvent.WorkReturned(1, ONE));
     ClientMessage.Request first = rig.lastRequest(Operation.Release.class);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SilentStreamProbeTest {
   /** All nodes lost their power at once and started again: no stream brings the next word. */
   @Test
-  void l2_replacesEveryStreamWhenNobodyLeadsAndNoNodeSaysAnything() {
+  void l2_replacesEveryStreamWhenThereIsNoLeaderAndAllNodesAreSilent() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.receive(A, new ServerMessage.Leader(1, false, Optional.empty()));
     long a = rig.connection(A);
@@ -32,7 +32,7 @@ class SilentStreamProbeTest {
   }
 
   @Test
-  void l2_leavesNodesAloneThatAnswerThoughNobodyLeads() {
+  void l2_keepsStreamsToResponsiveNodesWhenThereIsNoLeader() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.receive(A, new ServerMessage.Leader(1, false, Optional.empty()));
     long a = rig.connection(A);

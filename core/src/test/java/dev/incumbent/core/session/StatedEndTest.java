@@ -23,7 +23,7 @@ class StatedEndTest {
   private static final FencingToken ONE = new FencingToken(1);
 
   @Test
-  void workThatGaveItsLeadershipUpForLostStandsAgain() {
+  void campaignsAgainAfterTheWorkReportsItsLeadershipLost() {
     ClientRig rig = ClientRig.leading();
 
     returned(rig, EndReason.LOST, "nobody answers");
@@ -89,7 +89,7 @@ class StatedEndTest {
   }
 
   @Test
-  void aHandOverIsOneWhateverTheWorkSays() {
+  void aHandOverOverridesTheEndReasonThatTheWorkReports() {
     ClientRig rig = ClientRig.leading();
     Operation.Successor next = new Operation.Successor(new SessionId(1, 2), new CandidateName("b"));
     rig.event(new SessionEvent.HandoverRequested(ClientRig.ELECTION, ONE, next));
@@ -100,7 +100,7 @@ class StatedEndTest {
   }
 
   @Test
-  void aCandidateWhoseTimeToLiveIsRefusedIsToldSo() {
+  void notifiesACandidateWhoseTtlIsRejected() {
     ClientRig rig = ClientRig.led();
     rig.campaign(1, Revocation.AFTER_LEASE);
     Failure full = Failure.rejected("sessions", "100001", "up to 100000");
@@ -128,7 +128,7 @@ class StatedEndTest {
   }
 
   @Test
-  void saysWhoIsSilentOnceNobodyHasAnsweredForLong() {
+  void namesTheSilentNodesAfterALongTimeWithoutAResponse() {
     ClientRig rig = new ClientRig();
     rig.advance(29_000);
     assertThat(rig.acted(ClientAction.Availability.class)).isEmpty();
@@ -143,7 +143,7 @@ class StatedEndTest {
   }
 
   @Test
-  void saysWhyNobodyIsReachedOnceEveryNodeHasTurnedItDown() {
+  void reportsTheReasonOnceEveryNodeHasRejectedIt() {
     ClientRig rig = new ClientRig();
     rig.disconnect(ClientRig.A);
     assertThat(rig.acted(ClientAction.Availability.class)).isEmpty();

@@ -75,7 +75,7 @@ class SubscriptionsTest {
   }
 
   @Test
-  void tellsTheViewsFirstAndThenEventsInOrder() {
+  void deliversTheViewsFirstAndThenEventsInOrder() {
     ClientRig rig = observing();
     ElectionView view = new ElectionView(ELECTION, Optional.empty(), List.of(), List.of());
     rig.receive(A, new ServerMessage.Resync(id(rig), at(5), List.of(view), false));
@@ -92,7 +92,7 @@ class SubscriptionsTest {
   }
 
   @Test
-  void neverTellsAnEventTwice() {
+  void neverDeliversAnEventTwice() {
     ClientRig rig = observing();
     resync(rig, A, 5);
 
@@ -117,7 +117,7 @@ class SubscriptionsTest {
   }
 
   @Test
-  void doesNotTellOfAMoveDuringWhichNothingHappened() {
+  void doesNotResyncAfterAMoveThatMissedNothing() {
     ClientRig rig = observing();
     resync(rig, A, 5);
     rig.leads(B, 2);
@@ -130,7 +130,7 @@ class SubscriptionsTest {
   }
 
   @Test
-  void tellsAResyncAfterAMoveDuringWhichSomethingHappened() {
+  void resyncsAfterAMoveThatMissedAChange() {
     ClientRig rig = observing();
     resync(rig, A, 5);
     rig.leads(B, 2);
@@ -141,7 +141,7 @@ class SubscriptionsTest {
   }
 
   @Test
-  void neverGoesBackToAnOlderState() {
+  void neverRevertsToAnOlderState() {
     ClientRig rig = observing();
     resync(rig, A, 5);
     rig.leads(B, 2);
@@ -177,7 +177,7 @@ class SubscriptionsTest {
   }
 
   @Test
-  void subscribesAnywhereAndIsToldWhenTheStreamIsLost() {
+  void subscribesOnAnyNodeAndIsNotifiedWhenTheStreamIsLost() {
     ClientRig rig = observing();
     resync(rig, A, 5);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class TermsTest {
   /** As when B's machine died with a stream open, and the cluster was restored from a backup. */
   @Test
-  void l2_followsARestoredClusterThatCountsItsTermsAnew() {
+  void l2_followsARestoredClusterWhoseTermsRestart() {
     ClientRig rig = new ClientRig();
     rig.welcome(A);
     rig.welcome(B);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FilesProviderTest {
   @ParameterizedTest
   @ValueSource(strings = {"files:elections", "files://host/elections", "files:/elections?a=b"})
-  void refusesAUriThatNamesNoFolder(String uri) {
+  void rejectsAUriWithoutADirectory(String uri) {
     assertThatThrownBy(() -> Coordinators.connect(uri, ClientConfig.of("test")))
         .isInstanceOf(IllegalArgumentException.class)
         // Settings are left out of errors, because they may hold a secret.
@@ -31,7 +31,7 @@ final class FilesProviderTest {
   }
 
   @Test
-  void namesAFolderThatIsNotThere(@TempDir Path folder) {
+  void namesAMissingDirectory(@TempDir Path folder) {
     Path missing = folder.resolve("missing");
 
     assertThatThrownBy(() -> Coordinators.connect("files:" + missing, ClientConfig.of("test")))
@@ -43,7 +43,7 @@ final class FilesProviderTest {
   }
 
   @Test
-  void endsLeadershipsWhenTheFolderWasReplaced(@TempDir Path parent) throws IOException {
+  void endsLeadershipsWhenTheDirectoryIsReplaced(@TempDir Path parent) throws IOException {
     Path folder = Files.createDirectory(parent.resolve("elections"));
     FilesStore store = new FilesStore(folder, Duration.ofSeconds(10));
     assertThat(store.clusterId()).isNotEmpty();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The decisions, in virtual time. */
 class JobPlanTest extends JobPlanFixture {
   @Test
-  void aRunToleratesADelayUnlessThatWouldMakeItMissed() {
+  void aRunToleratesADelayUnlessItWouldThenBeMissed() {
     assertThat(toleratesAMinute(HOURLY)).isTrue();
     assertThat(toleratesAMinute(HOURLY.skipAfter(Duration.ofSeconds(59)))).isFalse();
     assertThat(toleratesAMinute(cron("0 * * * * *"))).isTrue();
@@ -65,7 +65,7 @@ class JobPlanTest extends JobPlanFixture {
   }
 
   @Test
-  void j4_runsWhatItOwesFromBeforeASkipAfterTheClockHasGoneBackAndReturned() {
+  void j4_runsInstantsDueBeforeASkipAfterATemporaryBackwardClockJump() {
     deploy(HOURLY.catchUp(100));
     skip(hour(3));
 
@@ -402,7 +402,7 @@ class JobPlanTest extends JobPlanFixture {
   }
 
   @Test
-  void aClockThatGoesBackAndReturnsRunsNothingFromBeforeTheFirstDeployment() {
+  void aTemporaryBackwardClockJumpRunsNothingFromBeforeTheFirstDeployment() {
     deploy(HOURLY.catchUp(9));
 
     for (int hoursBack : List.of(240, 100, 500)) {
@@ -414,7 +414,7 @@ class JobPlanTest extends JobPlanFixture {
   }
 
   @Test
-  void aClockThatGoesBackAndReturnsRunsNothingOfANewScheduleFromBeforeItsDeployment() {
+  void aTemporaryBackwardClockJumpRunsNothingOfANewScheduleFromBeforeItsDeployment() {
     deploy(cron("0 0 2 * * *"));
     runAt(hour(2));
     now = hour(12);
@@ -425,7 +425,7 @@ class JobPlanTest extends JobPlanFixture {
   }
 
   @Test
-  void j4_recordsAReplacedSchedulesInstantsThatAClockGoingBackPassesOver() {
+  void j4_recordsAReplacedSchedulesInstantsThatABackwardClockJumpSkips() {
     runAt(hour(1));
     now = minute(190);
     deploy(AT_FORTY);
@@ -441,7 +441,7 @@ class JobPlanTest extends JobPlanFixture {
   }
 
   @Test
-  void aClockThatGoesBackAndReturnsNeitherReopensNorDropsInstants() {
+  void aTemporaryBackwardClockJumpNeitherReopensNorDropsInstants() {
     runAt(hour(3));
     runAt(hour(3).plus(YEAR));
     deploy(HOURLY.catchUp(9));
@@ -476,7 +476,7 @@ class JobPlanTest extends JobPlanFixture {
   }
 
   @Test
-  void aRetryDoesNotConsumeARequestThatWasMadeDuringTheAttempt() {
+  void aRetryDoesNotConsumeARequestThatArrivedDuringTheAttempt() {
     now = hour(1);
     RunRecord run = start().orElseThrow();
     now = now.plusSeconds(1);

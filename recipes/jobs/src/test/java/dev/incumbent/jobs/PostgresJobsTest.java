@@ -542,7 +542,7 @@ class PostgresJobsTest extends JobControlContract {
   }
 
   @Test
-  void aUserWithoutPrivilegesIsToldWhatIsMissing() throws Exception {
+  void reportsWhichPrivilegesAUserLacks() throws Exception {
     database().create();
     execute(
         "CREATE ROLE %1$s LOGIN; GRANT USAGE ON SCHEMA %1$s TO %1$s;".formatted(schema)

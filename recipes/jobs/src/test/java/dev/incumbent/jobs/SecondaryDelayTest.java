@@ -92,7 +92,7 @@ class SecondaryDelayTest extends JobPlanFixture {
   /** Without the wait, five attempts take 15 to 19 s. */
   @ParameterizedTest
   @CsvSource({"10, 1, 600, 0", "10, 2, 600, 3", "20, 1, 600, 3", "20, 1, 2, 0", "30, 1, 2, 3"})
-  void keepsARetryIfTheWaitCouldMakeAnInstantMissed(
+  void keepsARetryIfWaitingCouldMissAnInstant(
       int interval, int catchUp, int skipAfter, int waitSeconds) {
     JobDefinition job = cron("*/" + interval + " * * * * *").backoff(Duration.ofSeconds(1));
     plan = primary(job.catchUp(catchUp).skipAfter(Duration.ofSeconds(skipAfter)), "a");
@@ -135,7 +135,7 @@ class SecondaryDelayTest extends JobPlanFixture {
   }
 
   @Test
-  void runsARequestThatWasMadeWhileTheClockWasAhead() {
+  void runsARequestSubmittedWhileTheClockWasAhead() {
     plan = secondary(HOURLY, "a");
     now = START.plus(YEAR);
     request();

@@ -37,7 +37,7 @@ class IncumbentMetricsTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
   @Test
-  void aLeadershipIsShownFromItsBeginningToItsEnd() throws Exception {
+  void showsALeadershipFromStartToEnd() throws Exception {
     try (Incumbent incumbent = Incumbent.connect("jdbc:h2:mem:metrics;DB_CLOSE_DELAY=-1");
         IncumbentMetrics metrics = new IncumbentMetrics(incumbent)) {
       metrics.bindTo(registry);
@@ -102,7 +102,7 @@ class IncumbentMetricsTest {
   }
 
   @Test
-  void anElectionTakesFromTheEndBeforeOrFromStandingToTheGrant() {
+  void measuresAnElectionFromThePreviousEndOrTheCampaignToTheGrant() {
     ElectionView view =
         new ElectionView(election(), Optional.of(holder(3, 900)), List.of(), history());
 

@@ -35,7 +35,7 @@ class ShardAssignmentTest {
    * No balanced assignment keeps more than the one that gives the extras to the largest holders.
    */
   @Test
-  void makesTheFewestMoves() {
+  void movesTheFewestShards() {
     forAll(
         HEALTHY,
         group -> {

@@ -86,7 +86,7 @@ class LauncherTest {
   }
 
   @Test
-  void runsAnUpToDateJarWithoutAWord() throws Exception {
+  void runsAnUpToDateJarSilently() throws Exception {
     checkout.run("status");
     checkout.settle();
     Checkout.Run run = checkout.run("status");
@@ -162,7 +162,7 @@ class LauncherTest {
   }
 
   @Test
-  void worksThroughALinkFromAnyFolder() throws Exception {
+  void worksThroughALinkFromAnyDirectory() throws Exception {
     Path link =
         Files.createSymbolicLink(folder.resolve("link"), checkout.root.resolve("incumbent"));
     assertThat(checkout.runAs(link, "status").out())
@@ -186,7 +186,7 @@ class LauncherTest {
   }
 
   @Test
-  void saysWhatToInstall() throws Exception {
+  void printsWhatToInstall() throws Exception {
     checkout.removeMaven();
     Checkout.Run run = checkout.run("status");
     assertThat(run.err()).endsWith("apt-get install openjdk-17-jdk-headless maven\n");
@@ -241,7 +241,7 @@ class LauncherTest {
   }
 
   @Test
-  void aCopyOfTheDistributionsScriptSaysWhatIsMissing() throws Exception {
+  void aCopyOfTheDistributionsScriptReportsWhatIsMissing() throws Exception {
     Path copy = Files.copy(checkout.distribution(), checkout.root.resolve("bin/copy"));
     Checkout.Run run = checkout.runAs(copy, "run", "e", "--", "true");
     assertThat(run.err()).contains("instead of copying it").hasLineCount(1);
@@ -346,7 +346,7 @@ class LauncherTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void buildsOnceForTwoWhoAskAtATime(boolean onMac) throws Exception {
+  void buildsOnceForTwoConcurrentCalls(boolean onMac) throws Exception {
     if (onMac) {
       checkout.becomeMac();
     }

@@ -134,7 +134,7 @@ class CampaignSwitchTest {
   }
 
   @Test
-  void aRunningMethodKeepsItsElectionAlsoIfTheSwitchGoesBackAndForth() throws Exception {
+  void aRunningMethodKeepsItsElectionWhileTheSwitchIsToggled() throws Exception {
     try (Replica only =
         Replica.start("a", database, "incumbent.coordinator=" + coordinator.uri())) {
       only.awaitLeading();

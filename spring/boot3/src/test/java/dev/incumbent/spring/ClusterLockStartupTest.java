@@ -55,7 +55,7 @@ class ClusterLockStartupTest {
 
   /** The JDK's classes have no parameter names. */
   @Test
-  void saysHowToKeepParameterNames() throws Exception {
+  void explainsHowToKeepParameterNames() throws Exception {
     Method unnamed = List.class.getMethod("get", int.class);
     ClusterLock declared = method("keyed").getAnnotation(ClusterLock.class);
     assertThatThrownBy(

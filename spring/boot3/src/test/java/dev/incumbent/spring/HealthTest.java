@@ -21,7 +21,7 @@ class HealthTest {
   private static final String IMPATIENT = "spring.datasource.hikari.connection-timeout=2000";
 
   @Test
-  void aReplicaOnStandbyIsToldFromOneThatIsCutOff(@TempDir Path folder) throws Exception {
+  void distinguishesAStandbyFromADisconnectedReplica(@TempDir Path folder) throws Exception {
     Server server =
         Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", folder.toString())
             .start();
@@ -68,7 +68,7 @@ class HealthTest {
   }
 
   @Test
-  void aReplicaThatCouldNotLeadSaysWhy() {
+  void aReplicaThatCouldNotLeadReportsWhy() {
     try (Replica replica =
         Replica.start("a", Replica.memory("unmade"), "incumbent.create-tables=false")) {
       Replica.await(

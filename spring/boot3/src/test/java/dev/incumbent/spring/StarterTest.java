@@ -49,7 +49,7 @@ class StarterTest {
   }
 
   @Test
-  void elsewhereAMethodThatReturnsSomethingSaysWhoDoesNotLead() {
+  void aMethodWithAResultThrowsOnAStandbyAndNamesTheElection() {
     try (Replica a = Replica.start("a", database)) {
       a.awaitLeading();
       try (Replica b = Replica.start("b", database)) {
@@ -182,7 +182,7 @@ class StarterTest {
   }
 
   @Test
-  void aMigrationCanMakeTheFencesTable() {
+  void aMigrationCanCreateTheFencesTable() {
     try (Replica a =
         Replica.start(
             "a",

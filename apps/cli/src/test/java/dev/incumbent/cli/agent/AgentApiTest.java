@@ -157,7 +157,7 @@ class AgentApiTest {
   }
 
   @Test
-  void tellsAStandbyWhyItCannotBePromoted() {
+  void reportsToAStandbyWhyItCannotBePromoted() {
     String fence = directory.resolve("used").toUri().toString();
     CommandLineRun.at(uri, "fence", "create", "--url", fence, "--election", "lacking");
     AgentProcess own = another("--fence=used=" + fence);

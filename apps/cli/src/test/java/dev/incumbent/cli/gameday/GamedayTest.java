@@ -70,7 +70,7 @@ class GamedayTest {
   }
 
   @Test
-  void aDryRunSaysWhatItWouldDoAndChangesNothing() {
+  void aDryRunPrintsItsPlanAndChangesNothing() {
     long token = holder().get("token").getAsLong();
 
     CommandLineRun run = gameday("split-brain-attempt", "nightly");

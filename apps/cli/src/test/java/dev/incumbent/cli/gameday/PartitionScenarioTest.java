@@ -56,7 +56,7 @@ class PartitionScenarioTest {
   }
 
   @Test
-  void s10_aNodeThatIsCutOffServesNothingAndTheLeadershipGoesOn() throws Exception {
+  void s10_aPartitionedNodeServesNothingAndTheLeadershipContinues() throws Exception {
     Path page = directory.resolve("page.html");
     List<String> lines = new CopyOnWriteArrayList<>();
 

@@ -74,7 +74,7 @@ final class HttpPagesTest {
 
   /** More than there are threads and places. */
   @Test
-  void servesOthersWhileManyClientsSayNothing() throws Exception {
+  void servesOthersWhileManyClientsAreSilent() throws Exception {
     List<Socket> silent = new ArrayList<>();
     try {
       for (int i = 0; i < 100; i++) {

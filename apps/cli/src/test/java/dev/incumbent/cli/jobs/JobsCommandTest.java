@@ -167,7 +167,7 @@ class JobsCommandTest {
   }
 
   @Test
-  void eachResumeSaysWhatIsStillPaused() {
+  void eachResumeReportsWhatIsStillPaused() {
     String uri = url + ";USER=app;PASSWORD=" + PASSWORD;
     deploy();
     jobs("pause job/invoices");
@@ -224,7 +224,7 @@ class JobsCommandTest {
   }
 
   @Test
-  void saysThatNoReplicaPickedARequestUpAndKeepsItQueued() {
+  void reportsThatNoReplicaPickedUpARequestAndKeepsItQueued() {
     deploy();
     jobs.close();
 

@@ -47,7 +47,7 @@ final class ReleasedClusterTest {
 
   @ParameterizedTest
   @EnumSource
-  void opensTheFolderOfANode(Released release) throws Exception {
+  void opensTheDataDirectoryOfANode(Released release) throws Exception {
     release.unpack("node.tgz", directory);
     try (MovedNodes node = MovedNodes.start(directory.resolve("node"))) {
       for (EarlierAnswer answer : answersOfNode(release)) {
@@ -95,7 +95,7 @@ final class ReleasedClusterTest {
   /** Its folder names the backup that its cluster goes on from. */
   @ParameterizedTest
   @EnumSource
-  void opensTheFolderOfANodeThatWasRestored(Released release) throws Exception {
+  void opensTheDataDirectoryOfARestoredNode(Released release) throws Exception {
     release.unpack("restored.tgz", directory);
     long offset =
         switch (release) {
@@ -115,7 +115,8 @@ final class ReleasedClusterTest {
   /** They crashed: each has a snapshot, a log behind it, and space for more at the log's end. */
   @ParameterizedTest
   @EnumSource
-  void opensTheFoldersOfThreeNodesWithWhatWasUnderWay(Released release) throws Exception {
+  void opensTheDataDirectoriesOfThreeNodesWithOperationsInProgress(Released release)
+      throws Exception {
     release.unpack("cluster.tgz", directory);
     try (MovedNodes nodes =
         MovedNodes.start(

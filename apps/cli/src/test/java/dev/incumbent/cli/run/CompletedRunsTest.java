@@ -77,7 +77,7 @@ class CompletedRunsTest {
   }
 
   @Test
-  void onceLooksAtWhatWasCompletedSinceItBeganToWait() {
+  void onceConsidersRunsCompletedSinceItStartedWaiting() {
     CompletedRuns runs = runs(ONCE);
     runs.begin(completed(3, 0));
 
@@ -87,7 +87,7 @@ class CompletedRunsTest {
 
   @ParameterizedTest
   @EnumSource(EndReason.class)
-  void aRunThatWasCutShortIsRepeatedUnlessTheUserSaysOtherwise(EndReason reason) {
+  void anInterruptedRunIsRepeatedUnlessConfiguredOtherwise(EndReason reason) {
     boolean known =
         switch (reason) {
           case RESIGNED, HANDED_OVER, CLOSED, PROMOTION_FAILED, UNHEALTHY -> true;
@@ -104,7 +104,7 @@ class CompletedRunsTest {
 
   /** Else the next run would look older than the last one, and would not be recorded. */
   @Test
-  void aRunBeginsAfterTheOneBeforeWhateverTheClocksSay() {
+  void aRunsStartTimeFollowsThePreviousOneDespiteClockSkew() {
     Instant ahead = Instant.now().plusSeconds(600);
     ElectionView.Run last = new ElectionView.Run(new FencingToken(3), ahead.toEpochMilli());
 

@@ -61,7 +61,7 @@ class CronRunTest {
   }
 
   @Test
-  void twoHostsRunEachInstantOnceAndMakeUpForADowntimeWithOneRun() throws Exception {
+  void twoHostsRunEachInstantOnceAndCatchUpAfterDowntimeWithOneRun() throws Exception {
     RunProcess a = start("*/2 * * * * *", "--as a", "true");
     RunProcess b = start("*/2 * * * * *", "--as b", "true");
     a.awaitSaid("the next instant is");

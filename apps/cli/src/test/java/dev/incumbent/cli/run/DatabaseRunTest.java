@@ -275,7 +275,7 @@ final class DatabaseRunTest {
         "jdbc:postgresql://127.0.0.1:1/db?user=anna&password=geheim",
         "jdbc:h2:tcp://127.0.0.1:1/db;USER=anna;PASSWORD=geheim"
       })
-  void saysThatADatabaseIsOutOfReachAndNoPassword(String unreachable) {
+  void reportsAnUnreachableDatabaseWithoutThePassword(String unreachable) {
     CommandLineRun run = CommandLineRun.of("list", "--coordinator", unreachable);
     assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(run.err()).contains("127.0.0.1:1").contains("refused").doesNotContain("geheim");

@@ -43,7 +43,7 @@ class PeriodTest {
   }
 
   @Test
-  void ofAllWhoStartItOneRunsAndEachOtherSaysOneLine() throws Exception {
+  void oneCandidateRunsAndEachOtherPrintsOneLine() throws Exception {
     String job = JOB + "until [ -e go ]; do sleep 0.1; done";
     RunProcess first = start("first", job, "--every", "1h");
     RunProcess.awaitIn(directory.resolve("runs"), "first");
@@ -75,7 +75,7 @@ class PeriodTest {
 
   @ParameterizedTest
   @CsvSource({"run, true", "skip, false"})
-  void aRunWhoseHostDiedIsRepeatedOrSkippedAsTheUserSays(String word, boolean again)
+  void aRunWhoseHostDiedIsRepeatedOrSkippedAsConfigured(String word, boolean again)
       throws Exception {
     RunProcess dies = start("first", JOB + "sleep 600", "--every", "1h", "--ttl", "5s");
     RunProcess.awaitIn(directory.resolve("runs"), "first");
@@ -90,7 +90,7 @@ class PeriodTest {
   }
 
   @Test
-  void aPreferredCandidateSaysHowLongItWaitsAndWhy() throws Exception {
+  void aPreferredCandidateReportsHowLongItWaitsAndWhy() throws Exception {
     String job = JOB + "until [ -e go ]; do sleep 0.1; done";
     RunProcess first = start("first", job, "--once");
     RunProcess.awaitIn(directory.resolve("runs"), "first");
@@ -104,7 +104,7 @@ class PeriodTest {
   }
 
   @Test
-  void onceWorksWithoutAKeyValueStorage() throws Exception {
+  void onceWorksWithoutAKeyValueStore() throws Exception {
     String job = JOB + "until [ -e go ]; do sleep 0.1; done";
     RunProcess first = start("first", job, "--once");
     RunProcess.awaitIn(directory.resolve("runs"), "first");

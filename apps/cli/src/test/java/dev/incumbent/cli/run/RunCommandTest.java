@@ -74,7 +74,7 @@ class RunCommandTest {
   }
 
   @Test
-  void saysThatACommandWasNotFound() throws Exception {
+  void reportsThatACommandWasNotFound() throws Exception {
     ChildProcess run = run(election(), "--", "./no-such-command");
 
     assertThat(ended(run)).isEqualTo(127);
@@ -82,7 +82,7 @@ class RunCommandTest {
   }
 
   @Test
-  void saysThatACommandCannotBeExecuted() throws Exception {
+  void reportsThatACommandCannotBeExecuted() throws Exception {
     Path file = Files.writeString(directory.resolve("not-executable"), "text");
     ChildProcess run = run(election(), "--", file.toString());
 
@@ -115,7 +115,7 @@ class RunCommandTest {
   }
 
   @Test
-  void waitsForItsTurnNoLongerThanToldAndSaysWhoLeads() throws Exception {
+  void stopsWaitingAtItsTimeoutAndNamesTheLeader() throws Exception {
     String election = election();
     ChildProcess leader = run(election, "--as", "anna", "--", "sleep", "600");
     awaitLeader(election, "anna");
@@ -131,7 +131,7 @@ class RunCommandTest {
   }
 
   @Test
-  void exitsOnTheLossOfItsLeadershipIfTold() throws Exception {
+  void exitsOnLosingItsLeadershipIfConfiguredTo() throws Exception {
     String election = election();
     ChildProcess run = run(election, "--as", "anna", "--on-loss", "exit", "--", "sleep", "600");
     revoke(election, awaitLeader(election, "anna"));
@@ -155,7 +155,7 @@ class RunCommandTest {
 
   /** That is not the command's own end. */
   @Test
-  void runsAgainACommandThatExitsByItselfWhenToldToStop() throws Exception {
+  void rerunsACommandThatExitsByItselfOnTheStopSignal() throws Exception {
     String election = election();
     ChildProcess run =
         run(

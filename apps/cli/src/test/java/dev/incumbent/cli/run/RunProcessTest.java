@@ -88,7 +88,7 @@ class RunProcessTest {
   }
 
   @Test
-  void recordsAfterwardsWhatWasCompletedWhileItStoodStill() throws Exception {
+  void laterRecordsARunThatCompletedWhileItWasPaused() throws Exception {
     String script = "echo $INCUMBENT_TOKEN >> runs; until [ -e go ]; do sleep 0.1; done";
     try (RunProcess run = job("a", script, "--every", "1h", "--ttl", "10s")) {
       awaitRun(1);
@@ -180,7 +180,7 @@ class RunProcessTest {
   }
 
   @Test
-  void goesOnWhileTheCoordinatorIsRestarted() throws Exception {
+  void continuesWhileTheCoordinatorRestarts() throws Exception {
     try (RunProcess run = job("a", UNTIL_TERM, "--ttl", "60s")) {
       RunProcess.awaitIn(directory.resolve("runs"), "\n");
       node.close();
@@ -194,7 +194,7 @@ class RunProcessTest {
   }
 
   @Test
-  void saysWithWhichTimeToLiveTheCoordinatorWouldTakeIt() throws Exception {
+  void reportsTheTtlRangeThatTheCoordinatorAccepts() throws Exception {
     try (RunProcess run = job("a", "echo ran > ran", "--ttl", "90s")) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.BAD_INPUT);
       assertThat(run.text()).contains("ttl in ms '90000' is refused: allowed 500 to 60000");
@@ -217,7 +217,7 @@ class RunProcessTest {
 
   /** Nobody was there to say that it is not its turn. */
   @Test
-  void saysThatItsTurnDidNotComeForWantOfACoordinator() throws Exception {
+  void attributesItsTimeoutToAnUnreachableCoordinator() throws Exception {
     node.close();
     try (RunProcess run = job("a", "echo ran > ran", "--wait", "1s")) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.UNREACHABLE);
@@ -227,7 +227,7 @@ class RunProcessTest {
   }
 
   @Test
-  void saysThatNobodyListensAndWaitsNoLongerThanTold() throws Exception {
+  void reportsARefusedConnectionAndStopsWaitingAtItsTimeout() throws Exception {
     node.close();
     try (RunProcess run = job("a", "echo ran > ran", "--timeout", "8s")) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.UNREACHABLE);

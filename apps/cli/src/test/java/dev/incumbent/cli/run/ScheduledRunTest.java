@@ -167,7 +167,7 @@ class ScheduledRunTest {
   }
 
   @Test
-  void withoutAnyWaitItTakesAFreeElectionButNotANamesakes() throws Exception {
+  void withoutWaitingDoesNotTakeAnElectionHeldUnderItsOwnName() throws Exception {
     start("a", "--wait 0", "sleep 600");
     RunProcess.awaitIn(directory.resolve("runs"), "a");
 
@@ -175,7 +175,7 @@ class ScheduledRunTest {
   }
 
   @Test
-  void aJobThatGivesUpOnAPausedElectionSaysSo() throws Exception {
+  void aJobReportsThatItGaveUpOnAPausedElection() throws Exception {
     exit(start("a", "-q", "true"), 0);
     command("pause", "job");
 

@@ -49,13 +49,13 @@ final class ServerFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"true", "True", "yes", "ON", "\"true\"", "'yes'"})
-  void takesEveryWordForYes(String yes) throws IOException {
+  void acceptsEverySpellingOfTrue(String yes) throws IOException {
     assertThat(read(LISTEN + "bootstrap: " + yes).bootstrap()).contains(true);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"false", "No", "off"})
-  void takesEveryWordForNo(String no) throws IOException {
+  void acceptsEverySpellingOfFalse(String no) throws IOException {
     assertThat(read(LISTEN + "insecure-network: " + no).insecureNetwork()).contains(false);
   }
 
@@ -125,7 +125,7 @@ final class ServerFileTest {
   }
 
   @Test
-  void saysThatAFileIsEmptyOrNoYaml() {
+  void reportsThatAFileIsEmptyOrNotYaml() {
     refused("", "is empty");
     refused("\n # only this\n", "is empty");
     refused("listen", "expected a map with keys from [listen, ");

@@ -34,7 +34,7 @@ final class CommandEndsTest extends Supervised {
   }
 
   @Test
-  void tellsEndBySignalFromExit() throws Exception {
+  void distinguishesASignalFromAnExit() throws Exception {
     CommandEnd end = end(rig.supervise(inMillis(FAR), shell("kill -TERM $$")));
 
     assertThat(end).isEqualTo(new Signalled(15, BY_ITSELF));
@@ -42,14 +42,14 @@ final class CommandEndsTest extends Supervised {
   }
 
   @Test
-  void tellsCommandThatIsNotFound() throws Exception {
+  void reportsACommandThatIsNotFound() throws Exception {
     CommandEnd end = end(rig.supervise(inMillis(FAR), "no-such-command-anywhere"));
 
     assertThat(end).isEqualTo(new NotExecuted(127, "No such file or directory"));
   }
 
   @Test
-  void tellsCommandThatCannotBeExecuted() throws Exception {
+  void reportsACommandThatCannotBeExecuted() throws Exception {
     Path plain = Files.writeString(directory.resolve("plain.txt"), "no program\n");
 
     CommandEnd end = end(rig.supervise(inMillis(FAR), plain.toString()));
@@ -58,7 +58,7 @@ final class CommandEndsTest extends Supervised {
   }
 
   @Test
-  void tellsArgumentThatIsTooLong() throws Exception {
+  void reportsAnArgumentThatIsTooLong() throws Exception {
     CommandEnd end = end(rig.supervise(inMillis(FAR), "true", "x".repeat(200_000)));
 
     assertThat(end).isEqualTo(new NotExecuted(126, "Argument list too long"));
@@ -76,7 +76,7 @@ final class CommandEndsTest extends Supervised {
   }
 
   @Test
-  void tellsCommandsOwn127FromNotFound() throws Exception {
+  void distinguishesACommandsOwn127FromNotFound() throws Exception {
     assertThat(end(rig.supervise(inMillis(FAR), shell("exit 127"))))
         .isEqualTo(new Exited(127, BY_ITSELF));
   }

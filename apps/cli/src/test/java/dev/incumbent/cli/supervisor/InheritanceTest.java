@@ -101,7 +101,7 @@ final class InheritanceTest {
   }
 
   @Test
-  void commandRunsInTheWrappersFolderAndItsTemporaryFilesAreGone() throws Exception {
+  void commandRunsInTheWrappersDirectoryAndItsTemporaryFilesAreRemoved() throws Exception {
     Path temporary = Files.createDirectory(directory.resolve("temporary"));
     List<String> line = rig.wrapper(FAR, "sh", "-c", "pwd -P; read wait");
     line.add(1, "-Djava.io.tmpdir=" + temporary);
@@ -128,7 +128,7 @@ final class InheritanceTest {
   }
 
   @Test
-  void folderWhoseNameIsTooLongForASocketIsPassedOver() throws Exception {
+  void skipsADirectoryWhosePathIsTooLongForASocket() throws Exception {
     Path temporary = Files.createDirectory(directory.resolve("t".repeat(120)));
     List<String> line = rig.wrapper(FAR, "true");
     line.add(1, "-Djava.io.tmpdir=" + temporary);

@@ -181,7 +181,7 @@ final class SupervisorTest extends Supervised {
   }
 
   @Test
-  void forwardsSignalsAndGoesOn() throws Exception {
+  void forwardsSignalsAndContinues() throws Exception {
     Supervisor supervisor = rig.supervise(inMillis(FAR), job("note", "INT", "note", "HUP"));
     stamps.awaitProcesses(1);
 

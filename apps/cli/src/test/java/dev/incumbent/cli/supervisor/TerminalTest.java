@@ -51,7 +51,7 @@ final class TerminalTest {
   }
 
   @Test
-  void commandReadsTheTerminalAndGivesItBack() throws Exception {
+  void commandReadsTheTerminalAndReleasesIt() throws Exception {
     Talk talk = atTerminal("echo ready; read line; echo \"got $line\"; exit 6");
     talk.line("ready");
 

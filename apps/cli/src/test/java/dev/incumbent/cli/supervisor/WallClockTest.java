@@ -44,7 +44,7 @@ final class WallClockTest extends Supervised {
   }
 
   @Test
-  void killsAtOnceWhenTheWallClockJumpsBeyondTheDeadline() throws Exception {
+  void killsImmediatelyWhenTheWallClockJumpsPastTheDeadline() throws Exception {
     Path shift = directory.resolve("shift");
     Supervisor supervisor =
         rig.supervise(

@@ -15,7 +15,7 @@ final class WatchdogCommandsTest {
       new WatchdogCommands(clock, Duration.ofSeconds(2), 10 * SECOND);
 
   @Test
-  void tellsSigtermOneGraceBeforeAndSigkillShortlyBeforeTheDeadline() {
+  void schedulesSigtermOneGracePeriodAndSigkillShortlyBeforeTheDeadline() {
     assertThat(commands.times()).isEqualTo("11000000000 12980000000");
   }
 
@@ -26,7 +26,7 @@ final class WatchdogCommandsTest {
   }
 
   @Test
-  void holdsOnlyTheNewestOfEachHoweverLongNobodyReads() {
+  void keepsOnlyTheNewestUnreadCommandOfEachKind() {
     for (int i = 0; i < 100_000; i++) {
       commands.extend(10 * SECOND + i * 1_000_000L);
       commands.forward(ForwardedSignal.HUP);

@@ -46,7 +46,7 @@ final class WrapperLossTest {
   }
 
   @Test
-  void groupGetsSigtermAtOnceWhenTheWrapperIsKilled() throws Exception {
+  void groupGetsSigtermImmediatelyWhenTheWrapperIsKilled() throws Exception {
     Talk wrapper = rig.startWrapper(60_000, rig.job(stamps.file(), "fork"));
     stamps.awaitProcesses(3);
     long deadlineNanos = rig.settle(wrapper);
@@ -87,7 +87,7 @@ final class WrapperLossTest {
   }
 
   @Test
-  void groupIsKilledAtOnceWhenTheWatchdogWakesUpAfterTheDeadlineWithTheWrapperStopped()
+  void groupIsKilledImmediatelyIfTheWatchdogWakesPastTheDeadlineWithTheWrapperStopped()
       throws Exception {
     Talk wrapper = rig.startWrapper(Rig.SOON, rig.job(stamps.file(), "ignore-term", "fork"));
     long watchdog = Long.parseLong(wrapper.line("started")[1]);

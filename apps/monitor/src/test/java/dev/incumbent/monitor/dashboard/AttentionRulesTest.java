@@ -162,7 +162,7 @@ class AttentionRulesTest {
   }
 
   @Test
-  void aCompletedRunMakesACommandALockButNotAJavaService() {
+  void aCompletedRunClassifiesACommandAsALockButNotAJavaService() {
     PeriodicRun run =
         new PeriodicRun(
             "anna", Instant.EPOCH, Optional.of(Duration.ZERO), Result.SUCCEEDED, OptionalInt.of(0));
@@ -174,7 +174,7 @@ class AttentionRulesTest {
   }
 
   @Test
-  void theMembersCountSaysWhichShardsNeedAnOwner() {
+  void theMembersShardCountDeterminesWhichShardsNeedAnOwner() {
     Listing member = new Listing("mail/member/0").metadata("shards=3 state=active ").led(1);
     assertThat(
             Listing.judge(

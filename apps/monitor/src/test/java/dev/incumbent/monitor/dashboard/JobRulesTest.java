@@ -144,7 +144,7 @@ class JobRulesTest {
   }
 
   @Test
-  void anOutdatedElectionHidesNoIdleJobAndSaysNothingAboutALaterAttempt() {
+  void anOutdatedElectionHidesNoIdleJobAndDoesNotApplyToALaterAttempt() {
     Listing vacant = election().ended(EndReason.RESIGNED, ofHours(1), "");
     Instant lost = Listing.NOW.minus(ofMinutes(20));
     JobInfo idle = job(HOURLY, ofMinutes(5), false, run(RunState.SUCCEEDED, ofMinutes(10), 0));

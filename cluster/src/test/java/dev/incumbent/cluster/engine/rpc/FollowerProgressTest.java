@@ -23,7 +23,7 @@ class FollowerProgressTest {
   }
 
   @Test
-  void waitsForAsManyAsMakeAMajorityWithTheLeader() {
+  void waitsForEnoughFollowersToFormAMajorityWithTheLeader() {
     assertThat(waitedFor(followers("a"), "a")).containsExactly("a");
     assertThat(waitedFor(followers("a", "b"), "a", "b")).containsExactly("a");
     assertThat(waitedFor(followers("d", "c", "b", "a"), "a", "b", "c", "d"))

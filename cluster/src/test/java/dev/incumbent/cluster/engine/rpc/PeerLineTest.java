@@ -83,7 +83,7 @@ class PeerLineTest {
   }
 
   @Test
-  void failsOpenCallsWithTheirConnectionAndConnectsAnewForTheNext() throws Exception {
+  void failsPendingCallsOnDisconnectAndReconnectsForTheNext() throws Exception {
     CompletableFuture<byte[]> lost = call("lost");
     try (SocketChannel accepted = accepted()) {
       PeerFrame.read(accepted, MAX_BODY);
@@ -98,14 +98,14 @@ class PeerLineTest {
   }
 
   @Test
-  void failsACallThatNobodyListensTo() throws IOException {
+  void failsACallToAClosedPort() throws IOException {
     peer.close();
 
     assertThatThrownBy(() -> text(call("a"))).hasMessageContaining("refused");
   }
 
   @Test
-  void givesUpAConnectionOnWhichNothingIsHeard() throws Exception {
+  void closesASilentConnection() throws Exception {
     // Connecting may take longer than the short call has.
     CompletableFuture<byte[]> first = call("first");
     try (SocketChannel silent = accepted()) {
@@ -142,7 +142,7 @@ class PeerLineTest {
   }
 
   @Test
-  void tellsWhyItIsRefused() throws Exception {
+  void reportsWhyThePeerRejectedIt() throws Exception {
     CompletableFuture<byte[]> call = call("a");
     try (SocketChannel accepted = peer.accept()) {
       PeerFrame.failure(PeerFrame.NO_CALL, "peer protocol version 2: known is 1").writeTo(accepted);

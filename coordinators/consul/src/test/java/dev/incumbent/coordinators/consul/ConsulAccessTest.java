@@ -103,7 +103,7 @@ final class ConsulAccessTest {
   }
 
   @Test
-  void trustsTheAuthorityOfItsFileAndNoOther() throws Exception {
+  void trustsOnlyTheCaInItsFile() throws Exception {
     ConsulServer helper = ConsulServer.begin();
     helper.run("tls", "ca", "create");
     helper.run("tls", "cert", "create", "-server");

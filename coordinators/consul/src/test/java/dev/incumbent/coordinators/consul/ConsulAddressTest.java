@@ -30,7 +30,7 @@ final class ConsulAddressTest {
     "consul://h/a?tls=true, https://h:8501, a",
     "consul://h:1/a?tls=false, http://h:1, a",
   })
-  void findsTheAgentAndTheFolder(String uri, String agent, String prefix) {
+  void parsesTheAgentAndThePrefix(String uri, String agent, String prefix) {
     assertThat(of(uri).agent()).isEqualTo(agent);
     assertThat(of(uri).prefix()).isEqualTo(prefix);
   }

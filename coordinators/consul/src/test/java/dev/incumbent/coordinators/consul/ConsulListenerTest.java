@@ -12,7 +12,7 @@ final class ConsulListenerTest {
   private static final long SECOND = 1_000_000_000;
 
   @Test
-  void anIndexThatGoesBackStartsAnewAndNoneIsBelowOne() {
+  void resetsADecreasingIndexAndNeverUsesOneBelowOne() {
     assertThat(ConsulListener.next(0, 7)).isEqualTo(7);
     assertThat(ConsulListener.next(7, 9)).isEqualTo(9);
     assertThat(ConsulListener.next(9, 9)).isEqualTo(9);
@@ -21,7 +21,7 @@ final class ConsulListenerTest {
   }
 
   @Test
-  void asksAtOnceWhileChangesAreRareAndFourTimesASecondWhereTheyAreNot() {
+  void pollsImmediatelyWhileChangesAreRareAndOtherwiseFourTimesASecond() {
     Pace pace = new Pace(0);
     for (int i = 0; i < 10; i++) {
       assertThat(pace.takeMillis(0, 1)).isZero();

@@ -83,7 +83,7 @@ final class ConsulProxyTest {
 
   @ParameterizedTest
   @ValueSource(ints = {404, 200})
-  void aProxysOwnAnswerSaysNothingAboutAKey(int status) {
+  void aProxysOwnResponseIsNotTakenAsAKeysState(int status) {
     ownStatus = status;
     assertThatThrownBy(store::clusterId).isInstanceOf(UnavailableException.class);
     ownStatus = FORWARD;

@@ -136,7 +136,7 @@ final class ConsulRestoreTest {
   }
 
   @Test
-  void s1_aDeletedRecordIsWrittenAnewByItsHolder() throws Exception {
+  void s1_theHolderRecreatesADeletedRecord() throws Exception {
     Coordinator one = Leading.connect(server.url(), TTL);
     try (Coordinator two = Leading.connect(server.url(), TTL)) {
       Leadership first = Leading.within(Leading.lead(one, "a"));
@@ -153,7 +153,7 @@ final class ConsulRestoreTest {
   }
 
   @Test
-  void s1_aLeaderStopsWhenTheFolderIsDeletedAndCountsOnOnceTheIdIsBack() throws Exception {
+  void s1_aLeaderStopsWhenThePrefixIsDeletedAndTokensContinueOnceTheIdIsBack() throws Exception {
     List<Long> tokens = new CopyOnWriteArrayList<>();
     try (Coordinator one = Leading.connect(server.url(), TTL)) {
       Leadership first =

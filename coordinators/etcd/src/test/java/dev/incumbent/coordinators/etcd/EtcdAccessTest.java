@@ -95,7 +95,7 @@ final class EtcdAccessTest {
   }
 
   @Test
-  void goesOnAfterEtcdHasForgottenItsToken() throws Exception {
+  void continuesAfterEtcdForgetsItsAuthToken() throws Exception {
     ElectionName election = new ElectionName("restarted");
     try (EtcdLeaseStore store = EtcdStores.open(uri("anna:geheim@", "/shop"))) {
       assertThat(store.compareAndSet(election, 0, EtcdStores.record(1, "x"))).isTrue();
@@ -139,17 +139,17 @@ final class EtcdAccessTest {
   }
 
   @Test
-  void tellsWhatRightIsMissing() {
+  void namesTheMissingPermission() {
     assertRefused(uri("anna:geheim@", "/elsewhere"), "readwrite on the prefix /elsewhere/");
   }
 
   @Test
-  void tellsThatAPasswordIsWrongAndDoesNotShowIt() {
+  void reportsAWrongPasswordWithoutShowingIt() {
     assertRefused(uri("anna:geheim2@", "/shop"), "invalid user ID or password");
   }
 
   @Test
-  void tellsThatItIsNotLetInWithoutACertificate() {
+  void reportsThatAClientCertificateIsRequired() {
     String uri = "etcd://127.0.0.1:" + server.port() + "/shop";
     assertRefused(uri, "127.0.0.1");
     assertRefused(uri + "?ca=" + certificates.ca(), "127.0.0.1");

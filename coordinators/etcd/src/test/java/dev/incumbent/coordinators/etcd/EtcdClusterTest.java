@@ -51,7 +51,7 @@ final class EtcdClusterTest {
   }
 
   @Test
-  void s2_aLeadershipGoesOnThroughTheCrashOfEtcdsLeaderUnderLoad() throws Exception {
+  void s2_aLeadershipSurvivesTheCrashOfEtcdsLeaderUnderLoad() throws Exception {
     AtomicBoolean stop = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
     try (Coordinator coordinator = connect()) {
@@ -129,7 +129,7 @@ final class EtcdClusterTest {
 
   /** It keeps its connections, and answers nothing. */
   @Test
-  void leavesAMemberThatStandsStill() throws Exception {
+  void switchesAwayFromAStalledMember() throws Exception {
     ElectionName election = new ElectionName("paused");
     try (EtcdLeaseStore store = EtcdStores.open(cluster.uri(), CALL)) {
       long version = 0;

@@ -45,7 +45,7 @@ final class EtcdHistoryTest {
   }
 
   @Test
-  void isAnotherOnceAnythingWentBack() {
+  void changesAfterAnyRollback() {
     String first = answered(7, 5, 100);
     String restored = answered(7, 6, 99);
     String again = answered(7, 2, 200);

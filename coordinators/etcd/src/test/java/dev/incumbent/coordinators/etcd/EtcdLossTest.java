@@ -56,7 +56,7 @@ final class EtcdLossTest {
   }
 
   @Test
-  void s1_aDeletedPrefixIsWrittenAnewByTheHolderAndNoTokenIsGrantedAgain() throws Exception {
+  void s1_theHolderRecreatesADeletedPrefixAndNoTokenIsReused() throws Exception {
     String place = EtcdStores.newPlace(server);
     Coordinator one = connect(place);
     try (Coordinator two = connect(place)) {
@@ -93,7 +93,7 @@ final class EtcdLossTest {
   }
 
   @Test
-  void usesNoElectionsThatWereMadeAnew() throws Exception {
+  void rejectsAStoreWhoseClusterIdHasChanged() throws Exception {
     String place = EtcdStores.newPlace(server);
     try (EtcdLeaseStore store = EtcdStores.open(place)) {
       assertThat(store.compareAndSet(ORDERS, 0, EtcdStores.record(1, "x"))).isTrue();
@@ -119,7 +119,7 @@ final class EtcdLossTest {
   }
 
   @Test
-  void namesAKeyThatSomebodyElseWrote() throws Exception {
+  void namesAKeyThatAnotherProgramWrote() throws Exception {
     String place = EtcdStores.newPlace(server);
     try (EtcdLeaseStore store = EtcdStores.open(place)) {
       server.ctl("put", prefix(place) + "/election:orders", "mine");
@@ -132,7 +132,7 @@ final class EtcdLossTest {
 
   /** Where nobody compacts, every write takes space for good. */
   @Test
-  void tellsWhatToDoWhenEtcdIsFull() throws Exception {
+  void givesTheRemedyWhenEtcdIsFull() throws Exception {
     StoredRecord large =
         new StoredRecord(1, 1, "", Bytes.copyOf(new byte[StoreCapabilities.DEFAULT_BODY_BYTES]));
     EtcdServer full =

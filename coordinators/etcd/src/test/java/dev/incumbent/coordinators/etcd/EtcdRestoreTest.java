@@ -49,7 +49,7 @@ final class EtcdRestoreTest {
   }
 
   @Test
-  void s1_noTokenThatSomebodySawIsGrantedAgain() throws Exception {
+  void s1_noObservedTokenIsGrantedAgain() throws Exception {
     Coordinator one = connect();
     Coordinator two = connect();
     try (Coordinator three = connect()) {
@@ -153,7 +153,7 @@ final class EtcdRestoreTest {
   }
 
   @Test
-  void changesAreToldAsBefore() throws Exception {
+  void stillReportsChangesAfterARestore() throws Exception {
     List<ElectionName> told = new CopyOnWriteArrayList<>();
     try (EtcdLeaseStore store = EtcdStores.open(server.url())) {
       set(store, OTHER, 0, 1);

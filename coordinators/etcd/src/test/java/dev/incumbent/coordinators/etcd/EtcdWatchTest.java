@@ -70,7 +70,7 @@ final class EtcdWatchTest {
 
   /** The watch is cut off, and what it missed is compacted before it is back. */
   @Test
-  void tellsWhatWasChangedAndCompactedWhileItWasCutOff() throws Exception {
+  void reportsChangesThatWereCompactedWhileItWasDisconnected() throws Exception {
     String place = EtcdStores.newPlace(server);
     List<ElectionName> told = new CopyOnWriteArrayList<>();
     try (TcpProxy proxy = new TcpProxy(server.port());

@@ -43,7 +43,7 @@ final class QuietProcessTest {
   }
 
   @Test
-  void endsByItselfAndHasSaidNothing() throws Exception {
+  void exitsByItselfWithoutOutput() throws Exception {
     EtcdServer server = EtcdServer.begin();
     Path printed = directory.resolve("printed");
     Process process =

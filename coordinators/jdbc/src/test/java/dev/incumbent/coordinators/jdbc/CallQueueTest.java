@@ -80,7 +80,7 @@ final class CallQueueTest {
   }
 
   @Test
-  void refusesCallsWhileItIsFullAndMakesRoomAsTheyExpire() {
+  void rejectsCallsWhileFullAndFreesSpaceAsTheyExpire() {
     for (int i = 0; i < CallQueue.MAX_WAITING; i++) {
       addAll(i);
     }

@@ -101,7 +101,7 @@ abstract class DataSourceContract {
   }
 
   @Test
-  void givesEachConnectionBackOnce() throws Exception {
+  void returnsEachConnectionOnce() throws Exception {
     GivenBack givenBack = new GivenBack();
     try (HikariDataSource pool = pool(server().url())) {
       try (Coordinator coordinator =
@@ -119,7 +119,7 @@ abstract class DataSourceContract {
   }
 
   @Test
-  void saysAtOnceThatTheDatabaseCannotBeReached() throws Exception {
+  void reportsAnUnreachableDatabaseImmediately() throws Exception {
     String nowhere = server().url(Ports.free());
     try (HikariDataSource pool = pool(nowhere)) {
       assertThatThrownBy(() -> connect(pool, "a"))

@@ -34,7 +34,7 @@ final class H2DataSourceTest extends DataSourceContract {
   }
 
   @Test
-  void saysAtOnceThatThePasswordIsWrong() throws Exception {
+  void reportsAWrongPasswordImmediately() throws Exception {
     JdbcDataSource source = new JdbcDataSource();
     source.setURL(server.url().split(";", 2)[0]);
     source.setUser("sa");

@@ -36,12 +36,12 @@ final class H2StoreTest extends StoreContract {
   }
 
   @Test
-  void saysThatAWriteWhoseReplyWasLostIsNotKnown() throws Exception {
+  void reportsAnUnknownOutcomeWhenAWritesReplyIsLost() throws Exception {
     LostReply.check(server, new StoreTimeouts(Duration.ofSeconds(2)));
   }
 
   @Test
-  void keepsTheIdThatItToldThroughACrash() throws Exception {
+  void keepsItsReportedIdAcrossACrash() throws Exception {
     String url = emptyDatabase();
     try (Connection open = DriverManager.getConnection(url);
         Statement admin = open.createStatement();

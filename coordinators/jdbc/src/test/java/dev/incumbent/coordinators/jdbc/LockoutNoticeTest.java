@@ -71,7 +71,7 @@ final class LockoutNoticeTest {
   }
 
   @Test
-  void saysOnceWhichStoppedProcessHoldsTheFileAndWritesOnceItGoesOn() throws Exception {
+  void reportsOnceWhichStoppedProcessHoldsTheFileAndWritesWhenItResumes() throws Exception {
     String url = "jdbc:sqlite:" + directory.resolve("elections.db");
     StoreTimeouts hasty = new StoreTimeouts(Duration.ofMillis(400));
     try (JdbcLeaseStore store = Stores.open(url, hasty)) {
@@ -97,7 +97,7 @@ final class LockoutNoticeTest {
   }
 
   @Test
-  void l1_aCandidateIsNotGrantedTheElectionBeforeThatProcessGoesOn() throws Exception {
+  void l1_aCandidateIsNotElectedUntilTheStoppedProcessResumes() throws Exception {
     String url = "jdbc:sqlite:" + directory.resolve("elections.db");
     try (Coordinator coordinator = Coordinators.connect(url, ClientConfig.of("anna"))) {
       CompletableFuture<Leadership> led;
@@ -127,7 +127,7 @@ final class LockoutNoticeTest {
   }
 
   @Test
-  void saysNothingBeforeItsPatienceIsOverAndNothingOfShortWaits() {
+  void reportsNothingBeforeItsThresholdOrForShortWaits() {
     LockoutNotice lockedOut =
         new LockoutNotice("file", () -> "The file's lock is held by process 7");
     lockedOut.refused(0, SECOND);
@@ -144,7 +144,7 @@ final class LockoutNoticeTest {
   }
 
   @Test
-  void saysThatItDoesNotKnowTheHolder() {
+  void reportsThatTheHolderIsUnknown() {
     String url = "jdbc:sqlite:" + directory.resolve("unlocked.db");
     LockoutNotice lockedOut =
         new LockoutNotice("file", () -> SqliteStoreDialect.INSTANCE.explainLockout(url));
@@ -158,7 +158,7 @@ final class LockoutNoticeTest {
 
   /** Another file's lock, another place of this file, a reader, a waiter, this process, nobody. */
   @Test
-  void namesNobodyWhoDoesNotHoldThatLock() throws Exception {
+  void namesNoProcessThatDoesNotHoldTheLock() throws Exception {
     Path shared = Files.createFile(directory.resolve("db-shm"));
     long inode = ((Number) Files.getAttribute(shared, "unix:ino")).longValue();
     long device = ((Number) Files.getAttribute(shared, "unix:dev")).longValue();
@@ -184,7 +184,7 @@ final class LockoutNoticeTest {
   }
 
   @Test
-  void namesNobodyWhereTheSystemTellsOfNoLocks() throws Exception {
+  void namesNoProcessIfTheSystemListsNoLocks() throws Exception {
     Files.createFile(directory.resolve("db-shm"));
 
     assertThat(new SqliteWriteLock(directory).holder(directory.resolve("db").toString())).isEmpty();

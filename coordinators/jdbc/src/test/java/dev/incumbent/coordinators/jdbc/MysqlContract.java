@@ -46,7 +46,7 @@ abstract class MysqlContract extends StoreContract {
   }
 
   @Test
-  final void saysThatAWriteWhoseReplyWasLostIsNotKnown() throws Exception {
+  final void reportsAnUnknownOutcomeWhenAWritesReplyIsLost() throws Exception {
     LostReply.check(server(), new StoreTimeouts(Duration.ofSeconds(2)), "holder 2");
   }
 
@@ -157,7 +157,7 @@ abstract class MysqlContract extends StoreContract {
   }
 
   @Test
-  final void needsNoMoreThanTheRightsThatThePageNames() throws Exception {
+  final void needsOnlyTheDocumentedPrivileges() throws Exception {
     String url = emptyDatabase();
     Stores.execute(url, new JdbcProvider().schema(URI.create(url)).toArray(String[]::new));
     String database = url.replaceFirst(".*/(\\w+)\\?.*", "$1");
@@ -208,7 +208,7 @@ abstract class MysqlContract extends StoreContract {
 
   /** As behind a proxy that sends some statements elsewhere. */
   @Test
-  final void readsAndChangesNothingInASessionThatItDidNotMake() throws Exception {
+  final void readsAndChangesNothingInASessionThatItDidNotOpen() throws Exception {
     String url = emptyDatabase();
     try (JdbcLeaseStore store = Stores.open(url);
         Connection elsewhere = DriverManager.getConnection(url);

@@ -102,7 +102,7 @@ final class PoolerTest {
   }
 
   @Test
-  void keepsToItsOwnStatementsWhateverTheUrlSays() throws Exception {
+  void keepsToItsOwnStatementsRegardlessOfTheUrl() throws Exception {
     try (JdbcLeaseStore store = Stores.open(pooled + "&prepareThreshold=1&autosave=always")) {
       write(store);
     }

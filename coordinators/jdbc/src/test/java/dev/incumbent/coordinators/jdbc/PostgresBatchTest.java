@@ -167,7 +167,7 @@ final class PostgresBatchTest extends BatchContract {
   }
 
   @Test
-  void warningMakesEveryRowUnknown() throws Exception {
+  void aWarningLeavesEveryRowsOutcomeUnknown() throws Exception {
     create(3);
     trigger("INITIALLY DEFERRED", "IF NEW.version = 2 THEN RAISE WARNING 'only local'; END IF;");
     for (CompletableFuture<Boolean> write : asOneBatch(() -> each(3, row -> write(row, 1, 2)))) {

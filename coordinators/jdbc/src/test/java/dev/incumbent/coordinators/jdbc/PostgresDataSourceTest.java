@@ -166,7 +166,7 @@ final class PostgresDataSourceTest extends DataSourceContract {
   }
 
   @Test
-  void goesOnWhenAnAdministratorHasEndedItsConnections() throws Exception {
+  void continuesAfterAnAdministratorTerminatesItsConnections() throws Exception {
     try (HikariDataSource pool = pool(server.url());
         Coordinator coordinator = connect(pool, "a")) {
       Leadership leadership = Leading.within(Leading.lead(coordinator, "c"));

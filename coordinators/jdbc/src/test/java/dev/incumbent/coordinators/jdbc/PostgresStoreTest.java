@@ -71,13 +71,13 @@ final class PostgresStoreTest extends StoreContract {
   }
 
   @Test
-  void saysThatAWriteWhoseReplyWasLostIsNotKnown() throws Exception {
+  void reportsAnUnknownOutcomeWhenAWritesReplyIsLost() throws Exception {
     LostReply.check(server, new StoreTimeouts(Duration.ofSeconds(2)));
   }
 
   /** Once a migration has made the tables, nobody who elects may make any. */
   @Test
-  void needsNoMoreThanTheRightsThatThePageNames() throws Exception {
+  void needsOnlyTheDocumentedPrivileges() throws Exception {
     String url = emptyDatabase();
     String clerk = "clerk" + UUID.randomUUID().toString().replace('-', '_');
     String restricted = url.replaceFirst("user=\\w+", "user=" + clerk);
@@ -152,7 +152,7 @@ final class PostgresStoreTest extends StoreContract {
 
   /** Who knows an id that was lost refuses the one that is drawn next, for as long as it runs. */
   @Test
-  void keepsTheIdThatItToldThroughACrash() throws Exception {
+  void keepsItsReportedIdAcrossACrash() throws Exception {
     PostgresServer lazy = PostgresServer.begin(List.of("wal_writer_delay=10s"));
     try (JdbcLeaseStore first = Stores.open(lazy.url())) {
       String told = first.clusterId();
@@ -259,7 +259,7 @@ final class PostgresStoreTest extends StoreContract {
   }
 
   @Test
-  void l4_isHandedOverByPollingWhileNobodyListens() throws Exception {
+  void l4_handsOverByPollingWhileThereIsNoListener() throws Exception {
     String url = emptyDatabase();
     Coordinator one = Coordinators.connect(url, PATIENT);
     try (Coordinator two = Coordinators.connect(url, PATIENT)) {

@@ -77,7 +77,7 @@ final class SqliteFileTest {
   }
 
   @Test
-  void s2_whoLeadsByAFileThatIsDeletedIsToldToStopBeforeItsDeadline() throws Exception {
+  void s2_aLeaderWhoseFileIsDeletedGetsTheStopSignalBeforeItsDeadline() throws Exception {
     ClientConfig patient =
         new ClientConfig(
             LeaseTimings.ofTtl(Duration.ofSeconds(60)), "one", Optional.of(Duration.ofSeconds(2)));
@@ -129,7 +129,7 @@ final class SqliteFileTest {
   }
 
   @Test
-  void makesOneFileWhenSeveralProcessesBeginAtOnce() throws Exception {
+  void createsOneFileWhenSeveralProcessesStartConcurrently() throws Exception {
     int many = 4;
     ExecutorService threads = Executors.newFixedThreadPool(many);
     try {
@@ -188,7 +188,7 @@ final class SqliteFileTest {
   }
 
   @Test
-  void takesAFolderWhereTheDriversLibraryCanBeLoaded() throws Exception {
+  void choosesADirectoryFromWhichTheDriversLibraryCanBeLoaded() throws Exception {
     String before = System.getProperty("org.sqlite.tmpdir");
     Path text = Files.createFile(directory.resolve("no-folder"));
     try {

@@ -52,7 +52,7 @@ final class SqliteStoreTest extends StoreContract {
 
   /** The driver's words in a race that {@link SqliteFileTest} meets only now and then. */
   @Test
-  void knowsThatATableIsMissingWhileAnotherProcessMakesOne() {
+  void recognizesAMissingTableWhileAnotherProcessCreatesOne() {
     String changed = "[SQLITE_SCHEMA] The database schema changed (%s)";
     SQLException missing =
         new SQLException(changed.formatted("no such table: incumbent_coordinator"), null, 17);

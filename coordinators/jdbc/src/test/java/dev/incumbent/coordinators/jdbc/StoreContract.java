@@ -97,7 +97,7 @@ abstract class StoreContract extends LeaseStoreKit {
   }
 
   @Test
-  void keepsItsIdAndRefusesTablesThatWereMadeAnew() throws Exception {
+  void keepsItsIdAndRejectsRecreatedTables() throws Exception {
     String url = emptyDatabase();
     try (JdbcLeaseStore store = Stores.open(url);
         JdbcLeaseStore other = Stores.open(url)) {
@@ -136,7 +136,7 @@ abstract class StoreContract extends LeaseStoreKit {
   }
 
   @Test
-  void s1_aDeletedRowIsWrittenAnewByItsHolderAndNoTokenIsGrantedAgain() throws Exception {
+  void s1_theHolderRecreatesADeletedRowAndNoTokenIsReused() throws Exception {
     String url = emptyDatabase();
     Coordinator one = connect(url);
     try (Coordinator two = connect(url)) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class ApiErrorsTest {
   @Test
-  void explainsInWordsAndNamesNoTypeOfJavas() {
+  void explainsAnErrorWithoutJavaTypeNames() {
     assertThat(ApiErrors.explain(new IOException(new ConnectException("HTTP connect timed out"))))
         .isEqualTo("connect: HTTP connect timed out");
     assertThat(ApiErrors.explain(new UnknownHostException("api.example")))

@@ -87,7 +87,7 @@ final class RealElectorsTest {
   }
 
   @Test
-  void s2_nobodyOfOursIsGrantedWhileAnotherElectorRenews() throws Exception {
+  void s2_grantsNothingWhileAnotherElectorRenews() throws Exception {
     OtherElector theirs = new OtherElector(client, namespace, "theirs", true);
     try (Coordinator ours = Leading.connect(url)) {
       theirs.leads().get(120, TimeUnit.SECONDS);
@@ -120,7 +120,7 @@ final class RealElectorsTest {
   }
 
   @Test
-  void s2_anotherElectorWaitsWhileOursLeadsAndLeadsOnceItIsReleased() throws Exception {
+  void s2_anotherElectorWaitsWhileIncumbentLeadsAndLeadsAfterTheRelease() throws Exception {
     Coordinator ours = Leading.connect(url);
     Leadership first = Leading.next(Leading.leaderships(ours, "ours"));
     try (OtherElector theirs = new OtherElector(client, namespace, "theirs", true)) {
@@ -145,7 +145,7 @@ final class RealElectorsTest {
 
   /** As an elector does that waits for less than our lease: older ones go by their own setting. */
   @Test
-  void s2_aLeaderWhoseLeaseIsTakenOverIsToldToStop() throws Exception {
+  void s2_aLeaderWhoseLeaseIsTakenOverGetsTheStopSignal() throws Exception {
     try (Coordinator ours = Leading.connect(url);
         Coordinator others = Leading.connect(url)) {
       BlockingQueue<Leadership> led = Leading.leaderships(ours, "ours");
@@ -198,7 +198,7 @@ final class RealElectorsTest {
   }
 
   @Test
-  void s2_aLeaderIsToldWhenAnotherElectorCreatesItsDeletedLease() {
+  void s2_aLeaderIsNotifiedWhenAnotherElectorRecreatesItsDeletedLease() {
     try (KubernetesLeaseStore store = open()) {
       assertThat(store.compareAndSet(Leading.ORDERS, 0, RECORD)).isTrue();
       deleteLease();
@@ -273,7 +273,7 @@ final class RealElectorsTest {
   }
 
   @Test
-  void otherToolsReadWhoLeads() throws Exception {
+  void otherToolsCanReadTheLeader() throws Exception {
     Coordinator ours = Leading.connect(url);
     try {
       Leadership unused = Leading.next(Leading.leaderships(ours, "ours"));

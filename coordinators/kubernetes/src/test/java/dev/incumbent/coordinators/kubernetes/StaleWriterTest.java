@@ -62,7 +62,7 @@ final class StaleWriterTest {
   }
 
   @Test
-  void aLeaseThatWasDeletedAndMadeAgainIsNotReplaced() {
+  void doesNotReplaceALeaseThatWasDeletedAndRecreated() {
     try (KubernetesLeaseStore stale = open();
         KubernetesLeaseStore other = open()) {
       assertThat(stale.compareAndSet(ORDERS, 0, record(7, "first"))).isTrue();
@@ -74,7 +74,7 @@ final class StaleWriterTest {
   }
 
   @Test
-  void aLeaseThatWasDeletedIsNotMadeAgain() {
+  void doesNotRecreateADeletedLease() {
     try (KubernetesLeaseStore stale = open()) {
       assertThat(stale.compareAndSet(ORDERS, 0, record(7, "first"))).isTrue();
       lease("orders").delete();
@@ -98,7 +98,7 @@ final class StaleWriterTest {
   }
 
   @Test
-  void aDeletedIdIsMadeAgainAsItWas() {
+  void recreatesADeletedIdUnchanged() {
     try (KubernetesLeaseStore one = open()) {
       assertThat(one.compareAndSet(ORDERS, 0, record(7, "first"))).isTrue();
       lease(LeaseNames.COORDINATOR).delete();
@@ -135,7 +135,7 @@ final class StaleWriterTest {
   }
 
   @Test
-  void aRecordThatSomebodyHasSpoiltIsNeitherReadNorReplaced() throws Exception {
+  void neitherReadsNorReplacesACorruptedRecord() throws Exception {
     try (KubernetesLeaseStore store = open()) {
       assertThat(store.compareAndSet(ORDERS, 0, record(7, "first"))).isTrue();
       cluster.rewrite(

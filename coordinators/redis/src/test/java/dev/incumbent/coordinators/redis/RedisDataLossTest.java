@@ -74,7 +74,7 @@ final class RedisDataLossTest {
   }
 
   @Test
-  void keepsItsIdWhoeverComesFirstAfterALoss() throws Exception {
+  void keepsItsIdWhicheverClientArrivesFirstAfterALoss() throws Exception {
     try (RedisServer server = RedisServer.started(ServerProgram.REDIS);
         RedisLeaseStore running = RedisStores.open(server.url());
         RedisLeaseStore started = RedisStores.open(server.url());

@@ -130,7 +130,7 @@ final class ZooKeeperRecordsTest {
   }
 
   @Test
-  void makesARecordWhereOnlyItsNodeWasLeft() throws Exception {
+  void createsARecordWhereOnlyItsNodeRemains() throws Exception {
     try (ZooKeeperLeaseStore store = open()) {
       assertThat(store.compareAndSet(ORDERS, 0, record(1))).isTrue();
       nodes.delete("/incumbent/orders/1");
@@ -219,7 +219,7 @@ final class ZooKeeperRecordsTest {
   }
 
   @Test
-  void advisesNobodyToDeleteWhatIsNoRecord() throws Exception {
+  void doesNotAdviseDeletingANodeThatIsNotARecord() throws Exception {
     try (ZooKeeperLeaseStore store = open()) {
       assertThat(store.compareAndSet(ORDERS, 0, record(1))).isTrue();
       nodes.make("/incumbent/orders/_c_5f-lock-0000000002", "10.0.0.1");
@@ -269,7 +269,7 @@ final class ZooKeeperRecordsTest {
 
   /** The page's policy: the root is the operator's, who gives the user these rights on it. */
   @Test
-  void needsNoMoreRightsThanThePageSays() throws Exception {
+  void needsOnlyTheDocumentedPermissions() throws Exception {
     String login = "app:not-to-be-shown";
     int rights = ZooDefs.Perms.ALL & ~ZooDefs.Perms.ADMIN;
     Id app = new Id("digest", DigestAuthenticationProvider.generateDigest(login));

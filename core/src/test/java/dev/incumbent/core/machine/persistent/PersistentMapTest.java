@@ -96,7 +96,7 @@ final class PersistentMapTest {
   }
 
   @Test
-  void givesItselfBackWhenThereIsNothingToRemove() {
+  void returnsTheSameInstanceWhenThereIsNothingToRemove() {
     PersistentMap<String, Integer> map = PersistentMap.<String, Integer>empty().put("a", 1);
 
     assertThat(map.remove("b")).isSameAs(map);

@@ -24,7 +24,7 @@ final class CommandActionTest {
   @TempDir Path directory;
 
   @Test
-  void fencesWithExitCodeZeroAndTellsTheCommandWhomToFence() throws Exception {
+  void passesThePredecessorToTheCommandAndSucceedsOnExitCodeZero() throws Exception {
     Path seen = directory.resolve("seen");
 
     CommandAction.of("sh", "-c", "env | grep ^INCUMBENT_FENCE_ | sort > " + seen)
@@ -47,7 +47,7 @@ final class CommandActionTest {
   }
 
   @Test
-  void doesNotFenceWithAnotherExitCodeAndSaysWhatWasPrintedLast() {
+  void failsOnAnotherExitCodeAndReportsTheLastOutput() {
     CommandAction action = CommandAction.of("sh", "-c", "echo trying; echo no route >&2; exit 3");
 
     assertThatThrownBy(() -> action.fence(Targets.of(PROCESS, LONG)))

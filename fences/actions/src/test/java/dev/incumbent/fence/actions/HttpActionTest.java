@@ -57,7 +57,7 @@ final class HttpActionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {200, 204, 299})
-  void fencesWithASuccessfulStatusAndTellsWhomToFence(int success) throws Exception {
+  void sendsThePredecessorAndSucceedsOnASuccessStatus(int success) throws Exception {
     status = success;
 
     action().withHeader("Authorization", "Bearer t").fence(Targets.of(PROCESS, LONG));
@@ -95,7 +95,7 @@ final class HttpActionTest {
   }
 
   @Test
-  void doesNotFenceWhenNobodyListens() {
+  void failsWhenTheConnectionIsRefused() {
     HttpAction action = action();
     server.stop(0);
 

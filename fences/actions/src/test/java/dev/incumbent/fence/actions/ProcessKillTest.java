@@ -64,7 +64,7 @@ final class ProcessKillTest {
 
   @ParameterizedTest
   @ValueSource(longs = {-3_600_000, -1_000, 1_000})
-  void cannotTellWhenTheWallClockMayHaveBeenSet(long apartMillis) throws Exception {
+  void isInconclusiveIfTheWallClockMayHaveBeenSet(long apartMillis) throws Exception {
     ProcessHandle process = sleeper().toHandle();
     Incarnation shifted = Targets.onThisHost(process.pid(), start(process) - apartMillis);
 
@@ -126,7 +126,7 @@ final class ProcessKillTest {
   }
 
   @Test
-  void aProcessThatNobodyReapsIsGoneOnceItIsAZombie() throws Exception {
+  void anUnreapedProcessCountsAsGoneOnceItIsAZombie() throws Exception {
     Process parent =
         new ProcessBuilder("sh", "-c", "sleep 1000 & echo $!; exec sleep 1000 > /dev/null").start();
     started.add(parent.toHandle());

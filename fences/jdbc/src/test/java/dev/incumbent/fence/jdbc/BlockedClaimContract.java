@@ -67,7 +67,7 @@ abstract class BlockedClaimContract {
 
   /** The look that ends a session asks for the committed token itself, whatever was read before. */
   @Test
-  final void s3_claimThatWasOvertakenWhileItWaitedEndsNobody() throws Exception {
+  final void s3_aClaimOvertakenWhileWaitingTerminatesNoSession() throws Exception {
     Scene scene = Scene.claimed(database(), 7);
     try (Connection holder = database().dataSource().getConnection();
         Connection overtaken = database().dataSource().getConnection();
@@ -107,7 +107,7 @@ abstract class BlockedClaimContract {
   }
 
   @Test
-  final void saysWhichRightIsMissingAndGivesUpInTime() throws Exception {
+  final void namesTheMissingPrivilegeAndGivesUpInTime() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     JdbcFence fence = JdbcFence.of(restrictedUser(), scene.scope(), "ledger");
     try (Connection holder = scene.openTransactionOfToken5()) {
@@ -164,7 +164,7 @@ abstract class BlockedClaimContract {
 
   /** Candidates that wait rehearse while the leader writes. */
   @Test
-  final void aRehearsalHoldsNobodyUp() throws Exception {
+  final void aPreflightCheckBlocksNoOtherSession() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     try (Connection holder = scene.openTransactionOfToken5()) {
       long begun = System.nanoTime();

@@ -66,7 +66,7 @@ abstract class ClaimContract {
   }
 
   @Test
-  final void rehearsesWithoutClaiming() throws Exception {
+  final void aPreflightCheckDoesNotClaim() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     scene.fence(counters).rehearse();
     assertThat(scene.fenceToken()).isEqualTo(5);
@@ -74,7 +74,7 @@ abstract class ClaimContract {
   }
 
   @Test
-  final void findsOutInARehearsalThatItsScopeIsMissing() throws Exception {
+  final void aPreflightCheckDetectsAMissingScope() throws Exception {
     Scene scene = Scene.bare(database());
     assertThatThrownBy(() -> scene.fence().rehearse())
         .isInstanceOf(RejectedException.class)
@@ -90,7 +90,7 @@ abstract class ClaimContract {
   }
 
   @Test
-  final void failsAtOnceWhereThereIsNoDatabase() {
+  final void failsImmediatelyWithoutADatabase() {
     DataSource nowhere = database().unreachableDataSource();
     assertThatThrownBy(() -> JdbcFence.of(nowhere, "counter", "sql").claim(Scene.claim(5)))
         .isInstanceOf(UnavailableException.class)
@@ -111,7 +111,7 @@ abstract class ClaimContract {
   }
 
   @Test
-  final void givesTheConnectionBackAsItCame() throws Exception {
+  final void returnsTheConnectionInItsOriginalState() throws Exception {
     Scene scene = Scene.created(database());
     try (OneConnectionPool pool = new OneConnectionPool(database().dataSource(), false)) {
       JdbcFence.of(pool, scene.scope(), "ledger").claim(Scene.claim(5));

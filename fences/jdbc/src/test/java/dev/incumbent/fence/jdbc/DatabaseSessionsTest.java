@@ -66,7 +66,7 @@ final class DatabaseSessionsTest {
   }
 
   @Test
-  void aConnectionThatWasMarkedAnewIsNotThePredecessorsAnyMore() throws Exception {
+  void aConnectionThatWasMarkedAgainNoLongerBelongsToThePredecessor() throws Exception {
     PostgresDatabase database = PostgresDatabase.require();
     try (Connection pooled = database.dataSource().getConnection()) {
       DatabaseSessions.mark(pooled, OLD);
@@ -79,7 +79,7 @@ final class DatabaseSessionsTest {
   }
 
   @Test
-  void failsWithoutTheRightToEndThem() throws Exception {
+  void failsWithoutThePrivilegeToTerminateSessions() throws Exception {
     PostgresDatabase database = PostgresDatabase.require();
     Scene.created(database);
     database.user("bystander");

@@ -146,7 +146,7 @@ abstract class FencedDataSourceContract {
   }
 
   @Test
-  final void needsItsTableBeforeAnybodyClaims() throws Exception {
+  final void needsItsTableBeforeTheFirstClaim() throws Exception {
     FencedDataSource nowhere = FencedDataSource.of(database().emptyDataSource());
     TokenSpace space = new TokenSpace("cluster-1", new ElectionName("nightly"));
     Claim claim = new Claim(space, new FencingToken(1), Scene.grant(1), () -> Scene.PLENTY);
@@ -159,7 +159,7 @@ abstract class FencedDataSourceContract {
   }
 
   @Test
-  final void rehearsesAClaimBeforeAnybodyHasClaimed() throws Exception {
+  final void runsAPreflightCheckBeforeTheFirstClaim() throws Exception {
     FencedScene scene = FencedScene.created(database());
     scene.dataSource().fence().rehearse();
     scene.dataSource().create();
@@ -288,7 +288,7 @@ abstract class FencedDataSourceContract {
   }
 
   @Test
-  final void refusesToBeginOrEndATransactionByACommand() throws Exception {
+  final void rejectsSqlThatStartsOrEndsATransaction() throws Exception {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
     for (String command : List.of("BEGIN", "START TRANSACTION", "COMMIT", "rollback")) {
@@ -333,7 +333,7 @@ abstract class FencedDataSourceContract {
 
   /** What a migration tool runs, twice, beside what {@code create()} has made. */
   @Test
-  final void hasAMigrationThatMakesWhatCreateMakes() throws Exception {
+  final void theMigrationProducesTheSameSchemaAsCreate() throws Exception {
     FencedScene scene = FencedScene.created(database());
     SqlDialect dialect = database().dialect();
     String name = dialect.name().toLowerCase(Locale.ROOT);
@@ -408,7 +408,7 @@ abstract class FencedDataSourceContract {
   }
 
   @Test
-  final void passesOnWhatTheDatabaseSays() throws Exception {
+  final void propagatesDatabaseErrors() throws Exception {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
     scene.lead(5, () -> insert(scene, "once", 5));

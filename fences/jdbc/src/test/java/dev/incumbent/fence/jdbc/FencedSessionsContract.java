@@ -141,7 +141,7 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
   }
 
   @Test
-  final void saysUnknownWhenTheConnectionIsLostAtTheCommit() throws Exception {
+  final void reportsAnUnknownOutcomeIfTheConnectionIsLostAtCommit() throws Exception {
     FencedScene scene = FencedScene.created(database(), new LostAtCommit(database()));
     scene.claim(5);
     assertThatThrownBy(() -> scene.lead(5, () -> inTransaction(scene, "perhaps", 5)))

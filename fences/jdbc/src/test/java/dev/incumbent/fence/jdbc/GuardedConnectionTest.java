@@ -43,7 +43,7 @@ final class GuardedConnectionTest {
   }
 
   @Test
-  void letsTheWorkGoBackToASavepoint() throws SQLException {
+  void letsTheWorkRollBackToASavepoint() throws SQLException {
     try (Statement statement = guarded.createStatement()) {
       statement.execute("SAVEPOINT here");
       assertThat(statement.execute("ROLLBACK TO SAVEPOINT here")).isFalse();

@@ -47,7 +47,7 @@ final class H2CrashTest {
   }
 
   @Test
-  void claimsAsAUserWhoMayNotForceTheDisk() throws Exception {
+  void claimsAsAUserWithoutThePrivilegeToSyncTheDisk() throws Exception {
     JdbcFence owner = JdbcFence.of(H2Database.INSTANCE.dataSource(), "unforced", "ledger");
     owner.create();
     H2Database.INSTANCE.run(

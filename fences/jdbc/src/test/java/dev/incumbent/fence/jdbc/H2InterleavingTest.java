@@ -15,7 +15,7 @@ final class H2InterleavingTest extends InterleavingContract {
   }
 
   @Test
-  void convictsClaimAndFirstReadInOneTransactionAtSerializable() throws Exception {
+  void detectsClaimAndFirstReadInOneTransactionAtSerializable() throws Exception {
     assertThat(
             run(
                 new Levels(READ_COMMITTED, SERIALIZABLE),

@@ -61,7 +61,7 @@ abstract class InterleavingContract {
 
   @ParameterizedTest
   @MethodSource("levels")
-  final void convictsLockOnAbsentRow(int level) throws Exception {
+  final void detectsThatLockingAnAbsentRowIsUnsafe(int level) throws Exception {
     Scene scene = Scene.bare(database());
     Verdict verdict =
         Interleaving.run(
@@ -75,32 +75,32 @@ abstract class InterleavingContract {
 
   @ParameterizedTest
   @MethodSource("levels")
-  final void convictsUnlockedSubselect(int level) throws Exception {
+  final void detectsThatAnUnlockedSubselectIsUnsafe(int level) throws Exception {
     assertBroken(level, OldLeaders.UNLOCKED_SUBSELECT, NewLeaders.WAITING_CLAIM);
   }
 
   @ParameterizedTest
   @MethodSource("levels")
-  final void convictsPlainSelect(int level) throws Exception {
+  final void detectsThatAPlainSelectIsUnsafe(int level) throws Exception {
     assertBroken(level, OldLeaders.PLAIN_SELECT, NewLeaders.WAITING_CLAIM);
   }
 
   @ParameterizedTest
   @MethodSource("levels")
-  final void convictsLockInRolledBackSavepoint(int level) throws Exception {
+  final void detectsThatALockInARolledBackSavepointIsUnsafe(int level) throws Exception {
     assertBroken(level, OldLeaders.ROLLED_BACK_SAVEPOINT, NewLeaders.WAITING_CLAIM);
   }
 
   @ParameterizedTest
   @MethodSource("levels")
-  final void convictsTokenInEachRow(int level) throws Exception {
+  final void detectsThatATokenInEachRowIsUnsafe(int level) throws Exception {
     assertBroken(level, OldLeaders.TOKEN_IN_EACH_ROW, NewLeaders.CLAIM_OF_EACH_ROW);
   }
 
   /** The wrong checks are convicted with the real claim too: it is the check that is wrong. */
   @ParameterizedTest
   @MethodSource("levels")
-  final void convictsPlainSelectUnderTheRealClaim(int level) throws Exception {
+  final void detectsThatAPlainSelectIsUnsafeWithTheRealClaim(int level) throws Exception {
     assertBroken(level, OldLeaders.PLAIN_SELECT, NewLeaders.FENCE_CLAIM);
   }
 

@@ -25,7 +25,7 @@ final class MariadbReconnectTest {
   private final MysqlDatabase database = MysqlDatabase.mariadb();
 
   @Test
-  void saysUnknownWhenTheDriverConnectedAnewAtTheCommit() throws Exception {
+  void reportsAnUnknownOutcomeIfTheDriverReconnectsAtCommit() throws Exception {
     Scene scene = Scene.claimed(database, 5);
     try (TcpProxy proxy = new TcpProxy(database.port())) {
       // Only its timeout tells the driver of the answer that never comes.

@@ -36,7 +36,7 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
   }
 
   @Test
-  final void needsNoMoreThanTheRightsThatThePageNames() throws Exception {
+  final void needsOnlyTheDocumentedPrivileges() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     DataSource claimer = database().user("claimer");
     if (database().dialect() == SqlDialect.MARIADB) {
@@ -98,7 +98,7 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
 
   /** InnoDB then lists the holder's lock under the session that had the page split. */
   @Test
-  final void endsTheHolderAndNotWhoeverHadItsPageSplit() throws Exception {
+  final void terminatesTheHolderAndNotTheSessionThatSplitItsPage() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     try (Connection holder = scene.openTransactionOfToken5();
         Connection other = database().dataSource().getConnection()) {
@@ -112,7 +112,7 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
 
   /** Other tests rely on this answer, and their pages are split by whoever runs beside them. */
   @Test
-  final void seesWhoWaitsForAHolderWhosePageWasSplit() throws Exception {
+  final void findsTheWaitersOfAHolderWhosePageWasSplit() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     FutureTask<Set<String>> claim =
         new FutureTask<>(
@@ -151,7 +151,7 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
   }
 
   @Test
-  final void endsNobodyWhoLocksTheTableForAnotherReason() throws Exception {
+  final void sparesASessionThatLocksTheTableForAnotherReason() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     try (Connection other = database().dataSource().getConnection();
         Statement statement = other.createStatement()) {

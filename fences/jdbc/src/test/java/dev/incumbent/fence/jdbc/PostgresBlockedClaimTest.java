@@ -32,7 +32,7 @@ final class PostgresBlockedClaimTest extends BlockedClaimContract {
   }
 
   @Test
-  void needsNoMoreThanTheRightsThatThePageNames() throws Exception {
+  void needsOnlyTheDocumentedPrivileges() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     DataSource claimer = PostgresDatabase.require().user("claimer");
     database().run("GRANT pg_signal_backend TO claimer");
@@ -50,7 +50,7 @@ final class PostgresBlockedClaimTest extends BlockedClaimContract {
   }
 
   @Test
-  void endsNobodyWhoLocksTheTableForAnotherReason() throws Exception {
+  void sparesASessionThatLocksTheTableForAnotherReason() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     try (Connection other = database().dataSource().getConnection();
         Statement statement = other.createStatement()) {

@@ -22,7 +22,7 @@ final class PostgresFencedDataSourceTest extends FencedSessionsContract {
   }
 
   @Test
-  void passesOnWhatTheDatabaseSaysAtTheCommit() throws Exception {
+  void propagatesDatabaseErrorsAtCommit() throws Exception {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
     database()

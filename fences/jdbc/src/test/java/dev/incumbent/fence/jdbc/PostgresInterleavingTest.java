@@ -19,20 +19,21 @@ final class PostgresInterleavingTest extends InterleavingContract {
 
   @ParameterizedTest
   @MethodSource("levels")
-  void convictsForKeyShare(int level) throws Exception {
+  void detectsThatForKeyShareIsUnsafe(int level) throws Exception {
     assertBroken(level, OldLeaders.FOR_KEY_SHARE, NewLeaders.WAITING_CLAIM);
   }
 
   /** Only where every reader is serializable too does PostgreSQL itself refuse the write. */
   @ParameterizedTest
   @EnumSource(names = {"UNLOCKED_SUBSELECT", "PLAIN_SELECT"})
-  void acquitsUnlockedChecksWhereEverybodyIsSerializable(OldLeaders oldLeader) throws Exception {
+  void acceptsUnlockedChecksIfAllTransactionsAreSerializable(OldLeaders oldLeader)
+      throws Exception {
     assertThat(run(new Levels(SERIALIZABLE, SERIALIZABLE), oldLeader, NewLeaders.WAITING_CLAIM))
         .isEqualTo(Verdict.REFUSED);
   }
 
   @Test
-  void convictsClaimAndFirstReadInOneTransactionAtRepeatableRead() throws Exception {
+  void detectsClaimAndFirstReadInOneTransactionAtRepeatableRead() throws Exception {
     assertThat(
             run(
                 new Levels(READ_COMMITTED, REPEATABLE_READ),
@@ -52,7 +53,7 @@ final class PostgresInterleavingTest extends InterleavingContract {
   }
 
   @Test
-  void failsClaimAndFirstReadInOneTransactionWhereEverybodyIsSerializable() throws Exception {
+  void failsClaimAndFirstReadInOneTransactionIfAllAreSerializable() throws Exception {
     assertThat(
             run(
                 new Levels(SERIALIZABLE, SERIALIZABLE),

@@ -53,7 +53,7 @@ final class PostgresStandbyTest {
   }
 
   @Test
-  void s3_claimWhoseWaitWasCancelledIsMadeOnceTheStandbyHasIt() throws Exception {
+  void s3_aClaimWhoseWaitWasCancelledSucceedsOnceTheStandbyHasIt() throws Exception {
     Scene scene = Scene.claimed(pair, 5);
     pair.cutStandbyOff();
     CompletableFuture<Void> claim = claiming(scene, Scene.claim(6));
@@ -67,7 +67,7 @@ final class PostgresStandbyTest {
   }
 
   @Test
-  void s3_claimIsNotMadeByARestartOfThePrimary() throws Exception {
+  void s3_aRestartOfThePrimaryDoesNotConfirmAClaim() throws Exception {
     Scene scene = Scene.claimed(pair, 5);
     pair.cutStandbyOff();
     CompletableFuture<Void> claim = claiming(scene, Scene.claim(6));
@@ -96,7 +96,7 @@ final class PostgresStandbyTest {
   }
 
   @Test
-  void saysUnknownOfATransactionThatTheStandbyMayNotHave() throws Exception {
+  void reportsAnUnknownOutcomeForATransactionThatTheStandbyMayLack() throws Exception {
     Scene scene = Scene.claimed(pair, 5);
     pair.cutStandbyOff();
     CompletableFuture<Void> write =
@@ -110,7 +110,7 @@ final class PostgresStandbyTest {
   }
 
   @Test
-  void saysUnknownOfAScopeThatTheStandbyMayNotHave() throws Exception {
+  void reportsAnUnknownOutcomeForAScopeThatTheStandbyMayLack() throws Exception {
     Scene scene = Scene.bare(pair);
     pair.cutStandbyOff();
     for (int i = 0; i < 2; i++) {

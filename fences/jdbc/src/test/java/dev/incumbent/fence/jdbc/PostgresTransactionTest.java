@@ -146,7 +146,7 @@ final class PostgresTransactionTest extends TransactionContract {
   }
 
   @Test
-  void needsNoMoreThanTheRightsThatThePageNames() throws Exception {
+  void needsOnlyTheDocumentedPrivileges() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     database()
         .run(

@@ -70,7 +70,7 @@ final class SqlDialectTest {
   }
 
   @Test
-  void printsTheStatementThatMakesTheTable() {
+  void printsTheStatementThatCreatesTheTable() {
     assertThat(JdbcFence.ddl(SqlDialect.POSTGRESQL))
         .contains("CREATE TABLE IF NOT EXISTS incumbent_fence")
         .contains("BETWEEN 0 AND 9007199254740991");

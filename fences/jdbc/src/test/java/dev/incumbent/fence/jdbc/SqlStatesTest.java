@@ -15,7 +15,7 @@ final class SqlStatesTest {
     "1, syntax error, false",
     "17, database schema has changed, false",
   })
-  void tellsAMissingTableOfSqlite(int code, String message, boolean missing) {
+  void recognizesAMissingTableOnSqlite(int code, String message, boolean missing) {
     assertThat(SqlStates.isNoSuchTable(new SQLException(message, null, code))).isEqualTo(missing);
   }
 }

@@ -105,7 +105,7 @@ final class SqliteTransactionTest {
   }
 
   @Test
-  void passesOnWhatTheDatabaseSays() throws Exception {
+  void propagatesDatabaseErrors() throws Exception {
     Scene scene = Scene.claimed(DATABASE, 5);
     Writes.write(scene.fence(), scene, 5);
     assertThatThrownBy(() -> Writes.write(scene.fence(), scene, 5))
@@ -115,7 +115,7 @@ final class SqliteTransactionTest {
 
   /** The lock is the file's: even where the row is missing, a check holds it. */
   @Test
-  void convictsACheckInATransactionOfItsOwn() throws Exception {
+  void detectsThatACheckInASeparateTransactionIsUnsafe() throws Exception {
     Scene scene = Scene.claimed(DATABASE, 5);
     try (Connection old = DATABASE.dataSource().getConnection()) {
       assertThat(passesInAutocommit(scene, old)).isTrue();

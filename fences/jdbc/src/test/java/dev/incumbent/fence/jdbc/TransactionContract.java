@@ -93,7 +93,7 @@ abstract class TransactionContract {
   }
 
   @Test
-  final void passesOnWhatTheDatabaseSays() throws Exception {
+  final void propagatesDatabaseErrors() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     Writes.write(scene.fence(), scene, 5);
     assertThatThrownBy(() -> Writes.write(scene.fence(), scene, 5))
@@ -215,7 +215,7 @@ abstract class TransactionContract {
   }
 
   @Test
-  final void tellsTheLeaderWhoseSessionAClaimEnded() throws Exception {
+  final void notifiesTheLeaderWhoseSessionAClaimTerminated() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     RecordingCounters counters = new RecordingCounters();
     assertThatThrownBy(
@@ -249,7 +249,7 @@ abstract class TransactionContract {
   }
 
   @Test
-  final void saysUnknownWhenTheConnectionIsLostAtTheCommit() throws Exception {
+  final void reportsAnUnknownOutcomeIfTheConnectionIsLostAtCommit() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     JdbcFence fence = JdbcFence.of(new LostAtCommit(database()), scene.scope(), "ledger");
     assertThatThrownBy(() -> Writes.write(fence, scene, 5))
@@ -259,7 +259,7 @@ abstract class TransactionContract {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  final void givesTheConnectionBackAsItCame(boolean autocommit) throws Exception {
+  final void returnsTheConnectionInItsOriginalState(boolean autocommit) throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     try (OneConnectionPool pool = new OneConnectionPool(database().dataSource(), autocommit)) {
       JdbcFence fence = JdbcFence.of(pool, scene.scope(), "ledger");
@@ -273,7 +273,7 @@ abstract class TransactionContract {
   }
 
   @Test
-  final void runsUnderALeadershipUntilItIsToldToStop() throws Exception {
+  final void runsUnderALeadershipUntilItsStopSignal() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     TestLeadership leadership = new TestLeadership(Scene.writer(5));
     scene

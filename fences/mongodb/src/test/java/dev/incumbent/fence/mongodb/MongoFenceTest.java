@@ -61,7 +61,7 @@ class MongoFenceTest {
   }
 
   @Test
-  void keepsManyTransactionsOfOneLeaderOpenAtOnceAndReusesTheirSlots() throws Exception {
+  void allowsManyConcurrentTransactionsOfOneLeaderAndReusesTheirSlots() throws Exception {
     List<Step> open = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
       open.add(scope.beginWrite(claim(1), "write " + i));

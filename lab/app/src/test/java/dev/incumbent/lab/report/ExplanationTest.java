@@ -36,7 +36,7 @@ class ExplanationTest {
   }
 
   @Test
-  void distinguishesALeaderThatIsToldToStopFromOneWhoseLeaseExpires() {
+  void distinguishesALeaderThatGetsAStopSignalFromOneWhoseLeaseExpires() {
     Algorithm algorithm = Algorithm.INCUMBENT_ON_SUSPICION;
 
     assertThat(Explanation.of(LabRun.play(algorithm, true, FailureMode.FLAPPING_LINK, 7)))

@@ -43,7 +43,7 @@ final class PausedHolderTest {
   }
 
   @Test
-  void k1_databaseRejectsTheTokenOfAHolderWhoseClockStoodStill() throws Exception {
+  void k1_databaseRejectsTheTokenOfAHolderWhoseClockWasPaused() throws Exception {
     assertThat(writeAfterSuccessor(Stall.BEFORE_WRITE_WITH_STOPPED_CLOCK))
         .containsExactly("rejected STALE_TOKEN", "threw StaleTokenException");
     assertThat(processes.lostUpdates("control")).isPositive();

@@ -84,7 +84,7 @@ final class TwentyHostsTest {
 
   @ParameterizedTest
   @EnumSource
-  void oneRunsTheJobAndNineteenSayOneLine(Place place) throws Exception {
+  void oneRunsTheJobAndNineteenPrintOneLine(Place place) throws Exception {
     StoreServer server = place.begin(folder);
     List<Host> hosts = new ArrayList<>();
     try {

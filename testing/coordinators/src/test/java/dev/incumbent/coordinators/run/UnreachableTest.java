@@ -31,7 +31,7 @@ final class UnreachableTest {
         "mongodb://127.0.0.1:1/elections",
         "zookeeper://127.0.0.1:1/incumbent"
       })
-  void saysWhileItWaitsWhichServerDoesNotAnswer(String uri) throws Exception {
+  void namesTheUnresponsiveServerWhileItWaits(String uri) throws Exception {
     String run = "run nightly --wait 20s --coordinator " + uri + " -- true";
     RunnableJar.Answer answer = RunnableJar.run(folder, List.of(), run.split(" ", -1));
     assertThat(answer.exitCode()).as(answer.text()).isEqualTo(3);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 /** The manifests beside the page, as a real API server takes them, and what they allow there. */
 @Tag("kubernetes")
 @Timeout(300)
-final class RealRightsTest {
+final class RealPermissionsTest {
   private static RealCluster cluster;
 
   @BeforeAll
@@ -150,7 +150,7 @@ final class RealRightsTest {
   }
 
   @Test
-  void theRoleOfAnotherElectorIsToldThatItLacksPatch() throws Exception {
+  void reportsThatAnotherElectorsRoleLacksPatch() throws Exception {
     try (KubernetesClient client = cluster.client();
         KubernetesLeaseStore store =
             open(
@@ -167,7 +167,7 @@ final class RealRightsTest {
   }
 
   @Test
-  void anotherServiceAccountIsToldWhatItMayNot() throws Exception {
+  void reportsThePermissionsThatAnotherServiceAccountLacks() throws Exception {
     try (KubernetesClient client = cluster.client()) {
       String namespace = apply(client);
       client

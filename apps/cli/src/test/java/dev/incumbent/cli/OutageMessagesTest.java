@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cli")
 @Timeout(400)
 @ExtendWith(ClassArchive.class)
-class OutageWordsTest {
+class OutageMessagesTest {
   private static final String SERVES_NOT = "incumbent: no coordinator is available: ";
   private static final String SERVES = "incumbent: the coordinator is available again";
 
@@ -51,7 +51,7 @@ class OutageWordsTest {
   }
 
   @Test
-  void saysOfAnOutageOneLineAndOfOneServersRestartNothing() throws Exception {
+  void logsOneLineForAnOutageAndNoneForOneServersRestart() throws Exception {
     Running leads = run("anna", "60s");
     awaitSaid(leads, "incumbent: 'anna' leads");
     // Its session is in jeopardy, and ends: that costs who only waits nothing.
