@@ -41,7 +41,7 @@ class LockNamesTest {
 
   @Test
   void recognizesOnlyTheElectionsOfAGroup() {
-    assertThat(LockNames.parse("a/b/lock/255")).contains(new LockNames.Stripe("a/b", 255));
+    assertThat(LockNames.parse("a/b/lock/255")).contains(new LockNames.Stripe("a/b", 255, false));
     assertThat(List.of("a/lock/256", "a/lock/01", "/lock/1", "a/lock/", "a/lock/1/b"))
         .allSatisfy(name -> assertThat(LockNames.parse(name)).isEmpty());
   }
