@@ -15,7 +15,7 @@ class Checkout {
     this.cards = cards;
   }
 
-  @ClusterLock(name = "orders", key = "#orderId", wide = true, waitFor = "2s")
+  @ClusterLock(name = "orders", key = "#orderId", wide = true, waitFor = "${orders.wait}")
   public String pay(long orderId) throws InterruptedException {
     Optional<Payment> earlier = payments.findByOrderId(orderId);
     if (earlier.isPresent()) {

@@ -12,7 +12,8 @@ import org.springframework.boot.test.context.SpringBootTest;
     properties = {
       "spring.datasource.url=jdbc:h2:mem:shop",
       "incumbent.coordinator=mem:${random.uuid}",
-      "card.delay=0s"
+      "card.delay=0s",
+      "orders.wait=1m"
     })
 class CheckoutTest {
   @Autowired private DataSource database;
