@@ -1,11 +1,13 @@
 package dev.incumbent.client.store;
 
+import dev.incumbent.client.Clocks;
 import dev.incumbent.client.SerialLoop;
 import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.store.LeaseStore;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -26,6 +28,8 @@ final class SharedStore {
   private final Set<SerialLoop<StoreEvent>> lockUsers = new HashSet<>();
 
   private Optional<StoreEvent> lastLockEvent = Optional.empty();
+  private Optional<String> server = Optional.empty();
+  private OptionalLong serverChangedNanos = OptionalLong.empty();
 
   SharedStore(LeaseStore store) {
     this.store = store;
@@ -33,6 +37,15 @@ final class SharedStore {
 
   LeaseStore store() {
     return store;
+  }
+
+  /** Records the server of a read. Returns when a read by any node last showed a change. */
+  synchronized OptionalLong sawServer(Optional<String> now, Clocks clocks) {
+    if (server.isPresent() && !server.equals(now)) {
+      serverChangedNanos = OptionalLong.of(clocks.nanos());
+    }
+    server = now;
+    return serverChangedNanos;
   }
 
   void join(SerialLoop<StoreEvent> node) {

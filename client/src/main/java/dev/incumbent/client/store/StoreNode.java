@@ -142,6 +142,9 @@ final class StoreNode implements Transport {
       } else if (event instanceof StoreEvent.Read || event instanceof StoreEvent.Listed) {
         trouble = "";
       }
+      if (event instanceof StoreEvent.Read it) {
+        setup.shared().sawServer(it.server(), setup.clocks()).ifPresent(coordinator::serverChanged);
+      }
       if (!closed) {
         List<StoreAction> actions = coordinator.on(event, setup.clocks().read());
         setup.shared().setNeedsLock(loop, coordinator.needsLock());

@@ -88,6 +88,11 @@ public final class RecordCoordinator {
     return step.take();
   }
 
+  /** Reports when any session of this client last saw a change of server, for wide groups (S-2). */
+  public void serverChanged(long nanos) {
+    calls.servers().seenAt(nanos);
+  }
+
   private void settle() {
     syncs.wake();
     do {

@@ -84,6 +84,12 @@ final class ServerChanges {
     return seenNanos;
   }
 
+  void seenAt(long nanos) {
+    if (nanos - seenNanos.orElse(nanos) >= 0) {
+      seenNanos = OptionalLong.of(nanos);
+    }
+  }
+
   /** Whether a confirmed change was seen after this event number. */
   boolean changedAfter(long stamp) {
     return confirmedStamp > stamp;
