@@ -355,6 +355,10 @@ final class JdbcLeaseStore implements LeaseStore, TurnChannel {
             statement.setString(3, prefix);
             statement.setString(4, prefix);
             statement.setInt(5, limit);
+            statement.execute();
+            if (sql.startsWith(PostgresStoreDialect.ALLOW_SCAN)) {
+              statement.getMoreResults();
+            }
             return names(statement);
           }
         },
@@ -363,7 +367,7 @@ final class JdbcLeaseStore implements LeaseStore, TurnChannel {
 
   private static List<ElectionName> names(PreparedStatement statement) throws SQLException {
     List<ElectionName> names = new ArrayList<>();
-    try (ResultSet rows = statement.executeQuery()) {
+    try (ResultSet rows = statement.getResultSet()) {
       while (rows.next()) {
         names.add(new ElectionName(rows.getString(1)));
       }

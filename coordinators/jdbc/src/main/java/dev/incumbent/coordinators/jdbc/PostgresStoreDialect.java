@@ -70,6 +70,11 @@ final class PostgresStoreDialect implements StoreDialect {
       "CASE WHEN NOT pg_is_in_recovery() THEN"
           + " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text END";
 
+  /** Precedes a query that may read every row: only a sequential scan spares the buffer cache. */
+  static final String ALLOW_SCAN =
+      "SELECT set_config('enable_seqscan', 'on', true),"
+          + " set_config('plan_cache_mode', 'force_custom_plan', true);";
+
   private static final String DURABILITY =
       "SELECT current_setting('fsync') = 'on',"
           + " current_setting('synchronous_standby_names') = ''"
@@ -246,7 +251,8 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String list(String condition) {
-    return schema.qualify(StoreStatements.LIST.formatted(condition));
+    String settings = condition.isEmpty() ? "" : ALLOW_SCAN;
+    return settings + schema.qualify(StoreStatements.LIST.formatted(condition));
   }
 
   @Override

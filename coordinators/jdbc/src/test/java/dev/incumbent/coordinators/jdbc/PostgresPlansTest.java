@@ -116,13 +116,36 @@ final class PostgresPlansTest {
       readConcurrently(store);
     }
 
+    assertThat(statistic("seq_tup_read + idx_tup_fetch")).isBetween(1, ROWS - 1);
+  }
+
+  private int statistic(String expression) throws Exception {
     // A session reports its statistics when it ends.
     String sessions = "SELECT pid FROM pg_stat_activity WHERE application_name = '" + schema + "'";
     Await.until(() -> Stores.query(url, sessions).isEmpty());
     String read =
-        "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relid = '%s'::regclass";
-    assertThat(Integer.parseInt(Stores.query(url, read.formatted(table)).get(0)))
-        .isBetween(1, ROWS - 1);
+        "SELECT %s FROM pg_stat_user_tables WHERE relid = '%s.incumbent_election'::regclass";
+    return Integer.parseInt(Stores.query(url, read.formatted(expression, schema)).get(0));
+  }
+
+  /** Any other scan of a large table would evict the application's pages from the cache. */
+  @Test
+  void sweepScansSequentiallyAndLeavesTheSessionsSettings() throws Exception {
+    String table = schema + ".incumbent_election";
+    try (JdbcLeaseStore store = Stores.open(url + "&ApplicationName=" + schema)) {
+      Stores.connect(store);
+      String fill = "INSERT INTO %s SELECT n, 1, 1, '', '' FROM generate_series(1, %d) n";
+      Stores.execute(url, fill.formatted(table, ROWS), "ANALYZE " + table);
+      Stores.execute(url, "INSERT INTO " + table + " VALUES ('key', 1, 1, 'a#lock', '')");
+
+      for (int i = 0; i < 10; i++) {
+        assertThat(store.listHeld("", "", 1_000, true)).containsExactly(new ElectionName("key"));
+      }
+
+      assertThat(plans(store, "current_setting('enable_seqscan')")).containsOnly("off");
+    }
+
+    assertThat(statistic("seq_tup_read")).isEqualTo(10 * (ROWS + 1));
   }
 
   @Test
