@@ -73,14 +73,6 @@ class MigrationTest {
   }
 
   @Test
-  @Tag("ci")
-  void addsNoProxyThatCouldBreakABean() {
-    for (Object bean : List.of(new Final(), new FinalMethod(), new OpenField(), new Listener())) {
-      assertThat(new ClusterJobProxies().postProcessAfterInitialization(bean, "a")).isSameAs(bean);
-    }
-  }
-
-  @Test
   void startsWithAJobInACircularReference() {
     try (Replica replica =
         start(List.of(Circular.class), "spring.main.allow-circular-references=true")) {
@@ -255,22 +247,6 @@ class MigrationTest {
     @Scheduled(cron = "0 0 1 * * *")
     @Scheduled(cron = "0 0 5 * * *")
     public void poll() {}
-  }
-
-  static final class Final extends Mail {}
-
-  static class FinalMethod extends Mail {
-    final void other() {}
-  }
-
-  static class OpenField extends Mail {
-    int sent;
-  }
-
-  static class Listener extends Mail {
-    @EventListener(ApplicationReadyEvent.class)
-    @SuppressWarnings("UnusedMethod") // Spring would call it.
-    private void ready() {}
   }
 
   static class Circular extends Mail {

@@ -8,6 +8,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -223,7 +224,9 @@ final class ClusterJobMethod {
       invocable.invoke(
           bean, invocable.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
     } catch (InvocationTargetException e) {
-      ReflectionUtils.rethrowException(e.getTargetException());
+      Throwable thrown = e.getTargetException();
+      Throwable cause = thrown instanceof UndeclaredThrowableException ? thrown.getCause() : null;
+      ReflectionUtils.rethrowException(cause == null ? thrown : cause);
     } finally {
       CURRENT_JOB.remove();
     }

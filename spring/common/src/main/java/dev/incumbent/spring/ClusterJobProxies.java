@@ -1,37 +1,34 @@
 package dev.incumbent.spring;
 
-import java.lang.reflect.Member;
+import static org.springframework.util.ReflectionUtils.getDeclaredMethods;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Gives a job's bean a proxy, on which {@link ClusterJobMethod} can see direct calls. That only
  * serves a warning, so a bean that a proxy could break gets none.
  */
 final class ClusterJobProxies implements SmartInstantiationAwareBeanPostProcessor {
-  /** A name recurs for a circular reference, and for a bean that is not a singleton. */
-  private final Set<String> seen = ConcurrentHashMap.newKeySet();
+  private final Set<String> injectedEarly = ConcurrentHashMap.newKeySet();
 
   @Override
   public Object getEarlyBeanReference(Object bean, String beanName) {
-    seen.add(beanName);
+    injectedEarly.add(beanName);
     return bean;
   }
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
-    if (AopUtils.isAopProxy(bean)
-        || !seen.add(beanName)
-        || ClusterJobRegistrar.annotated(bean.getClass(), ClusterJob.class).isEmpty()
-        || ClusterJobMethod.isMock(bean)
-        || canBypassProxy(bean.getClass())) {
+    if (!exposesOnlyJobs(bean.getClass())
+        || injectedEarly.contains(String.valueOf(beanName))
+        || ClusterJobMethod.isMock(bean)) {
       return bean;
     }
     ProxyFactory proxy = new ProxyFactory(bean);
@@ -43,20 +40,26 @@ final class ClusterJobProxies implements SmartInstantiationAwareBeanPostProcesso
     }
   }
 
-  /** Whether other code, or a framework that follows an annotation, would see its empty fields. */
-  private static boolean canBypassProxy(Class<?> type) {
-    List<Member> exposed = new ArrayList<>();
-    ReflectionUtils.doWithFields(type, exposed::add, it -> type.isMemberClass() || !isPrivate(it));
-    ReflectionUtils.doWithMethods(
-        type,
-        exposed::add,
-        it -> isPrivate(it) ? it.getAnnotations().length > 0 : Modifier.isFinal(it.getModifiers()));
-    return exposed.stream()
-        .anyMatch(
-            it -> !Modifier.isStatic(it.getModifiers()) && it.getDeclaringClass() != Object.class);
+  /**
+   * Whether other code can do nothing with the bean but call its jobs. A proxy has empty fields and
+   * its own class and monitor, and it wraps undeclared exceptions.
+   */
+  private static boolean exposesOnlyJobs(Class<?> type) {
+    return type.getSuperclass() == Object.class
+        && type.getInterfaces().length == 0
+        && Stream.of(getDeclaredMethods(type))
+            .anyMatch(it -> it.isAnnotationPresent(ClusterJob.class))
+        && Stream.of(getDeclaredMethods(type)).allMatch(ClusterJobProxies::isJobOrHelper)
+        && Stream.of(type.getDeclaredFields())
+            .map(Field::getModifiers)
+            .filter(it -> !Modifier.isStatic(it))
+            .allMatch(it -> Modifier.isPrivate(it) && type.getNestMembers().length == 1);
   }
 
-  private static boolean isPrivate(Member member) {
-    return Modifier.isPrivate(member.getModifiers());
+  private static boolean isJobOrHelper(Method method) {
+    boolean isHelper =
+        Modifier.isPrivate(method.getModifiers()) && method.getAnnotations().length == 0;
+    return (isHelper || method.isAnnotationPresent(ClusterJob.class))
+        && !Modifier.isSynchronized(method.getModifiers());
   }
 }
