@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,9 +127,22 @@ final class LockAttempt implements AsyncLeaderTask {
     leadership = grant;
     if (grant instanceof FencedLeadership own) {
       own.onStop(cause -> stopped(grant, cause));
+    } else {
+      // Not for CLOSING, which may only mean that another key was lost.
+      onSignal(grant, Cause.CLOSING, cause -> stopped(grant, cause));
     }
     granted.complete(Optional.of(grant));
     return released;
+  }
+
+  /** For a third party's leadership, whose signal can only be set by closing its candidacy. */
+  void closeWith(Leadership otherKey) {
+    onSignal(otherKey, Cause.HANDOVER, cause -> close());
+  }
+
+  private static void onSignal(Leadership lock, Cause ignored, Consumer<Cause> action) {
+    var signal = lock.stopSignal().asStage().thenApply(Optional::of);
+    var unused = signal.thenAccept(cause -> cause.filter(it -> it != ignored).ifPresent(action));
   }
 
   /** A withdrawal after the loss is only the client's own abandonment, and not a revocation. */

@@ -29,6 +29,10 @@ record LockFollower(List<Hold> holds, List<Leadership> outers) implements Runnab
     if (outers.isEmpty() && holds.size() == 1) {
       return () -> {};
     }
+    Hold last = holds.get(holds.size() - 1);
+    if (!(last.leadership() instanceof FencedLeadership)) {
+      holds.subList(0, holds.size() - 1).forEach(it -> last.attempt().closeWith(it.leadership()));
+    }
     LockFollower follower = new LockFollower(List.copyOf(holds), outers);
     follower.signal();
     long millis = LockAttempt.POLL_MILLIS;
