@@ -5,13 +5,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.Incumbent;
 import dev.incumbent.locks.LockListener;
 import dev.incumbent.locks.Locks;
+import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("spring")
 class LockActuatorTest {
+  @Test
+  void theLongestHoldIncludesARunningOne() {
+    LockCounts counts = new LockCounts();
+    counts.acquired("orders", Duration.ZERO);
+    counts.released("orders", Duration.ZERO, false);
+    counts.acquired("stuck", Duration.ZERO);
+
+    Await.until(() -> !describe(counts).contains("held=1, longestHoldMillis=0,"));
+    assertThat(describe(counts)).contains("held=0, longestHoldMillis=0,");
+  }
+
+  private static String describe(LockCounts counts) {
+    Map<String, Object> details = new TreeMap<>();
+    counts.addTo(details);
+    return details.toString();
+  }
+
   @Test
   void showsAGroupAsOneEntryInTheHealthTheEndpointAndTheMeters() throws Exception {
     try (Replica replica = Replica.start("a", Replica.memory("lockActuator"))) {

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.locks.LockListener;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,9 +18,13 @@ final class LockCounts implements LockListener {
           "longestHoldMillis", 0L);
 
   private final Map<String, Map<String, Long>> byName = new TreeMap<>();
+  private final Map<Hold, Long> startNanos = new HashMap<>();
+
+  private record Hold(String name, Thread thread) {}
 
   @Override
   public synchronized void acquired(String name, Duration waited) {
+    startNanos.putIfAbsent(new Hold(name, Thread.currentThread()), System.nanoTime());
     of(name).merge("held", 1L, Long::sum);
     of(name).merge("acquired", 1L, Long::sum);
     of(name).merge("longestWaitMillis", waited.toMillis(), Math::max);
@@ -32,6 +37,7 @@ final class LockCounts implements LockListener {
 
   @Override
   public synchronized void released(String name, Duration held, boolean expired) {
+    startNanos.remove(new Hold(name, Thread.currentThread()));
     of(name).merge("held", -1L, Long::sum);
     of(name).merge("expired", expired ? 1L : 0L, Long::sum);
     of(name).merge("longestHoldMillis", held.toMillis(), Math::max);
@@ -43,6 +49,10 @@ final class LockCounts implements LockListener {
 
   /** Adds the entry {@code locks}, once a lock has been used. */
   synchronized void addTo(Map<String, Object> details) {
+    for (var hold : startNanos.entrySet()) {
+      long millis = (System.nanoTime() - hold.getValue()) / 1_000_000;
+      of(hold.getKey().name()).merge("longestHoldMillis", millis, Math::max);
+    }
     Map<String, Object> copy = new TreeMap<>();
     byName.forEach((name, counts) -> copy.put(name, new TreeMap<>(counts)));
     if (!copy.isEmpty()) {
