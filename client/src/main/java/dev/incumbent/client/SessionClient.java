@@ -16,6 +16,7 @@ import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.FencingToken;
@@ -136,7 +137,9 @@ public final class SessionClient implements AutoCloseable {
     if (closing) {
       throw new UnavailableException(PendingCalls.closedFailure());
     }
-    if (!longer.containsKey(ttl) && longer.size() >= MAX_LONGER_SESSIONS) {
+    boolean hasLocks =
+        ttl.equals(LockNames.DEFAULT_LEASE) || longer.containsKey(LockNames.DEFAULT_LEASE);
+    if (!longer.containsKey(ttl) && longer.size() >= MAX_LONGER_SESSIONS + (hasLocks ? 1 : 0)) {
       throw Failure.rejected(
               "ttl",
               ttl.toMillis() + " ms",

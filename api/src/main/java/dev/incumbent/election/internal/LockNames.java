@@ -11,6 +11,7 @@ import dev.incumbent.election.WorkProblem;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * replicas that disagreed would both hold a key.
  */
 public final class LockNames {
+  /** A client always has a session to spare for this lease (K-12). */
+  public static final Duration DEFAULT_LEASE = Duration.ofSeconds(10);
+
   /** The number of elections that the keys of a group share. */
   public static final int STRIPES = 256;
 

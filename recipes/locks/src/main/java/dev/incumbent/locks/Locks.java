@@ -119,8 +119,6 @@ public final class Locks {
 
   /** Configures a group or a named lock. Not thread-safe. */
   public static final class Builder {
-    private static final Duration DEFAULT_LEASE = Duration.ofSeconds(10);
-
     private final Coordinator coordinator;
     private final String name;
     private final List<LockListener> listeners = new ArrayList<>();
@@ -159,7 +157,7 @@ public final class Locks {
      * Sets the lease, from the client's TTL to 60 s. A longer one survives a longer stall of the
      * coordinator, but a crashed holder blocks its key for as long. Default: 10 s, unless the
      * client's TTL is longer or was set. If it was set, any other lease is rejected. A client
-     * supports four different leases, including the defaults of locks and jobs.
+     * supports four longer leases besides 10 s, including that of jobs.
      */
     public Builder lease(Duration value) {
       // A store would silently shorten a longer one.
@@ -266,7 +264,7 @@ public final class Locks {
               holder,
               fences,
               maxHold,
-              lease.orElse(DEFAULT_LEASE),
+              lease.orElse(LockNames.DEFAULT_LEASE),
               new LockWidth(coordinator, wide),
               inTransaction,
               List.copyOf(listeners),

@@ -72,6 +72,16 @@ class LockSettingsTest extends LockFixture {
         .doesNotThrowAnyException();
   }
 
+  @Test
+  void k12_theDefaultLeaseIsNotOneOfTheFourLongerOnes() throws Exception {
+    assertThat(leaseOf(one.locks("before"))).isEqualTo(10_000);
+    for (int seconds = 11; seconds <= 14; seconds++) {
+      one.incumbent.coordinator().requireTtl(ofSeconds(seconds));
+      two.incumbent.coordinator().requireTtl(ofSeconds(seconds));
+    }
+    assertThat(leaseOf(two.locks("after"))).isEqualTo(10_000);
+  }
+
   private long leaseOf(Locks.Builder builder) throws InterruptedException {
     return builder
         .build()
