@@ -77,7 +77,7 @@ final class TimeoutDiagnosis {
     CoordinatorHealth health = config.coordinator().health();
     String why =
         health.state() == CoordinatorHealth.State.AVAILABLE
-            ? "it did not answer in time."
+            ? "it did not answer in time. It, or this process, may be overloaded or starting."
             : health.why();
     return new LockTimeoutException(
         Reason.COORDINATOR_UNAVAILABLE, "The coordinator is not available: " + why);
