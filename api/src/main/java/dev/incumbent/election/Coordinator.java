@@ -2,6 +2,7 @@ package dev.incumbent.election;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -56,6 +57,7 @@ public interface Coordinator extends AutoCloseable {
 
   /** The TTL that candidacies with this longer one ask for; empty if unknown. Never blocks. */
   default Optional<Duration> findTtl(Duration longerTtl) {
+    Objects.requireNonNull(longerTtl, "longerTtl");
     return Optional.empty();
   }
 

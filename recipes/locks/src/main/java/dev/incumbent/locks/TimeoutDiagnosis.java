@@ -70,7 +70,8 @@ final class TimeoutDiagnosis {
     String fence = config.fences().isEmpty() ? "" : ", or its fence may not be responding";
     return new LockTimeoutException(
         Reason.UNKNOWN,
-        "Election '%s' may have another holder%s. Try again later.".formatted(election, fence));
+        "Election '%s' may have another holder%s.".formatted(election, fence)
+            + " After a restart of the database, a call also waits for one lease. Try again later.");
   }
 
   static LockTimeoutException unavailable(LockConfig config) {
