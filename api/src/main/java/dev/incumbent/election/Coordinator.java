@@ -2,7 +2,6 @@ package dev.incumbent.election;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -57,7 +56,6 @@ public interface Coordinator extends AutoCloseable {
 
   /** The TTL that candidacies with this longer one ask for; empty if unknown. Never blocks. */
   default Optional<Duration> findTtl(Duration longerTtl) {
-    Objects.requireNonNull(longerTtl, "longerTtl");
     return Optional.empty();
   }
 

@@ -155,6 +155,7 @@ public final class SessionCoordinator implements Coordinator {
   }
 
   private boolean extendsTo(Duration longerTtl) {
+    Objects.requireNonNull(longerTtl, "longerTtl");
     return defaultTtl.filter(it -> it.compareTo(longerTtl) < 0).isPresent();
   }
 
