@@ -53,7 +53,7 @@ class LockActuatorTest {
       MeterRegistry registry = replica.bean(MeterRegistry.class);
       assertThat(registry.getMeters())
           .filteredOn(it -> it.getId().getTags().toString().contains("orders"))
-          .hasSize(5);
+          .hasSize(6);
       assertThat(registry.get("incumbent.lock.hold").timer().count()).isEqualTo(50);
     }
   }
