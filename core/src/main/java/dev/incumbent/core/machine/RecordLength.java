@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -133,7 +133,8 @@ final class RecordLength {
       }
     }
     int fences = 0;
-    for (String fence : record.election().map(it -> it.fencesWith(List.of())).orElse(Set.of())) {
+    for (String fence :
+        record.election().map(it -> it.fencesWith(List.of())).orElse(new TreeSet<>())) {
       fences += fence.getBytes(StandardCharsets.UTF_8).length + 2;
     }
     return least.encode().length() + fences + ROOM_BYTES;
