@@ -134,7 +134,9 @@ final class MysqlRowLock {
     String probe = "SELECT token FROM {table} WHERE scope = ? FOR UPDATE SKIP LOCKED";
     try (PreparedStatement statement = connection.prepareStatement(table.sql(probe))) {
       statement.setString(1, scope);
-      return !statement.executeQuery().next();
+      try (ResultSet rows = statement.executeQuery()) {
+        return !rows.next();
+      }
     } catch (SQLException e) {
       if (NOT_PARSED.contains(e.getErrorCode())) {
         return false;
