@@ -1,6 +1,5 @@
 package dev.incumbent.jobs;
 
-
 import dev.incumbent.testing.MysqlServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
