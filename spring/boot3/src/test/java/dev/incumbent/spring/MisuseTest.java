@@ -8,6 +8,7 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.micrometer.LeadershipAccessor;
@@ -151,7 +152,10 @@ class MisuseTest {
       } else {
         a.revoke();
       }
-      assertThatThrownBy(receipt::join).hasCauseInstanceOf(LeadershipLostException.class);
+      // The revoked replica is elected again, and may claim the fence before the task writes.
+      assertThatThrownBy(receipt::join)
+          .cause()
+          .isInstanceOfAny(LeadershipLostException.class, StaleTokenException.class);
       assertThat(misuses(a, "job")).isEmpty();
     }
   }
