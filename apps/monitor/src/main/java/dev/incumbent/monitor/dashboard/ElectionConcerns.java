@@ -263,7 +263,8 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
   private Concern longHold(ElectionView.Holder holder) {
     return concern(
         Problem.LONG_HOLD,
-        holder.candidate() + " has held a lock for so long that other callers may time out.",
+        "%s has held %s for so long that other callers may time out."
+            .formatted(holder.candidate(), election.name()),
         command("Take a thread dump of the holder. For its process and key", "show", ""),
         command(
             "If it is stuck, free the lock. Its code keeps running",

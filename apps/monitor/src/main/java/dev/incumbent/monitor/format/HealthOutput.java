@@ -28,7 +28,10 @@ public final class HealthOutput {
         + "; "
         + condition(it)
         + runs
-        + LockEntry.of(List.of(it), Instant.now()).map(LockOutput::figures).orElse("");
+        + LockEntry.of(List.of(it), Instant.now())
+            // A key reports the timeouts of its whole group.
+            .map(it.lockGroup().isPresent() ? LockOutput::hold : LockOutput::figures)
+            .orElse("");
   }
 
   /** The output of {@code show}. */

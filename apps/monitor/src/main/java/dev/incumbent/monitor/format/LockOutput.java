@@ -31,13 +31,15 @@ public final class LockOutput {
 
   /** Never prints zero timeouts, because the callers of a stuck lock cannot record theirs. */
   static String figures(LockEntry it) {
+    return hold(it)
+        + (it.timeouts() == 0 ? "" : "; timeouts reported recently: at least " + it.timeouts());
+  }
+
+  static String hold(LockEntry it) {
     long millis = it.currentHoldMillis();
     String hold =
         JobSchedule.text(Duration.ofMillis(millis < 1_000 ? millis : millis / 1_000 * 1_000));
-    return (it.held().isEmpty()
-            ? ""
-            : "; held for " + (it.held().size() > 1 ? "up to " : "") + hold)
-        + (it.timeouts() == 0 ? "" : "; recent timeouts: at least " + it.timeouts());
+    return it.held().isEmpty() ? "" : "; held for " + (it.held().size() > 1 ? "up to " : "") + hold;
   }
 
   /** A group's output of {@code show}: its line, and its elections that are not idle. */

@@ -192,12 +192,18 @@ public record ElectionHealth(
                   row.filter(JobInfo::slow).isPresent()
                       && summary.flatMap(JobSummary::runningOn).isPresent();
               case LONG_HOLD ->
-                  isFencedLock()
+                  (isFencedLock() || (kind == Kind.LOCK && hasWaitingCall()))
                       && heldFor(now).compareTo(standbys() > 0 ? MAX_CONTENDED_HOLD : MAX_HOLD) > 0;
               case PAUSED -> conditions.paused() || row.filter(JobInfo::paused).isPresent();
               case NO_STANDBY -> kind == Kind.SERVICE && leader().isPresent() && standbys() == 0;
             };
     return Stream.of(Problem.values()).filter(applies).toList();
+  }
+
+  /** Whether an application waits for this lock, which a command may hold. */
+  private boolean hasWaitingCall() {
+    return view().queue().stream()
+        .anyMatch(it -> it.candidate().value().endsWith(LockNames.CANDIDATE_SUFFIX));
   }
 
   private boolean isFlapping(Instant now) {

@@ -86,7 +86,7 @@ public record LockEntry(String name, List<ElectionHealth> elections, Instant now
         .reduce(currentHoldMillis(), Math::max);
   }
 
-  /** A process reports its timeouts with its next release in the group. */
+  /** A process reports its timeouts when it next acquires and releases any key of the group. */
   public long timeouts() {
     return recent(TIMEOUTS).sum();
   }

@@ -10,13 +10,13 @@ export const lockSummary = ({holders, waiting}) => `${number(holders.length)} he
 const lowerBound = (label, value, format, meter) =>
   tile(label, value > 0 ? `≥ ${format(value)}` : 'Unknown', ['see the meter ', h('code', `incumbent.lock.${meter}`)]);
 
-export const lockTiles = ({locks: {holders, waiting, longestWaitMillis, timeouts}, concerns}, now) =>
+export const lockTiles = ({locks: {holders, waiting, longestWaitMillis, timeouts}, concerns, kind}, now) =>
   h('div.tiles',
     tile('Held', number(holders.length), count(waiting, 'waiting candidate')),
     tile('Oldest hold', holders.length === 0 ? none() : duration(now - Math.min(...holders.map(it => it.grantedAtMillis))),
       holders.length === 0 ? 'not held' : 'not yet released', concerns.some(it => it.title === 'Long hold') ? 'warn' : 'plain'),
     lowerBound('Longest recent wait', longestWaitMillis, duration, 'wait'),
-    lowerBound('Recent timeouts', timeouts, number, 'timeouts'));
+    kind !== 'stripe' && lowerBound('Reported timeouts', timeouts, number, 'timeouts'));
 
 export function lockGroup({status, row, findKey}) {
   const holders = [...row.locks.holders].sort((a, b) => a.grantedAtMillis - b.grantedAtMillis);

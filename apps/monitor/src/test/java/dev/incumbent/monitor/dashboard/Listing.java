@@ -77,7 +77,11 @@ final class Listing {
   }
 
   Listing standby() {
-    queue.add(new ElectionView.Waiting(SESSION, new CandidateName("bert"), "host", Bytes.EMPTY, 0));
+    return standby("bert");
+  }
+
+  Listing standby(String name) {
+    queue.add(new ElectionView.Waiting(SESSION, new CandidateName(name), "host", Bytes.EMPTY, 0));
     return this;
   }
 

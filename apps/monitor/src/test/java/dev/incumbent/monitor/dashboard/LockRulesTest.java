@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,11 +96,21 @@ class LockRulesTest {
   }
 
   @Test
-  void acceptsALongHoldOfACommand() {
+  void acceptsALongHoldOfACommandUntilAnApplicationWaits() {
     Listing command = new Listing("migrate").metadata(LockNames.MARK).heldFor(Duration.ofHours(1));
 
     assertThat(command.standby().health().kind()).isEqualTo(Kind.LOCK);
     assertThat(command.concerns()).isEmpty();
+    assertThat(command.standby(HOLDER).health().problems()).containsExactly(Problem.LONG_HOLD);
+  }
+
+  @Test
+  void keepsTheLongHoldsOfOneReplicaApart() {
+    Stream<Concern> holds =
+        Stream.of("orders/lock/10", "orders/lock/99")
+            .flatMap(it -> lock(it).heldFor(Duration.ofHours(1)).concerns().stream());
+
+    assertThat(Concern.byCause(holds, it -> it)).hasSize(2);
   }
 
   @Test
@@ -110,7 +121,10 @@ class LockRulesTest {
     assertThat(LockOutput.line(group))
         .isEqualTo("orders/lock/*  1 held, 1 waiting; lock-group: LONG HOLD; held for 50s");
     assertThat(LockOutput.line(LockEntry.of(Listing.judge(group()), Listing.NOW).orElseThrow()))
-        .endsWith("; recent timeouts: at least 512");
+        .endsWith("; timeouts reported recently: at least 512");
+    assertThat(HealthOutput.line(group().get(7).health()))
+        .contains("held for")
+        .doesNotContain("timeouts");
   }
 
   @Test
