@@ -32,6 +32,6 @@ class IncumbentFactory {
 
   @Singleton
   Locks orders(Incumbent incumbent) {
-    return Locks.builder(incumbent, "orders").fencedBy(database.fence()).build();
+    return Locks.builder(incumbent, "orders").wide().fencedBy(database.fence()).build();
   }
 }

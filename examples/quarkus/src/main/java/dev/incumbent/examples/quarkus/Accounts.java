@@ -23,6 +23,7 @@ public class Accounts {
     this.entities = entities;
     this.locks =
         Locks.builder(incumbent, "accounts")
+            .wide()
             .fencedBy(database.fence())
             .transactionCheck(() -> QuarkusTransaction.getStatus() != Status.STATUS_NO_TRANSACTION)
             .build();

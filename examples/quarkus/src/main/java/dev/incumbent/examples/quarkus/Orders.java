@@ -22,6 +22,7 @@ public class Orders {
   Orders(Incumbent incumbent, FencedDataSource database) {
     locks =
         Locks.builder(incumbent, "orders")
+            .wide()
             .fencedBy(database.fence())
             // The fence cannot see a JTA transaction that has no connection yet.
             .transactionCheck(() -> QuarkusTransaction.getStatus() != Status.STATUS_NO_TRANSACTION)
