@@ -78,7 +78,8 @@ public final class BenchCommand implements Callable<Integer> {
               + "zookeeper-best for only their tuned settings. Requires a source "
               + "checkout. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
               + "default: all. For jobs-burst: db-scheduler (the default), none, or the jar of "
-              + "another version of Incumbent. For locks: jdbc-lock-registry, curator or none; "
+              + "another version of Incumbent. For locks: jdbc-lock-registry, curator, none, "
+              + "or another version as incumbent.jar:incumbent-locks.jar; "
               + "default: both.")
   private List<String> against = List.of();
 

@@ -23,7 +23,7 @@ final class ScaleOptions {
   private static final int SPREAD_JOBS = 21;
   private static final int MAX_JOBS = 10_000;
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(36);
+  private static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(150);
   static final Duration DEFAULT_LIMIT = Duration.ofSeconds(90);
 
   @Option(

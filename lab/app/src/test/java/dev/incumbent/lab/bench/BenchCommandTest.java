@@ -98,7 +98,7 @@ class BenchCommandTest {
           shards --mariadb | only for 'bench jobs-burst'
           jobs-burst | db-scheduler is not built
           locks --runs 0 | allowed 1 to 50
-          locks --against etcd | allowed jdbc-lock-registry, curator or none
+          locks --against etcd | allowed jdbc-lock-registry, curator, none or
           locks --latency 1s | is out of range
           locks --warm-up 1h | is out of range
           locks --count 3 | only for 'bench jobs-burst' and 'bench shards'

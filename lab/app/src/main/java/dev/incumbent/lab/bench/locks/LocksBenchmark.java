@@ -11,6 +11,7 @@ import dev.incumbent.lab.bench.jobs.BenchDatabase;
 import dev.incumbent.lab.bench.locks.LocksReport.LockResult;
 import dev.incumbent.lab.bench.peers.PeerSystems;
 import dev.incumbent.lab.harness.LockWorkload;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * {@code bench locks}: acquisitions per second on PostgreSQL beside Spring Integration's {@code
  * JdbcLockRegistry}, and on the built-in cluster beside Curator's {@code InterProcessMutex}. The
- * two systems of a pair take turns, run by run.
+ * compared systems take turns, run by run.
  */
 public final class LocksBenchmark implements AutoCloseable {
   public static final String NAME = "locks";
@@ -66,16 +67,20 @@ public final class LocksBenchmark implements AutoCloseable {
   private final List<String> violations = new ArrayList<>();
 
   /**
-   * @param against the peers, or {@code none}; empty for both
+   * @param against the peers, jars of other versions, or {@code none}; empty for both peers
    * @param peers the jar with their clients
    * @throws CommandFailedException as bad input, if something is unknown or missing
    */
   public LocksBenchmark(List<String> against, Path peers, Consumer<String> progress) {
     this.against = against.isEmpty() ? List.of(REGISTRY, CURATOR) : against;
     for (String name : this.against) {
+      if (isOtherVersion(name)) {
+        continue;
+      }
       if (!List.of(REGISTRY, CURATOR, "none").contains(name)) {
         throw CommandFailedException.badInput(
-            "--against '%s' is unknown: allowed %s, %s or none".formatted(name, REGISTRY, CURATOR));
+            "--against '%s' is unknown: allowed %s, %s, none or the files incumbent.jar:incumbent-locks.jar of another version"
+                .formatted(name, REGISTRY, CURATOR));
       }
       if (!name.equals("none") && !Files.isRegularFile(peers)) {
         throw CommandFailedException.badInput(
@@ -91,6 +96,12 @@ public final class LocksBenchmark implements AutoCloseable {
     this.serverProcesses = new ChildProcesses(directory.path());
   }
 
+  /** The command line's jar has no locks, so another version takes two jars. */
+  private static boolean isOtherVersion(String name) {
+    String[] jars = name.split(File.pathSeparator, -1);
+    return jars.length == 2 && Stream.of(jars).map(Path::of).allMatch(Files::isRegularFile);
+  }
+
   /** The directory with the servers' data and the logs, until this is closed. */
   public Path directory() {
     return directory.path();
@@ -100,24 +111,28 @@ public final class LocksBenchmark implements AutoCloseable {
     BenchDatabase server = new BenchDatabase(serverProcesses, directory().resolve("data"));
     Path own = Path.of(System.getProperty("java.class.path"));
     String main = IncumbentLockClient.class.getName();
-    List<LockClientProcess> pair = new ArrayList<>();
-    pair.add(start(server, "incumbent-postgresql", own, main));
-    if (against.contains(REGISTRY)) {
-      pair.add(start(server, REGISTRY, peers, PEERS + "RegistryLockClient"));
+    List<LockClientProcess> systems = new ArrayList<>();
+    systems.add(start(server, "incumbent-postgresql", own, main));
+    for (String jars : against.stream().filter(LocksBenchmark::isOtherVersion).toList()) {
+      Path classes = Path.of(jars + File.pathSeparator + own);
+      systems.add(start(server, "other-version-" + systems.size(), classes, main));
     }
-    compare(pair, cases(true, Duration.ZERO).toList(), plan.latency(), plan);
+    if (against.contains(REGISTRY)) {
+      systems.add(start(server, REGISTRY, peers, PEERS + "RegistryLockClient"));
+    }
+    compare(systems, cases(true, Duration.ZERO).toList(), plan.latency(), plan);
     if (plan.onlyPostgresql()) {
       return new LocksReport(results, violations);
     }
 
-    pair.clear();
-    pair.add(start(server, "incumbent-cluster", own, main, serve(new IncumbentSystem())));
+    systems.clear();
+    systems.add(start(server, "incumbent-cluster", own, main, serve(new IncumbentSystem())));
     if (against.contains(CURATOR)) {
       String ensemble = serve(PeerSystems.zooKeeper(peers));
-      pair.add(start(server, CURATOR, peers, PEERS + "CuratorLockClient", ensemble));
+      systems.add(start(server, CURATOR, peers, PEERS + "CuratorLockClient", ensemble));
     }
     compare(
-        pair,
+        systems,
         Stream.concat(cases(false, Duration.ZERO), cases(true, Duration.ZERO)).toList(),
         Duration.ZERO,
         plan);
@@ -143,17 +158,17 @@ public final class LocksBenchmark implements AutoCloseable {
   }
 
   private void compare(
-      List<LockClientProcess> pair, List<LockCase> cases, Duration latency, LockPlan plan)
+      List<LockClientProcess> systems, List<LockCase> cases, Duration latency, LockPlan plan)
       throws InterruptedException {
-    String names = String.join(" and ", pair.stream().map(LockClientProcess::name).toList());
+    String names = String.join(" and ", systems.stream().map(LockClientProcess::name).toList());
     progress.accept("warming up " + names);
     int warmUpRuns = (int) (plan.warmUp().toMillis() / RUN_MILLIS / cases.size());
     int quarter = warmUpRuns / 4;
-    var unused = measure(pair, cases, quarter);
-    List<LockResult> cold = measure(pair, cases, quarter);
-    unused = measure(pair, cases, warmUpRuns - 2 * quarter);
+    var unused = measure(systems, cases, quarter);
+    List<LockResult> cold = measure(systems, cases, quarter);
+    unused = measure(systems, cases, warmUpRuns - 2 * quarter);
     progress.accept("measuring " + names);
-    List<LockResult> warm = measure(pair, cases, plan.runs());
+    List<LockResult> warm = measure(systems, cases, plan.runs());
     for (int i = 0; quarter > 0 && i < warm.size(); i++) {
       cold.get(i)
           .rate()
@@ -162,23 +177,24 @@ public final class LocksBenchmark implements AutoCloseable {
     }
     results.addAll(warm);
     if (!latency.isZero()) {
-      results.addAll(measure(pair, cases(true, latency).toList(), plan.runs()));
+      results.addAll(measure(systems, cases(true, latency).toList(), plan.runs()));
     }
     // Last, because its second process would add load to the other cases.
     results.addAll(
-        measure(pair, List.of(new LockCase(true, 1, 1, Duration.ZERO, THREADS)), plan.runs()));
-    pair.forEach(client -> client.findLostUpdates().ifPresent(violations::add));
+        measure(systems, List.of(new LockCase(true, 1, 1, Duration.ZERO, THREADS)), plan.runs()));
+    systems.forEach(client -> client.findLostUpdates().ifPresent(violations::add));
   }
 
   private static List<LockResult> measure(
-      List<LockClientProcess> pair, List<LockCase> cases, int runs) throws InterruptedException {
+      List<LockClientProcess> systems, List<LockCase> cases, int runs) throws InterruptedException {
     List<LockResult> measured = new ArrayList<>();
     for (LockCase test : cases) {
-      pair.forEach(it -> measured.add(new LockResult(it.name(), test, Figure.in("per second"))));
+      systems.forEach(it -> measured.add(new LockResult(it.name(), test, Figure.in("per second"))));
     }
     for (int run = 0; run < runs; run++) {
       for (int i = 0; i < measured.size(); i++) {
-        pair.get(i % pair.size())
+        systems
+            .get(i % systems.size())
             .measure(measured.get(i).test(), RUN_MILLIS, measured.get(i).rate());
       }
     }

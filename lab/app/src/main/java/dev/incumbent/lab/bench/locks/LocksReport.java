@@ -62,7 +62,7 @@ public final class LocksReport {
   private final List<String> violations;
 
   /**
-   * @param results each of a peer's follows Incumbent's for the same case
+   * @param results the peers' results follow Incumbent's for the same case
    */
   LocksReport(List<LockResult> results, List<String> violations) {
     this.results = List.copyOf(results);
@@ -123,10 +123,13 @@ public final class LocksReport {
   }
 
   private OptionalDouble ratio(int index) {
-    LockResult result = results.get(index);
-    return result.isIncumbent()
+    int own = index;
+    while (!results.get(own).isIncumbent()) {
+      own--;
+    }
+    return own == index
         ? OptionalDouble.empty()
-        : OptionalDouble.of(results.get(index - 1).rate().median() / result.rate().median());
+        : OptionalDouble.of(results.get(own).rate().median() / results.get(index).rate().median());
   }
 
   public JsonObject json() {

@@ -64,10 +64,13 @@ class LocksBenchmarkTest {
   void reportsIncumbentsRateRelativeToThePeersAndEachLostUpdate() {
     LocksReport report =
         new LocksReport(
-            List.of(result("incumbent-cluster", 300), result("curator", 400)),
+            List.of(
+                result("incumbent-cluster", 300),
+                result("curator", 400),
+                result("other-version-1", 150)),
             List.of("curator: lost one"));
 
-    assertThat(report.text("a machine")).contains(" 0.75 ", "FAILED: curator: lost one");
+    assertThat(report.text("a machine")).contains(" 0.75 ", " 2.00 ", "FAILED: curator: lost one");
     JsonObject peer = report.json().getAsJsonArray("results").get(1).getAsJsonObject();
     assertThat(peer.get("ratio").getAsDouble()).isEqualTo(0.75);
   }
