@@ -52,7 +52,7 @@ final class ScaleOptions {
       names = "--warm-up",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "For locks: how long each system warms up. Range: 0s to 10m. Default: 36s.")
+      description = "For locks: how long each system warms up. Range: 0s to 10m. Default: 150s.")
   private @Nullable Duration warmUp;
 
   @Option(
