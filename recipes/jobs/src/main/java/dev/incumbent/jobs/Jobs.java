@@ -274,6 +274,10 @@ public final class Jobs implements AutoCloseable {
     return pollAfter(store().skipNext(job));
   }
 
+  synchronized boolean isEmpty() {
+    return runners.isEmpty();
+  }
+
   <T> T pollAfter(T result) {
     scheduler.ifPresent(JobScheduler::wake);
     return result;

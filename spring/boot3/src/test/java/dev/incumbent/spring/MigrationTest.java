@@ -73,6 +73,14 @@ class MigrationTest {
   }
 
   @Test
+  void jobTesterNamesThePropertyThatTurnedJobsOff() {
+    try (Replica replica = start(List.of(Mail.class), "incumbent.campaign=false")) {
+      assertThatThrownBy(() -> JobTester.run(replica.bean(Jobs.class), "mail", INSTANT))
+          .hasMessageContainingAll("No job is scheduled", "incumbent.campaign=false");
+    }
+  }
+
+  @Test
   void startsWithAJobInACircularReference() {
     try (Replica replica =
         start(List.of(Circular.class), "spring.main.allow-circular-references=true")) {
