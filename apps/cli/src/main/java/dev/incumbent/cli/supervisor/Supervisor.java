@@ -98,7 +98,7 @@ public final class Supervisor implements AutoCloseable {
     }
   }
 
-  private static Supervisor begin(
+  static Supervisor begin(
       Perl perl,
       WatchdogProcess watchdog,
       SupervisorConfig config,

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the wrapper does when somebody kills or stops its watchdog. */
+/** What the wrapper does when its watchdog is killed or stopped. */
 @Tag("cli")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class WatchdogLossTest {
@@ -74,6 +75,33 @@ final class WatchdogLossTest {
         .isEqualTo(new Unsupervised("the watchdog process did not act at the deadline", true));
     assertThat(stamps.pids()).noneMatch(Rig::isAlive);
     stamps.assertNothingAfter(deadlineNanos + margin.toNanos());
+  }
+
+  /** A watchdog that is starved of CPU can take longer to exit than the lease has left. */
+  @Test
+  void wrapperKillsTheGroupBeforeItWaitsForTheWatchdogToExit() throws Exception {
+    Perl perl = Perl.find();
+    WatchdogProcess real = WatchdogProcess.launch(perl, System::nanoTime);
+    List<List<Long>> aliveAtEachWait = new CopyOnWriteArrayList<>();
+    Process observed =
+        new ObservedProcess(
+            real.process(),
+            () -> aliveAtEachWait.add(stamps.pids().stream().filter(Rig::isAlive).toList()));
+    long deadlineNanos = inMillis(60_000);
+    try (Supervisor supervisor =
+        Supervisor.begin(
+            perl,
+            new WatchdogProcess(observed, real.channel(), real.clock()),
+            rig.config(rig.job(stamps.file(), "ignore-term", "fork")),
+            () -> deadlineNanos,
+            TimeReading.take(System::nanoTime))) {
+      stamps.awaitProcesses(3);
+
+      Rig.signal("KILL", supervisor.watchdogPid());
+      Rig.end(supervisor);
+
+      assertThat(aliveAtEachWait).containsExactly(List.of());
+    }
   }
 
   @Test
