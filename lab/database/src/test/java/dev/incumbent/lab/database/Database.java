@@ -2,6 +2,7 @@ package dev.incumbent.lab.database;
 
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.lab.servers.Readiness;
+import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ abstract class Database {
   /** A statement that adds more to the ledger than its files have room for. */
   abstract String bulkInsert();
 
-  abstract boolean isDiskFull(SQLException failure);
+  abstract boolean isDiskFull(SQLException failure) throws IOException;
 
   abstract void close() throws Exception;
 
@@ -118,7 +119,7 @@ abstract class Database {
     return jdbc;
   }
 
-  /** Fills the primary's disk, and requires that the server rejects a write for that reason. */
+  /** Fills the primary's disk, and requires that a write fails for that reason. */
   final void fillDisk() throws Exception {
     disks.fill(primary());
     try (Connection connection = connect()) {
@@ -133,7 +134,7 @@ abstract class Database {
     throw new AssertionError("the server accepted a write on a full disk");
   }
 
-  /** Frees the space, and restarts a server that has stopped because it could not write its log. */
+  /** Frees the space, and restarts a server that the full disk has stopped. */
   final void freeDisk() throws Exception {
     disks.free(primary());
     if (!Readiness.acceptsJdbc(primary().url())) {

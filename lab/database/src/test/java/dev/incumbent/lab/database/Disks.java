@@ -31,6 +31,13 @@ final class Disks {
     this.canFill = canFill;
   }
 
+  /**
+   * Where the servers log: on none of their disks, so that a log neither fills up nor is removed.
+   */
+  Path logDirectory() {
+    return parent;
+  }
+
   <T extends StoreServer> T start(Starter<T> starter) throws Exception {
     Path directory = Files.createTempDirectory(parent, "disk-");
     if (canFill) {

@@ -22,18 +22,37 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** A {@code KILL} during a write to the binary log tears MariaDB's log, and stops MySQL. */
 @Tag("long")
 class FullDiskTest {
   private static final TokenSpace SPACE = new TokenSpace("cluster", new ElectionName("orders"));
   private static final Duration PLENTY = Duration.ofMinutes(2);
 
+  /** Whether MariaDB rejects the write or aborts depends on how full the table's pages are. */
+  @Test
+  void faultCanBeRepairedAtEverySizeOfTheLedger(@TempDir Path directory) throws Exception {
+    Database database = new Mariadb(new Disks(directory, true));
+    try {
+      for (int round = 1; round <= 8; round++) {
+        database.execute("INSERT INTO ledger (work) SELECT REPEAT('x', 60) FROM seq_1_to_150");
+
+        database.fillDisk();
+        database.freeDisk();
+
+        assertThat(database.query("SELECT COUNT(*) FROM ledger")).containsExactly("" + 150 * round);
+      }
+    } finally {
+      database.close();
+    }
+  }
+
+  /** A {@code KILL} during a write to the binary log tears MariaDB's log, and stops MySQL. */
   @ParameterizedTest
   @EnumSource(names = {"MARIADBD", "MYSQLD"})
   void claimsSpareCommitsThatWaitForSpace(ServerProgram program, @TempDir Path directory)

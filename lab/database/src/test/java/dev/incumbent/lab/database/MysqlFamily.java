@@ -3,10 +3,15 @@ package dev.incumbent.lab.database;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.testing.ServerProgram;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +26,7 @@ abstract class MysqlFamily extends Database {
 
   private final ServerProgram program;
   private final List<String> options;
+  private final Map<MysqlServer, Path> logs = new HashMap<>();
   private int lastServerId;
   private MysqlServer primary;
   private MysqlServer standby;
@@ -65,8 +71,12 @@ abstract class MysqlFamily extends Database {
     List<String> all = new ArrayList<>(replicationOptions(id));
     all.addAll(
         List.of("--server-id=" + id, "--log-bin=binlog", "--relay-log=relay", "--sync-binlog=1"));
+    Path log = disks.logDirectory().resolve("database-" + id + ".log");
+    all.add("--log-error=" + log);
     all.addAll(options);
-    return disks.start(data -> MysqlServer.begin(program, data, all));
+    MysqlServer server = disks.start(data -> MysqlServer.begin(program, data, all));
+    logs.put(server, log);
+    return server;
   }
 
   @Override
@@ -150,9 +160,12 @@ abstract class MysqlFamily extends Database {
     return "INSERT INTO ledger (work) SELECT REPEAT('x', 1000) FROM seq_1_to_100000";
   }
 
+  /** InnoDB aborts the server if the rollback of the rejected write needs another page. */
   @Override
-  boolean isDiskFull(SQLException failure) {
-    return failure.getErrorCode() == TABLE_FULL;
+  boolean isDiskFull(SQLException failure) throws IOException {
+    return failure.getErrorCode() == TABLE_FULL
+        || Files.readString(logs.get(primary), StandardCharsets.ISO_8859_1)
+            .contains("[FATAL] InnoDB: Error (Out of disk space)");
   }
 
   @Override

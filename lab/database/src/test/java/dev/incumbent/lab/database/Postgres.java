@@ -17,6 +17,7 @@ final class Postgres extends Database {
   Postgres(Disks disks, String... settings) throws Exception {
     super(disks);
     List<String> all = new ArrayList<>(List.of("synchronous_commit=on", "max_connections=80"));
+    all.addAll(List.of("logging_collector=on", "log_directory=" + disks.logDirectory()));
     all.addAll(List.of(settings));
     primary = disks.start(data -> PostgresServer.begin(data, all));
     execute(
