@@ -11,6 +11,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
+import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -294,12 +296,26 @@ public final class JobStore {
       boolean unused =
           autoCommit(
               (table, connection) -> {
+                requireSupportedH2Mode(connection);
                 createIfMissing(table, connection, create);
                 table.checkWritable(connection);
                 return true;
               });
     } catch (SQLException e) {
       throw failure(FailureCode.UNAVAILABLE, "The job table cannot be written", e);
+    }
+  }
+
+  private static void requireSupportedH2Mode(Connection connection) throws SQLException {
+    if (SqlDialect.of(connection) != SqlDialect.H2) {
+      return;
+    }
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("SELECT 1 LIMIT 1");
+    } catch (SQLSyntaxErrorException e) {
+      throw new IllegalStateException(
+          "Jobs do not support H2's modes MSSQLServer, Derby and STRICT, which have no LIMIT clause. Remove MODE from the database's URL.",
+          e);
     }
   }
 

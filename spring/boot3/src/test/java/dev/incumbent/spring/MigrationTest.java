@@ -183,6 +183,14 @@ class MigrationTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"MSSQLServer", "Derby", "STRICT"})
+  void namesTheModesOfH2ThatJobsDoNotSupport(String mode) {
+    assertThat(catchThrowable(() -> startInMode(mode).close()))
+        .cause()
+        .hasMessageContainingAll(mode, "Remove MODE from");
+  }
+
   private static Replica startInMode(String mode, String... properties) {
     String url = Replica.memory("mode" + UUID.randomUUID()) + ";MODE=" + mode;
     return Replica.start(List.of(Purge.class), "a", url, properties);
