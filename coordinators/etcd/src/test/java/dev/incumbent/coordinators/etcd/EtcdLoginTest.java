@@ -26,11 +26,15 @@ final class EtcdLoginTest {
   private EtcdServer server;
 
   private void start(int bcryptCost) throws Exception {
+    start(List.of("--bcrypt-cost=" + bcryptCost));
+  }
+
+  private void start(List<String> serverFlags) throws Exception {
     server =
         EtcdServer.begin(
             new EtcdServer.Setup(
                 "http",
-                List.of("--bcrypt-cost=" + bcryptCost),
+                serverFlags,
                 List.of("--user=root:all-rights", "--dial-timeout=30s", "--command-timeout=30s")));
     server.ctl("user", "add", "root:all-rights");
     server.ctl("user", "grant-role", "root", "root");
@@ -100,7 +104,8 @@ final class EtcdLoginTest {
 
   @Test
   void aLoginMayTakeLongerThanACall() throws Exception {
-    start(13);
+    // etcd gives a request, here hashing the password, 5 s and two election timeouts.
+    start(List.of("--bcrypt-cost=13", "--election-timeout=10000"));
     try (EtcdLeaseStore store = EtcdStores.open(uri("root:all-rights"), Duration.ofMillis(250))) {
       EtcdStores.awaitAnswer(() -> assertThat(store.read(Leading.ORDERS)).isEmpty());
     }
