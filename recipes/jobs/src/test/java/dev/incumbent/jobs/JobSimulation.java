@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,6 +64,7 @@ final class JobSimulation {
   final JobInvariants invariants = new JobInvariants();
   private final SimulatedReplica[] replicas = new SimulatedReplica[3];
   private final List<SimulatedReplica> running = new ArrayList<>();
+  private final Optional<FaultScript> script;
   private final boolean skips;
 
   /** How many of the replicas, from the first slot on, are secondary. */
@@ -76,12 +78,14 @@ final class JobSimulation {
   private Map<String, JobRow> rows = Map.of();
   Instant time = START;
   Duration skew = Duration.ZERO;
+  boolean rejoinsFail;
   private long order;
   long granted;
   long claimed;
   Optional<SimulatedReplica> holder = Optional.empty();
 
-  private JobSimulation(long seed, Connection connection) {
+  private JobSimulation(long seed, Optional<FaultScript> script, Connection connection) {
+    this.script = script;
     this.connection = connection;
     random = new SplittableRandom(seed);
     clockFaults = pick(List.of(ClockFaults.values()));
@@ -97,15 +101,16 @@ final class JobSimulation {
     secondaries = (int) Math.max(0, seed % 6 - 2);
   }
 
-  /** Returns what the seed violates. */
-  static Optional<String> violation(long seed) throws SQLException {
-    return violation(seed, new HashMap<>());
+  /** Returns what the seed violates. The script is a name, so that it can cross class loaders. */
+  static Optional<String> violation(long seed, Optional<String> script) throws SQLException {
+    return violation(seed, script.map(FaultScript::valueOf), new HashMap<>());
   }
 
   /** Also adds the seed's coverage to that of its kind of seed. */
-  static Optional<String> violation(long seed, Map<String, Coverage> coverage) throws SQLException {
+  static Optional<String> violation(
+      long seed, Optional<FaultScript> script, Map<String, Coverage> coverage) throws SQLException {
     try (Connection connection = new org.h2.Driver().connect(URL, new Properties())) {
-      JobSimulation simulation = new JobSimulation(seed, connection);
+      JobSimulation simulation = new JobSimulation(seed, script, connection);
       try {
         Coverage covered = simulation.run();
         coverage.merge("all seeds", covered, Coverage::plus);
@@ -114,9 +119,12 @@ final class JobSimulation {
         }
         return Optional.empty();
       } catch (AssertionError | SQLException | RuntimeException e) {
+        String origin =
+            script
+                .map(it -> "The script is " + it + ", with seed " + seed)
+                .orElse("Repeat it with -Djobs.seed=" + seed);
         return Optional.of(
-            "%s%nRepeat it with -Djobs.seed=%d. The last events:%n%s"
-                .formatted(e, seed, simulation.invariants.trace()));
+            "%s%n%s. The last events:%n%s".formatted(e, origin, simulation.invariants.trace()));
       }
     }
   }
@@ -127,6 +135,7 @@ final class JobSimulation {
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new SimulatedReplica(this, i, newest);
     }
+    script.ifPresent(it -> it.schedule(this));
     after(seconds(120), this::fault);
     after(Duration.between(time, HEALED), this::heal);
     while (events.element().at().isBefore(END)) {
@@ -184,7 +193,7 @@ final class JobSimulation {
     setPaused(false);
   }
 
-  private void setPaused(boolean paused) throws SQLException {
+  void setPaused(boolean paused) throws SQLException {
     invariants.note(time, "paused: " + paused);
     table.setPaused(forWriting(), JOB, paused);
   }
@@ -238,18 +247,28 @@ final class JobSimulation {
       return;
     }
     if (random.nextInt(4) == 0) {
-      after(
-          seconds(180),
-          new SimulatedReplica(this, replicas.length, version(pick(SCHEDULES)))::stop);
+      after(seconds(180), startExtra(pick(SCHEDULES))::stop);
       return;
     }
-    newest = version(pick(SCHEDULES));
+    deploy(version(pick(SCHEDULES)), random.nextInt(3) == 0);
+  }
+
+  void deployAll(String schedule) {
+    deploy(version(schedule), false);
+  }
+
+  private void deploy(JobDefinition job, boolean isRolling) {
+    newest = job;
     invariants.deploying(newest, time);
-    boolean isRolling = random.nextInt(3) == 0;
     for (int i = 0; i < replicas.length; i++) {
       int slot = i;
       after(isRolling ? seconds(600) : Duration.ZERO, () -> restart(replicas[slot], seconds(10)));
     }
+  }
+
+  /** Starts a canary, or the green replica of a blue/green deployment. */
+  SimulatedReplica startExtra(String schedule) {
+    return new SimulatedReplica(this, replicas.length, version(schedule));
   }
 
   void restart(SimulatedReplica replica, Duration downtime) {
@@ -268,9 +287,12 @@ final class JobSimulation {
       after(seconds(300), () -> one.setDrained(false));
       return;
     }
-    SimulatedReplica green = new SimulatedReplica(this, replicas.length, version(pick(SCHEDULES)));
+    switchOver(startExtra(pick(SCHEDULES)), seconds(600).plusMinutes(1));
+  }
+
+  /** Drains the other replicas in favour of {@code green}, and reverts that after a delay. */
+  void switchOver(SimulatedReplica green, Duration rollback) {
     invariants.deploying(green.plan().job(), time);
-    Duration rollback = seconds(600).plusMinutes(1);
     for (SimulatedReplica blue : replicas) {
       after(seconds(30), () -> blue.setDrained(true));
       after(rollback.plus(seconds(30)), () -> blue.setDrained(false));
@@ -308,7 +330,7 @@ final class JobSimulation {
             .collect(Collectors.toSet()));
   }
 
-  private void setSkew(Duration value) {
+  void setSkew(Duration value) {
     skew = value;
     invariants.clockStepped(time, skew);
   }
@@ -318,8 +340,9 @@ final class JobSimulation {
     return Duration.between(START, time).toNanos();
   }
 
+  /** Whether random faults occur. */
   boolean isFaulty() {
-    return time.isBefore(HEALED);
+    return script.isEmpty() && time.isBefore(HEALED);
   }
 
   boolean oneIn(int times) {
@@ -336,6 +359,12 @@ final class JobSimulation {
 
   void after(Duration delay, Action action) {
     events.add(new Event(time.plus(delay), order++, action));
+  }
+
+  /** Schedules an action for a true time of day, such as {@code 00:15}. */
+  void at(String timeOfDay, Action action) {
+    Instant at = START.atZone(ZoneOffset.UTC).with(LocalTime.parse(timeOfDay)).toInstant();
+    after(Duration.between(time, at), action);
   }
 
   /** Most polls find the table unchanged, and need no query. */

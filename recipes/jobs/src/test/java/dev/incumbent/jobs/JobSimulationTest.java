@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs {@link JobSimulation}, on the real code and on code with one defect. */
@@ -36,6 +38,12 @@ class JobSimulationTest {
   void aFewSeedsKeepTheRules() throws SQLException {
     Long only = Long.getLong("jobs.seed");
     simulate(only == null ? 1 : only, only == null ? 5 : only);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void scriptedFaultsKeepTheRules(FaultScript script) throws SQLException {
+    assertThat(JobSimulation.violation(1, Optional.of(script.name()))).isEmpty();
   }
 
   @Test
@@ -60,7 +68,7 @@ class JobSimulationTest {
   private static Map<String, Coverage> simulate(long first, long last) throws SQLException {
     Map<String, Coverage> coverage = new TreeMap<>();
     for (long seed = first; seed <= last; seed++) {
-      assertThat(JobSimulation.violation(seed, coverage)).isEmpty();
+      assertThat(JobSimulation.violation(seed, Optional.empty(), coverage)).isEmpty();
     }
     return coverage;
   }
@@ -237,18 +245,47 @@ class JobSimulationTest {
             "J-5"));
   }
 
+  /** The last argument is the script that must show the defect. */
+  static Stream<Arguments> scriptedDefects() {
+    return Stream.of(
+        arguments(
+            "a clock that goes back drops a replaced schedule's instants without a record",
+            "JobPlan",
+            "if (dropped.isPresent())",
+            "if (false)",
+            "neither run nor recorded",
+            FaultScript.CLOCK_GOES_BACK),
+        arguments(
+            "a deployment that has failed is not repeated",
+            "JobDispatcher",
+            "entryOf(job).mustDeploy = true;",
+            "",
+            "no schedule that was deployed then has it",
+            FaultScript.REJOIN_FAILS));
+  }
+
   @ParameterizedTest(name = "{0}")
   @MethodSource({
     "scheduleDefects",
     "runDefects",
     "timingDefects",
     "dispatchDefects",
-    "controlDefects"
+    "controlDefects",
+    "scriptedDefects"
   })
   @Tag("simulation")
   void detects(
-      String defect, String type, String sound, String broken, String rule, @TempDir Path directory)
+      String defect,
+      String type,
+      String sound,
+      String broken,
+      String rule,
+      ArgumentsAccessor row,
+      @TempDir Path directory)
       throws Exception {
+    Optional<String> script =
+        row.size() > 5 ? Optional.of(row.get(5, FaultScript.class).name()) : Optional.empty();
+    int seeds = script.isPresent() ? 1 : SEEDS_PER_DEFECT;
     String source = Files.readString(SOURCES.resolve(type + ".java"));
     assertThat(source).containsOnlyOnce(sound);
     Path file = Files.writeString(directory.resolve(type + ".java"), source.replace(sound, broken));
@@ -258,12 +295,12 @@ class JobSimulationTest {
       Method run =
           loader
               .loadClass(JobSimulation.class.getName())
-              .getDeclaredMethod("violation", long.class);
+              .getDeclaredMethod("violation", long.class, Optional.class);
       run.setAccessible(true);
-      for (long seed = 1; seed <= SEEDS_PER_DEFECT && violation.isEmpty(); seed++) {
+      for (long seed = 1; seed <= seeds && violation.isEmpty(); seed++) {
         // In some seeds a defect breaks something else first.
         violation =
-            ((Optional<?>) run.invoke(null, seed))
+            ((Optional<?>) run.invoke(null, seed, script))
                 .map(it -> it.toString().lines().findFirst().orElseThrow())
                 .filter(Pattern.compile(rule).asPredicate());
       }

@@ -172,7 +172,7 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
   }
 
   private void rejoin() throws SQLException {
-    if (world.oneIn(5)) {
+    if (world.rejoinsFail || world.oneIn(5)) {
       dispatcher.deployFailed(this, new SQLException("The database is down."), world.nanos());
       endPoll();
       return;

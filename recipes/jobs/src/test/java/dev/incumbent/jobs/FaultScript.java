@@ -1,0 +1,40 @@
+package dev.incumbent.jobs;
+
+import java.time.Duration;
+
+/**
+ * A sequence of faults that random seeds rarely produce. It replaces all random faults of a {@link
+ * JobSimulation}, so the seed only chooses the job's options and the delays. The job's first
+ * schedule is every five minutes.
+ */
+enum FaultScript {
+  /** The clock goes back to before two deployments, and the job runs a later instant meanwhile. */
+  CLOCK_GOES_BACK {
+    @Override
+    void schedule(JobSimulation world) {
+      // The pause keeps the instants of both replaced schedules due, from 00:15 on.
+      world.at("00:11", () -> world.setPaused(true));
+      world.at("00:21", () -> world.deployAll("0 2/5 * * * *"));
+      world.at("00:28", () -> world.deployAll("30 */3 * * * *"));
+      // The clock shows 00:11, so the newest schedule's 00:12:30 runs before it returns.
+      world.at("00:31", () -> world.setSkew(Duration.ofMinutes(-20)));
+      world.at("00:33", () -> world.setPaused(false));
+      world.at("00:36", () -> world.setSkew(Duration.ZERO));
+    }
+  },
+
+  /** A blue/green deployment is rolled back, and the blue replicas fail to deploy at first. */
+  REJOIN_FAILS {
+    @Override
+    void schedule(JobSimulation world) {
+      // Only the blue schedule has 00:15, which must not run after the rollback at 00:16.
+      world.at(
+          "00:11",
+          () -> world.switchOver(world.startExtra("0 */10 * * * *"), Duration.ofMinutes(5)));
+      world.at("00:16", () -> world.rejoinsFail = true);
+      world.at("00:17", () -> world.rejoinsFail = false);
+    }
+  };
+
+  abstract void schedule(JobSimulation world);
+}
