@@ -121,6 +121,7 @@ final class EtcdMembersTest {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Djdk.net.hosts.file=" + hosts,
+                EtcdStores.MACHINE_ID,
                 "-cp",
                 System.getProperty("java.class.path"),
                 EtcdMembersTest.class.getName(),

@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Stores of records in a test's etcd. */
 final class EtcdStores {
+  /** A JVM option. Without it, Netty logs a warning on a host that has only loopback. */
+  static final String MACHINE_ID = "-Dio.netty.machineId=02:00:00:00:00:01";
+
   /** Patient: the machine may be busy. */
   static final Duration PATIENT = Duration.ofSeconds(30);
 

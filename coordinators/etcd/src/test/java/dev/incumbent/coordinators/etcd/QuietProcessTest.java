@@ -51,6 +51,7 @@ final class QuietProcessTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
+                EtcdStores.MACHINE_ID,
                 "-cp",
                 System.getProperty("java.class.path"),
                 QuietProcessTest.class.getName(),
