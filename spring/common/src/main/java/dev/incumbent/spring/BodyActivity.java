@@ -55,6 +55,8 @@ final class BodyActivity {
   /** The view's filters that a session of the body did not have. */
   final Set<String> missingFilters = new HashSet<>();
 
+  final DetachedCopies detached = new DetachedCopies();
+
   boolean hasRolledBackMerge;
   boolean hasCleared;
 
@@ -147,6 +149,7 @@ final class BodyActivity {
       }
     }
     EntityPersister type = event.getPersister();
+    detached.loaded(view.generateEntityKey(event.getId(), type), event.getEntity());
     Object entity = findInView(event.getId(), type);
     if (entity == null || entity == event.getEntity()) {
       return;
@@ -161,6 +164,7 @@ final class BodyActivity {
   }
 
   private void onUpdate(PreUpdateEvent event) {
+    detached.updating(view.generateEntityKey(event.getId(), event.getPersister()), event);
     Object entity = findInView(event.getId(), event.getPersister());
     if (entity != null) {
       written.add(entity);
@@ -197,8 +201,11 @@ final class BodyActivity {
   @SuppressWarnings("serial")
   private void onMerge(MergeEvent event) {
     Object original = event.getOriginal();
-    if (Hibernate.isInitialized(original)
-        && view.getPersistenceContext().isEntryFor(Hibernate.unproxy(original))) {
+    if (!Hibernate.isInitialized(original)) {
+      return;
+    }
+    detached.merged(event.getSession(), Hibernate.unproxy(original));
+    if (view.getPersistenceContext().isEntryFor(Hibernate.unproxy(original))) {
       SessionImplementor session = event.getSession();
       session.addEventListeners(
           new SessionEventListener() {

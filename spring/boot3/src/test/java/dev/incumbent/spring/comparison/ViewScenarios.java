@@ -3,6 +3,7 @@ package dev.incumbent.spring.comparison;
 import dev.incumbent.spring.comparison.Entities.Coupon;
 import dev.incumbent.spring.comparison.Entities.Purchase;
 import dev.incumbent.spring.comparison.Shop.Mode;
+import java.util.function.Consumer;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 
@@ -17,7 +18,9 @@ final class ViewScenarios extends Scenarios {
     rejectedFlushes();
     softDeletes();
     setsWithoutEquals();
+    harmlessCopies();
     warnings();
+    lostChangesOfCopies();
     earlierChanges();
   }
 
@@ -154,6 +157,53 @@ final class ViewScenarios extends Scenarios {
 
   private Coupon coupon() {
     return em.find(Coupon.class, 1L);
+  }
+
+  private Scenario withoutTransaction(String name, Consumer<Purchase> body) {
+    return run(name, () -> call(Methods::bare, () -> body.accept(order())));
+  }
+
+  private void harmlessCopies() {
+    withoutTransaction(
+        "save a copy, and set it back",
+        order -> {
+          purchases.save(order.pay());
+          order.refund();
+          purchases.save(order);
+        });
+    withoutTransaction(
+        "an outdated copy replaces the newer value",
+        order -> {
+          tx(() -> order().setNote("a"));
+          order.setNote("b");
+          purchases.save(order);
+        });
+    withoutTransaction(
+        "a later copy sets a value back",
+        order -> {
+          purchases.save(order);
+          tx(() -> order().pay());
+          tx(() -> order().refund());
+          purchases.save(order.mail());
+        });
+  }
+
+  private void lostChangesOfCopies() {
+    withoutTransaction(
+            "nobody saves a copy",
+            order -> {
+              order.pay();
+              tx(() -> order().mail());
+            })
+        .differs("[mailed=true]", GUARDS);
+    withoutTransaction(
+            "an outdated copy undoes a payment",
+            order -> {
+              tx(() -> order().pay());
+              purchases.save(order.mail());
+            })
+        .differs("[mailed=true]", GUARDS)
+        .warns("undid its own change to " + Purchase.class.getName() + ".paid");
   }
 
   private void warnings() {
