@@ -222,10 +222,15 @@ public final class Jobs implements AutoCloseable {
         settings.database().create();
       }
     } catch (Exception e) {
+      // These classes of SQL states are failures to connect and to log in.
+      boolean cannotConnect =
+          e instanceof SQLException sql && String.valueOf(sql.getSQLState()).matches("(08|28).*");
+      String remedy =
+          cannotConnect
+              ? "Check the database's URL, user and password."
+              : "If the table incumbent_fence is missing, apply incumbent/fence/flyway/DATABASE/R__incumbent_fence.sql from incumbent-fence-jdbc.";
       throw new IllegalStateException(
-          "The fence cannot be used: %s. If the table incumbent_fence is missing, apply incumbent/fence/flyway/DATABASE/R__incumbent_fence.sql from incumbent-fence-jdbc."
-              .formatted(JobRunner.describe(e)),
-          e);
+          "The fence cannot be used: %s. %s".formatted(JobRunner.describe(e), remedy), e);
     }
   }
 

@@ -67,6 +67,11 @@ final class TimeoutDiagnosis {
     if (local.isPresent()) {
       return held(target, local.get().metadata(), "this process. Try again later.");
     }
+    CoordinatorHealth health = config.coordinator().health();
+    if (!health.canLead()) {
+      return new LockTimeoutException(
+          Reason.UNKNOWN, "This process has a problem: " + health.why());
+    }
     String fence = config.fences().isEmpty() ? "" : ", or its fence may not be responding";
     return new LockTimeoutException(
         Reason.UNKNOWN,

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
@@ -9,11 +10,14 @@ import dev.incumbent.LeadOptions;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.locks.Locks;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -211,6 +215,45 @@ class StarterTest {
           .hasMessageContaining("Cannot create the table incumbent_fence (Not enough rights")
           .hasMessageContaining("incumbent.create-tables=false");
     }
+  }
+
+  @Test
+  void usesExistingTablesThatTheUserCouldNotCreate() throws Exception {
+    try (Replica replica = startWithPrivileges("SELECT, INSERT, UPDATE")) {
+      Locks locks = replica.bean(ClusterLocks.class).builder("orders").build();
+
+      assertThat(locks.<String, Exception>call(1, Duration.ofMinutes(1), lock -> "paid"))
+          .isEqualTo("paid");
+    }
+  }
+
+  @Test
+  void timeoutOfALockNamesAMissingPrivilege() throws Exception {
+    try (Replica replica = startWithPrivileges("SELECT", "incumbent.create-tables=false")) {
+      Locks locks = replica.bean(ClusterLocks.class).builder("orders").build();
+
+      Replica.await(
+          () ->
+              catchThrowable(() -> locks.call(1, Duration.ofSeconds(1), lock -> ""))
+                  .getMessage()
+                  .contains("Not enough rights"),
+          "a timeout names the cause");
+    }
+  }
+
+  /** Lets the administrator create the tables, and then starts a replica as another user. */
+  private Replica startWithPrivileges(String privileges, String... properties) throws Exception {
+    try (Replica owner = Replica.start(List.of(), "owner", database)) {
+      Locks locks = owner.bean(ClusterLocks.class).builder("set-up").build();
+      locks.call(1, Duration.ofMinutes(1), lock -> "");
+      JdbcTemplate jdbc = owner.bean(JdbcTemplate.class);
+      jdbc.execute("CREATE USER app PASSWORD 'secret'");
+      jdbc.execute("GRANT " + privileges + " ON SCHEMA PUBLIC TO app");
+    }
+    List<String> all = new ArrayList<>(List.of(properties));
+    all.addAll(List.of("spring.datasource.username=app", "spring.datasource.password=secret"));
+    // Only an administrator may give H2's settings in the URL.
+    return Replica.start(List.of(), "a", database.split(";", -1)[0], all.toArray(String[]::new));
   }
 
   @Test

@@ -35,7 +35,7 @@ final class FenceCheckUp implements FenceChange {
 
   @Override
   public String verb() {
-    return "rehearsed";
+    return "checked";
   }
 
   @Override
