@@ -354,7 +354,7 @@ final class JobRunner {
       case RETRYING ->
           log.log(
               Level.WARNING,
-              "%s runs again at %s, after attempt %d: %s"
+              "%s runs again at %s or later, after attempt %d: %s"
                   .formatted(which, run.retryAt().orElseThrow(), run.attempts(), run.detail()),
               error);
       case FAILED -> {

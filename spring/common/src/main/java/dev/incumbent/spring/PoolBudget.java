@@ -27,6 +27,7 @@ record PoolBudget(int size, int elections, int claims) {
   static final int DEFAULT_SIZE = 10;
 
   static final String PROPERTY = "spring.datasource.hikari.maximum-pool-size";
+  private static final String REMEDY = "Enlarge the pool: with HikariCP, set " + PROPERTY;
 
   /** On MySQL and MariaDB, fast failover keeps a connection only in a pool of this size or more. */
   private static final int MIN_SIZE_FOR_LOCK = 9;
@@ -61,8 +62,8 @@ record PoolBudget(int size, int elections, int claims) {
               + elections
               + " connections, which leaves the application none in a pool of "
               + size
-              + ". Set "
-              + PROPERTY
+              + ". "
+              + REMEDY
               + " to at least "
               + (elections + 1)
               + " ("
@@ -103,8 +104,8 @@ record PoolBudget(int size, int elections, int claims) {
       return Optional.of(
           ("The connection pool leaves the application %d of %d connections, because %s. A job or"
                   + " call that uses REQUIRES_NEW needs two, so %d of them at a time can deadlock."
-                  + " Set %s to %d or more.")
-              .formatted(left, size, describeKept(), left, PROPERTY, DEFAULT_SIZE + kept()));
+                  + " %s to %d or more.")
+              .formatted(left, size, describeKept(), left, REMEDY, DEFAULT_SIZE + kept()));
     }
     List<String> effects = new ArrayList<>();
     if (elections > 0) {
@@ -114,8 +115,8 @@ record PoolBudget(int size, int elections, int claims) {
       effects.add("a new leader has to wait for a free connection before it can start");
     }
     return Optional.of(
-        "The connection pool is too small at %d connections: %s. Set %s to %d or more."
-            .formatted(size, String.join(", and ", effects), PROPERTY, recommended()));
+        "The connection pool is too small at %d connections: %s. %s to %d or more."
+            .formatted(size, String.join(", and ", effects), REMEDY, recommended()));
   }
 
   private int recommended() {

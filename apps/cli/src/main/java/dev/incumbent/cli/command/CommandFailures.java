@@ -13,8 +13,9 @@ final class CommandFailures {
   private CommandFailures() {}
 
   static CommandFailedException noSuchElection(ElectionName election) {
-    return CommandFailedException.of(
-        Failure.of(FailureCode.NOT_FOUND, "election '" + election + "' does not exist"));
+    return no(
+        "election '%s' does not exist. `incumbent list` shows the names; a job's starts with job/"
+            .formatted(election));
   }
 
   static CommandFailedException heldByAnotherElector(ElectionName election, ForeignHolder holder) {

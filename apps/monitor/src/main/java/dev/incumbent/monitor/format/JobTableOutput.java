@@ -7,6 +7,7 @@ import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.RunState;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.JobStatus;
@@ -35,7 +36,8 @@ public final class JobTableOutput {
 
   public static String line(RunRecord run) {
     String head = run.number() + "  " + JobStatus.text(run.scheduledFor()) + "  " + state(run);
-    String detail = run.detail().isEmpty() ? "" : "; " + printable(run.detail());
+    String label = run.state() == RunState.SUCCEEDED ? "; earlier error: " : "; ";
+    String detail = run.detail().isEmpty() ? "" : label + printable(run.detail());
     if (run.attempts() == 0) {
       return head + detail;
     }
