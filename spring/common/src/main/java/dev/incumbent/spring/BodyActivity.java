@@ -149,7 +149,7 @@ final class BodyActivity {
       }
     }
     EntityPersister type = event.getPersister();
-    detached.loaded(view.generateEntityKey(event.getId(), type), event.getEntity());
+    detached.follow(view.generateEntityKey(event.getId(), type), type, event.getEntity());
     Object entity = findInView(event.getId(), type);
     if (entity == null || entity == event.getEntity()) {
       return;
@@ -164,7 +164,6 @@ final class BodyActivity {
   }
 
   private void onUpdate(PreUpdateEvent event) {
-    detached.updating(view.generateEntityKey(event.getId(), event.getPersister()), event);
     Object entity = findInView(event.getId(), event.getPersister());
     if (entity != null) {
       written.add(entity);
@@ -185,6 +184,12 @@ final class BodyActivity {
         }
       }
     }
+    try {
+      detached.onFlush(event);
+    } catch (RuntimeException e) {
+      // It only warns, so its failure must not keep the view from being updated.
+      System.getLogger(OpenView.class.getName()).log(System.Logger.Level.DEBUG, "In a flush", e);
+    }
   }
 
   private void onWrite(@Nullable PersistentCollection<?> copy) {
@@ -204,7 +209,7 @@ final class BodyActivity {
     if (!Hibernate.isInitialized(original)) {
       return;
     }
-    detached.merged(event.getSession(), Hibernate.unproxy(original));
+    detached.onMerge(event.getSession(), Hibernate.unproxy(original));
     if (view.getPersistenceContext().isEntryFor(Hibernate.unproxy(original))) {
       SessionImplementor session = event.getSession();
       session.addEventListeners(

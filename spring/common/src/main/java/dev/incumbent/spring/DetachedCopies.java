@@ -1,8 +1,8 @@
 package dev.incumbent.spring;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,81 +10,90 @@ import java.util.Set;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SessionImplementor;
-import org.hibernate.event.spi.PreUpdateEvent;
+import org.hibernate.event.spi.FlushEntityEvent;
 import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a body undoes its own update, by saving a copy that it loaded in an earlier
- * transaction. In the request's view, both would have been one object (T-1).
+ * Detects that a body undoes its own update, by saving a copy of an entity from an earlier
+ * transaction. In the request's view, both transactions would have had one object (T-1).
  *
  * <p>Threads: used only by the request's thread.
  */
 final class DetachedCopies {
-  /** The most loads and updates that are followed, because each keeps an entity in memory. */
-  private static final int MAX_EVENTS = 1000;
+  private static final int MAX_COPIES = 1000;
 
-  /** A copy that includes the first {@code updates} of its row. */
-  private record Copy(EntityKey row, int updates) {}
+  /** Weak, so that a body that reads many rows needs no more memory than without a lock. */
+  private static final class Copy extends WeakReference<Object> {
+    /** By attribute index, the values that this copy still has, but another has replaced. */
+    final Map<Integer, @Nullable Object> outdated = new HashMap<>();
 
-  private record Merge(SessionImplementor session, Object copy) {}
+    WeakReference<SessionImplementor> mergedInto = new WeakReference<>(null);
+
+    Copy(Object entity) {
+      super(entity);
+    }
+  }
 
   /** The attributes that a save has set back, such as {@code Order.paid}. */
   final Set<String> undone = new LinkedHashSet<>();
 
-  private final IdentityHashMap<Object, Copy> copies = new IdentityHashMap<>();
-  private final Map<EntityKey, List<Object[]>> statesBeforeUpdates = new HashMap<>();
-  private final Map<EntityKey, Merge> merges = new HashMap<>();
-  private long events;
+  private final Map<EntityKey, List<Copy>> copiesByRow = new HashMap<>();
+  private int count;
 
-  void loaded(EntityKey row, Object entity) {
-    if (++events <= MAX_EVENTS) {
-      markCurrent(row, entity);
+  /** Ignores versioned entities, because saving an outdated one fails. */
+  void follow(EntityKey row, EntityPersister type, Object entity) {
+    if (count < MAX_COPIES && !type.isVersioned()) {
+      List<Copy> copies = copiesByRow.computeIfAbsent(row, it -> new ArrayList<>());
+      if (copies.stream().noneMatch(it -> it.refersTo(entity))) {
+        copies.add(new Copy(entity));
+        count++;
+      }
     }
   }
 
-  void merged(SessionImplementor session, Object entity) {
-    Copy copy = copies.get(entity);
-    if (copy != null) {
-      merges.put(copy.row(), new Merge(session, entity));
-    }
+  void onMerge(SessionImplementor session, Object entity) {
+    copiesByRow.values().stream()
+        .flatMap(List::stream)
+        .filter(it -> it.refersTo(entity))
+        .forEach(it -> it.mergedInto = new WeakReference<>(session));
   }
 
-  void updating(EntityKey row, PreUpdateEvent event) {
-    // An outdated version fails by itself.
-    if (event.getOldState() == null
-        || event.getPersister().isVersioned()
-        || ++events > MAX_EVENTS) {
+  void onFlush(FlushEntityEvent event) {
+    EntityEntry entry = event.getEntityEntry();
+    // A new entity has not been loaded.
+    follow(entry.getEntityKey(), entry.getPersister(), event.getEntity());
+    int[] changed = event.getDirtyProperties();
+    if (changed == null || entry.getLoadedState() == null) {
       return;
     }
-    List<Object[]> states = statesBeforeUpdates.computeIfAbsent(row, it -> new ArrayList<>());
-    states.add(event.getOldState());
-    Merge merge = merges.remove(row);
-    // The type of the event's session differs between Hibernate's versions.
-    EntityEntry entry =
-        merge == null || !merge.session().isOpen()
-            ? null
-            : merge.session().getPersistenceContext().getEntry(event.getEntity());
-    if (merge != null && entry != null) {
-      Copy copy = copies.get(merge.copy());
-      if (copy != null && copy.updates() < states.size() - 1) {
-        findUndone(entry, states.get(copy.updates()), event.getState());
+    for (Copy copy : copiesByRow.getOrDefault(entry.getEntityKey(), List.of())) {
+      if (copy.refersTo(null) || copy.refersTo(event.getEntity())) {
+        copy.outdated.clear();
+      } else if (copy.mergedInto.refersTo(event.getSession())) {
+        for (int i : changed) {
+          check(copy, new EntityAttribute(entry, i), event.getPropertyValues()[i]);
+        }
+        copy.outdated.clear();
+      } else {
+        for (int i : changed) {
+          if (!copy.outdated.containsKey(i)) {
+            copy.outdated.put(i, entry.getLoadedState()[i]);
+          }
+        }
       }
-      markCurrent(row, merge.copy());
     }
-    markCurrent(row, event.getEntity());
   }
 
-  /** {@code known} is the row before the first update that the saved copy lacks. */
-  private void findUndone(EntityEntry entry, Object[] known, Object[] saved) {
-    EntityPersister type = entry.getPersister();
-    EntityAttribute.of(entry).stream()
-        .filter(it -> type.getPropertyUpdateability()[it.index()])
-        .filter(it -> type.getAttributeMapping(it.index()).getGenerator() == null)
-        .filter(it -> it.isOutdated(saved) && it.isEqual(known[it.index()], saved[it.index()]))
-        .forEach(it -> undone.add(it.toString()));
-  }
-
-  private void markCurrent(EntityKey row, Object entity) {
-    copies.put(entity, new Copy(row, statesBeforeUpdates.getOrDefault(row, List.of()).size()));
+  private void check(Copy copy, EntityAttribute attribute, @Nullable Object saved) {
+    int i = attribute.index();
+    // A generated value is replaced later, and comparing an @Any would load its target.
+    if (copy.outdated.containsKey(i)
+        && attribute.entry().getPersister().getAttributeMapping(i).getGenerator() == null
+        && !attribute.type().isAnyType()
+        && !attribute.type().isCollectionType()
+        && attribute.isEqual(copy.outdated.get(i), saved)) {
+      undone.add(attribute.toString());
+    }
   }
 }

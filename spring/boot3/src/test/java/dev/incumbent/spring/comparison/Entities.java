@@ -96,6 +96,12 @@ final class Entities {
     @OneToMany(mappedBy = "purchase", cascade = CascadeType.ALL, orphanRemoval = true)
     List<Line> lines;
 
+    static Purchase withId(long id) {
+      Purchase order = new Purchase();
+      order.id = id;
+      return order;
+    }
+
     public Purchase pay() {
       paid = true;
       return this;

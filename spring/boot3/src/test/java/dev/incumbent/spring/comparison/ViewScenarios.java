@@ -189,6 +189,19 @@ final class ViewScenarios extends Scenarios {
   }
 
   private void lostChangesOfCopies() {
+    run(
+            "a new entity undoes its later change",
+            () ->
+                call(
+                    Methods::bare,
+                    () -> {
+                      Purchase order = Purchase.withId(2);
+                      tx(() -> em.persist(order));
+                      tx(() -> em.find(Purchase.class, 2L).setNote("a"));
+                      purchases.save(order.mail());
+                    }))
+        .differs("orders=2", GUARDS)
+        .warns("undid its own change to " + Purchase.class.getName() + ".note");
     withoutTransaction(
             "nobody saves a copy",
             order -> {
