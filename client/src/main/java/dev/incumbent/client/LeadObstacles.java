@@ -1,6 +1,7 @@
 package dev.incumbent.client;
 
 import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.spi.Secrets;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -50,14 +51,15 @@ final class LeadObstacles {
 
   synchronized void met(ClientAction.CannotLead obstacle) {
     long candidacy = obstacle.candidacy();
+    String why = Secrets.mask(obstacle.why());
     ScheduledFuture<?> end =
         timer.schedule(() -> over(candidacy), lasts.toNanos(), TimeUnit.NANOSECONDS);
-    Obstacle before = byCandidacy.put(candidacy, new Obstacle(obstacle.why(), end));
+    Obstacle before = byCandidacy.put(candidacy, new Obstacle(why, end));
     if (before != null) {
       before.end().cancel(false);
     }
-    if (before == null || !isSame(before.why(), obstacle.why())) {
-      LOG.log(Level.WARNING, obstacle.why());
+    if (before == null || !isSame(before.why(), why)) {
+      LOG.log(Level.WARNING, why);
     }
     tellHealth();
   }

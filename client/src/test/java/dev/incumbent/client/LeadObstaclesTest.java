@@ -32,6 +32,15 @@ final class LeadObstaclesTest {
   }
 
   @Test
+  void masksAPasswordInADriversError() {
+    LeadObstacles obstacles = new LeadObstacles(Duration.ofHours(1), told::add);
+
+    obstacles.met(new ClientAction.CannotLead(1, "No driver for jdbc:x://db?password=planted"));
+
+    assertThat(told).containsExactly(Optional.of("No driver for jdbc:x://db?password=***"));
+  }
+
+  @Test
   void denialOutlastsItsCandidacyUntilALaterOneLeads() {
     LeadObstacles obstacles = new LeadObstacles(Duration.ofHours(1), told::add);
 

@@ -68,15 +68,14 @@ final class TimeoutDiagnosis {
       return held(target, local.get().metadata(), "this process. Try again later.");
     }
     CoordinatorHealth health = config.coordinator().health();
-    if (!health.canLead()) {
-      return new LockTimeoutException(
-          Reason.UNKNOWN, "This process has a problem: " + health.why());
-    }
+    // The problem may be that of another election.
+    String problem = health.canLead() ? "" : " This process also reports: " + health.why();
     String fence = config.fences().isEmpty() ? "" : ", or its fence may not be responding";
     return new LockTimeoutException(
         Reason.UNKNOWN,
         "Election '%s' may have another holder%s.".formatted(election, fence)
-            + " After a restart of the database, a call also waits for one lease. Try again later.");
+            + " After a restart of the database, a call also waits for one lease. Try again later."
+            + problem);
   }
 
   static LockTimeoutException unavailable(LockConfig config) {
