@@ -228,6 +228,12 @@ class StarterTest {
   }
 
   @Test
+  void doesNotStartIfTheUserCannotAddRowsToTheFence() {
+    assertThatThrownBy(() -> startWithPrivileges("SELECT, UPDATE").close())
+        .hasMessageContaining("Not enough rights for object \"PUBLIC.INCUMBENT_FENCE\"");
+  }
+
+  @Test
   void timeoutOfALockNamesAMissingPrivilege() throws Exception {
     try (Replica replica = startWithPrivileges("SELECT", "incumbent.create-tables=false")) {
       Locks locks = replica.bean(ClusterLocks.class).builder("orders").build();

@@ -198,9 +198,6 @@ public class IncumbentAutoConfiguration {
     } catch (SQLFeatureNotSupportedException e) {
       throw e;
     } catch (SQLException e) {
-      if (isUsable(fenced)) {
-        return; // IF NOT EXISTS needs the privilege even if the table exists.
-      }
       throw new SQLException(
           "Cannot create the table incumbent_fence ("
               + String.valueOf(e.getMessage()).lines().findFirst().orElse("")
@@ -209,18 +206,6 @@ public class IncumbentAutoConfiguration {
           e.getSQLState(),
           e.getErrorCode(),
           e);
-    }
-  }
-
-  private static boolean isUsable(FencedDataSource fenced) {
-    try {
-      fenced.fence().rehearse();
-      return true;
-    } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
-      return false;
     }
   }
 

@@ -109,8 +109,20 @@ public final class FencedDataSource implements DataSource {
    *     call this method again
    */
   public void create() throws SQLException {
-    table.create();
-    boolean unused = table.createScope(FenceTable.ANY_SPACE);
+    SQLException denied = null;
+    try {
+      table.create();
+    } catch (SQLException e) {
+      if (!SqlStates.isDenied(e)) {
+        throw e;
+      }
+      denied = e; // IF NOT EXISTS needs the privilege even if the table exists.
+    }
+    try {
+      boolean unused = table.createScope(FenceTable.ANY_SPACE);
+    } catch (SQLException e) {
+      throw denied != null && SqlStates.isNoSuchTable(e) ? denied : e;
+    }
   }
 
   /**

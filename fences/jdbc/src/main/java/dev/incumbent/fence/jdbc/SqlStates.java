@@ -92,6 +92,11 @@ final class SqlStates {
     return state(e).equals("25006") || e.getErrorCode() == 1290 || e.getErrorCode() == 1836;
   }
 
+  /** The user lacks a privilege. MySQL's code for that has the state of a syntax error. */
+  static boolean isDenied(SQLException e) {
+    return state(e).equals("42501") || state(e).equals("90096") || e.getErrorCode() == 1142;
+  }
+
   static boolean isRetryable(SQLException e) {
     return RETRYABLE.contains(state(e));
   }
