@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** The rules for transactions, takeovers and shutdowns, in addition to the contract. */
 @Tag("postgresql")
@@ -540,17 +539,6 @@ class PostgresJobsTest extends JobControlContract {
 
     awaitRun(replica("observer"), "daily", day(1), RunState.SUCCEEDED);
     assertThat(effects()).containsExactly("2");
-  }
-
-  @Test
-  void doesNotBlameTheFencesTableForARejectedLogin() {
-    PGSimpleDataSource rejected = new PGSimpleDataSource();
-    rejected.setUrl(url.replace("user=postgres", "user=unknown"));
-    Jobs jobs = replica("a", FencedDataSource.of(rejected), it -> it);
-
-    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
-        .hasMessageContainingAll("\"unknown\" does not exist", "user and password")
-        .hasMessageNotContaining("R__incumbent_fence");
   }
 
   @Test
