@@ -39,6 +39,7 @@ final class ModelElections {
   }
 
   private static final int HISTORY = 16;
+  private static final int MAX_DETECTION_TICKS = 20;
   private static final SessionId SESSION = new SessionId(0, 1);
 
   final Kind kind;
@@ -97,6 +98,7 @@ final class ModelElections {
     private GrantId grant;
     private long grantedNanos;
     private boolean paused;
+    private int cutTicks;
 
     Election(String name) {
       this.name = name;
@@ -172,6 +174,7 @@ final class ModelElections {
       long granted = ++token;
       grant = new GrantId(0, ++lastGrant);
       grantedNanos = time.now();
+      cutTicks = 0;
       winner.process.receive(() -> winner.granted(granted));
       changed();
     }
@@ -191,7 +194,7 @@ final class ModelElections {
       if (!kind.isStore()) {
         if (time.now() - renewedNanos > owner.ttl) {
           end(EndReason.EXPIRED, "");
-        } else if (kind == Kind.FENCED_CLUSTER && owner.isCut() && time.random.nextInt(3) == 0) {
+        } else if (kind == Kind.FENCED_CLUSTER && detectsCut(owner)) {
           end(EndReason.CRASHED, "");
         }
         return;
@@ -210,6 +213,12 @@ final class ModelElections {
           return;
         }
       }
+    }
+
+    /** The delay is random, but bounded, as the repair that the simulation requires is. */
+    private boolean detectsCut(ModelProcess owner) {
+      cutTicks = owner.isCut() ? cutTicks + 1 : 0;
+      return owner.isCut() && (time.random.nextInt(3) == 0 || cutTicks >= MAX_DETECTION_TICKS);
     }
 
     void changed() {

@@ -36,6 +36,11 @@ class ShardSimulationTest {
   }
 
   @Test
+  void repairsACrashThatTheClusterDetectsAsLateAsPossible() {
+    new ShardSimulation(32_611_531).run();
+  }
+
+  @Test
   void h3_detectsMembersThatCheckOnlyTheHeldSlots() {
     assertThatThrownBy(
             () -> {
