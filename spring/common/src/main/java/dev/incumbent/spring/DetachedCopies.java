@@ -2,11 +2,13 @@ package dev.incumbent.spring;
 
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -64,16 +66,20 @@ final class DetachedCopies {
     // A new entity has not been loaded.
     follow(entry.getEntityKey(), entry.getPersister(), event.getEntity());
     int[] changed = event.getDirtyProperties();
-    if (changed == null || entry.getLoadedState() == null) {
+    if (changed == null || changed.length == 0 || entry.getLoadedState() == null) {
       return;
     }
     for (Copy copy : copiesByRow.getOrDefault(entry.getEntityKey(), List.of())) {
       if (copy.refersTo(null) || copy.refersTo(event.getEntity())) {
         copy.outdated.clear();
       } else if (copy.mergedInto.refersTo(event.getSession())) {
-        for (int i : changed) {
-          check(copy, new EntityAttribute(entry, i), event.getPropertyValues()[i]);
-        }
+        copy.outdated.forEach(
+            (i, outdated) -> {
+              var attribute = new EntityAttribute(entry, i);
+              if (isWritten(attribute, changed)) {
+                check(attribute, outdated, event.getPropertyValues()[i]);
+              }
+            });
         copy.outdated.clear();
       } else {
         for (int i : changed) {
@@ -85,14 +91,22 @@ final class DetachedCopies {
     }
   }
 
-  private void check(Copy copy, EntityAttribute attribute, @Nullable Object saved) {
-    int i = attribute.index();
+  /** An enhanced copy reports only its own changes as dirty, but the update sets every column. */
+  private static boolean isWritten(EntityAttribute attribute, int[] changed) {
+    EntityPersister type = attribute.entry().getPersister();
+    return type.getMappedClass().isAnnotationPresent(DynamicUpdate.class)
+        ? Arrays.stream(changed).anyMatch(i -> i == attribute.index())
+        : type.getPropertyUpdateability()[attribute.index()];
+  }
+
+  private void check(EntityAttribute attribute, @Nullable Object outdated, @Nullable Object saved) {
     // A generated value is replaced later, and comparing an @Any would load its target.
-    if (copy.outdated.containsKey(i)
-        && attribute.entry().getPersister().getAttributeMapping(i).getGenerator() == null
+    if (attribute.entry().getPersister().getAttributeMapping(attribute.index()).getGenerator()
+            == null
         && !attribute.type().isAnyType()
         && !attribute.type().isCollectionType()
-        && attribute.isEqual(copy.outdated.get(i), saved)) {
+        && attribute.isEqual(outdated, saved)
+        && !attribute.isEqual(attribute.known(), saved)) {
       undone.add(attribute.toString());
     }
   }
