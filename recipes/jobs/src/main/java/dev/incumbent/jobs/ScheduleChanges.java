@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * When a job's schedule changed, and which schedule applied before. So a job that is behind still
@@ -34,14 +36,15 @@ record ScheduleChanges(List<Change> changes) {
       return now.getEpochSecond() >= at ? at : provisional;
     }
 
-    Change settled(Instant now) {
+    /** If the clock goes back again, it may return to the provisional time, so that is kept. */
+    Stream<Change> settled(Instant now) {
       long second = now.getEpochSecond();
       if (second >= at) {
-        return new Change(at, at, before);
+        return Stream.of(new Change(at, at, before));
       }
       return provisional > second + JobCursor.TOLERANCE_SECONDS
-          ? new Change(at, second, before)
-          : this;
+          ? LongStream.of(provisional, at).distinct().mapToObj(it -> new Change(it, second, before))
+          : Stream.of(this);
     }
 
     boolean isContinuedBy(Change later) {
@@ -72,7 +75,8 @@ record ScheduleChanges(List<Change> changes) {
 
   /** Notes that the clock is before a change, or has returned. */
   ScheduleChanges settled(Instant now) {
-    return new ScheduleChanges(changes.stream().map(it -> it.settled(now)).toList());
+    List<Change> all = changes.stream().flatMap(it -> it.settled(now)).toList();
+    return all.size() > changes.size() ? compact(all) : new ScheduleChanges(all);
   }
 
   /** Forgets the schedules that the job has left behind. */

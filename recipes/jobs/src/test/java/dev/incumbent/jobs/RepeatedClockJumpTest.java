@@ -1,0 +1,51 @@
+package dev.incumbent.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A job that was deployed while the clock was ahead meets further jumps. */
+class RepeatedClockJumpTest extends JobPlanFixture {
+  private static final Instant WEEK_EARLIER = hour(-168);
+
+  @Test
+  void j4_aJumpBackOwesNothingAfterTheClockReturns() {
+    // An earlier jump has left a closed range at the time to which the clock goes again.
+    runAt(WEEK_EARLIER);
+    runAt(minute(31));
+    now = hour(240);
+    deploy(AT_FORTY.catchUp(1_000));
+    runAt(minute(32));
+    assertThat(runAt(minute(40))).containsExactly(minute(40));
+    // The clock passes the deployment once more, and the job forgets its earlier changes.
+    runAt(hour(241));
+    runAt(minute(41));
+    runAt(WEEK_EARLIER.plusSeconds(60));
+    assertThat(runAt(WEEK_EARLIER.plusSeconds(40 * 60))).hasSize(1);
+    missed.clear();
+
+    assertThat(runAt(minute(42))).isEmpty();
+    assertThat(runAt(minute(100))).containsExactly(minute(100));
+    assertThat(missed).isEmpty();
+  }
+
+  @Test
+  void aClockThatKeepsGoingBackDoesNotOverflowTheColumn() {
+    now = hour(240);
+    deploy(AT_FORTY);
+    for (int hours = 0; hours < 200; hours++) {
+      runAt(hour(-hours));
+    }
+
+    assertThat(JobCodec.detailColumn(row.cursor().skips(), row.changes().format()))
+        .hasSizeLessThanOrEqualTo(JobTable.MAX_DETAIL);
+  }
+
+  @Test
+  void aSeedWithSeveralLongJumpsEndsWithoutABacklog() throws SQLException {
+    assertThat(JobSimulation.violation(3_127_078_553L, Optional.empty())).isEmpty();
+  }
+}
