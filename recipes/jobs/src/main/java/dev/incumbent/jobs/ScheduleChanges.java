@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -36,15 +35,22 @@ record ScheduleChanges(List<Change> changes) {
       return now.getEpochSecond() >= at ? at : provisional;
     }
 
-    /** If the clock goes back again, it may return to the provisional time, so that is kept. */
+    /**
+     * If the clock goes back again, it may return to the provisional time, so that becomes a change
+     * too. Not while a replaced schedule is owed, which would then apply for longer.
+     */
     Stream<Change> settled(Instant now) {
       long second = now.getEpochSecond();
       if (second >= at) {
         return Stream.of(new Change(at, at, before));
       }
-      return provisional > second + JobCursor.TOLERANCE_SECONDS
-          ? LongStream.of(provisional, at).distinct().mapToObj(it -> new Change(it, second, before))
-          : Stream.of(this);
+      if (provisional <= second + JobCursor.TOLERANCE_SECONDS) {
+        return Stream.of(this);
+      }
+      Change moved = new Change(at, second, before);
+      return before.isEmpty()
+          ? Stream.of(new Change(provisional, second, ""), moved)
+          : Stream.of(moved);
     }
 
     boolean isContinuedBy(Change later) {
@@ -70,12 +76,12 @@ record ScheduleChanges(List<Change> changes) {
   ScheduleChanges rewound(long firstDeployment, Instant now) {
     List<Change> all = new ArrayList<>(changes);
     all.add(0, new Change(firstDeployment, now.getEpochSecond(), ""));
-    return compact(all);
+    return compact(all.stream().distinct().toList());
   }
 
   /** Notes that the clock is before a change, or has returned. */
   ScheduleChanges settled(Instant now) {
-    List<Change> all = changes.stream().flatMap(it -> it.settled(now)).toList();
+    List<Change> all = changes.stream().flatMap(it -> it.settled(now)).distinct().toList();
     return all.size() > changes.size() ? compact(all) : new ScheduleChanges(all);
   }
 

@@ -33,6 +33,31 @@ class RepeatedClockJumpTest extends JobPlanFixture {
   }
 
   @Test
+  void j4_severalStepsBackKeepTheReplacedSchedules() {
+    setPaused(true);
+    now = minute(90);
+    deploy(AT_FORTY.catchUp(1_000));
+    for (int step = 0; step < 8; step++) {
+      runAt(minute(-200 - 2 * step));
+    }
+    setPaused(false);
+
+    assertThat(runAt(minute(110))).containsExactly(hour(1), minute(100));
+  }
+
+  @Test
+  void aCorrectionInTwoStepsDoesNotExtendTheReplacedSchedule() {
+    setPaused(true);
+    now = hour(6);
+    deploy(AT_FORTY.catchUp(1_000));
+    runAt(minute(130));
+    runAt(minute(31));
+    setPaused(false);
+
+    assertThat(runAt(minute(165))).containsExactly(minute(40), minute(100), minute(160));
+  }
+
+  @Test
   void aClockThatKeepsGoingBackDoesNotOverflowTheColumn() {
     now = hour(240);
     deploy(AT_FORTY);
