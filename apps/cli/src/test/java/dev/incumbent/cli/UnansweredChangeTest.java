@@ -139,7 +139,7 @@ class UnansweredChangeTest {
 
   @Test
   void aRevocationIsUnknownWhileItsHolderIsStoppedAndHappensAllTheSame() throws Exception {
-    CommandProcesses.Running holder = lead("30s");
+    CommandProcesses.Running holder = lead("60s");
     String token = holder.line().split(" ", -1)[0];
     holder.child().signal("STOP");
     CommandLineRun revoke =
