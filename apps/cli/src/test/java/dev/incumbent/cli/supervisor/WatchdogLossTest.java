@@ -7,6 +7,7 @@ import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import dev.incumbent.cli.supervisor.CommandEnd.Unsupervised;
 import dev.incumbent.testing.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -120,6 +121,22 @@ final class WatchdogLossTest {
     supervisor.stop();
     assertThat(Rig.end(supervisor))
         .isEqualTo(new Signalled(15, new Stopping(Optional.of(StopCause.REQUESTED), false, true)));
+  }
+
+  /** On a busy machine, a new process can take longer to start than the lease has left. */
+  @Test
+  void groupIsKilledWithoutANewProcess() throws Exception {
+    Supervisor supervisor =
+        rig.supervise(inMillis(60_000), rig.job(stamps.file(), "ignore-term", "fork"));
+    stamps.awaitProcesses(3);
+    Rig.signal("STOP", supervisor.watchdogPid());
+    long pid = supervisor.commandPid().orElseThrow();
+    String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+    long startTime = Long.parseLong(stat.substring(stat.lastIndexOf(')')).split(" ", -1)[20]);
+
+    new ProcessGroup(pid, startTime).kill(new Perl(directory.resolve("missing"), List.of()));
+
+    Await.until("the group has ended", () -> stamps.pids().stream().noneMatch(Rig::isAlive));
   }
 
   @Test
