@@ -127,7 +127,15 @@ class ServerRefusalsTest {
     return server(number, number + 3, "n" + number, "--bootstrap", peers);
   }
 
+  /** Leaves no other file in the target, such as a newer segment of the log. */
   private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> all = Files.walk(Files.createDirectories(to))) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        if (!Files.exists(from.resolve(to.relativize(file)))) {
+          Files.delete(file);
+        }
+      }
+    }
     try (Stream<Path> all = Files.walk(from)) {
       for (Path file : all.toList()) {
         Path target = to.resolve(from.relativize(file).toString());
