@@ -36,12 +36,18 @@ record JobRow(
     return JobCodec.parse(schedule);
   }
 
-  /** {@link JobCursor#positionAt}, unless the cursor was left behind by a clock that went back. */
+  /**
+   * {@link JobCursor#positionAt}, unless the cursor was left behind by a clock that went back. A
+   * range beyond a schedule that is still owed dates from an earlier jump, so the job is not there.
+   */
   Optional<Instant> positionAt(Instant now) {
     return cursor
         .positionAt(now)
         .flatMap(
-            it -> changes.hasOvertaken(it, now) ? cursor.endOfLastRange(now) : Optional.of(it));
+            it ->
+                changes.hasOvertaken(it, now)
+                    ? cursor.endOfLastRange(changes.firstOwedUntil(now))
+                    : Optional.of(it));
   }
 
   /**

@@ -127,6 +127,19 @@ record ScheduleChanges(List<Change> changes) {
         .anyMatch(it -> position.getEpochSecond() < it.at && it.at <= now.getEpochSecond());
   }
 
+  /** The end of the first replaced schedule that the job has not left behind, or else now. */
+  Instant firstOwedUntil(Instant now) {
+    long start = Long.MIN_VALUE;
+    for (Change change : changes) {
+      long end = change.effectiveAt(now);
+      if (!change.before.isEmpty() && end > start) {
+        return Instant.ofEpochSecond(Math.min(end, now.getEpochSecond()));
+      }
+      start = Math.max(start, end);
+    }
+    return now;
+  }
+
   /** The instants of the earlier schedules, followed by those of {@code current}. */
   JobTimeline timeline(Optional<CronSchedule> current, Instant now) {
     List<JobTimeline.Period> periods = new ArrayList<>();

@@ -6,8 +6,10 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A job that was deployed while the clock was ahead meets further jumps. */
+/** What a job owes after several jumps of the database's clock. */
 class RepeatedClockJumpTest extends JobPlanFixture {
   private static final Instant WEEK_EARLIER = hour(-168);
 
@@ -58,6 +60,22 @@ class RepeatedClockJumpTest extends JobPlanFixture {
   }
 
   @Test
+  void j4_theRangeOfAnEarlierJumpDoesNotHideAReplacedSchedule() {
+    runAt(hour(240));
+    runAt(minute(31));
+    setPaused(true);
+    now = minute(90);
+    deploy(AT_FORTY);
+    runAt(WEEK_EARLIER);
+    setPaused(false);
+    missed.clear();
+
+    runAt(hour(250));
+
+    assertThat(missed).extracting(RunRecord::scheduledFor).containsExactly(hour(1));
+  }
+
+  @Test
   void aClockThatKeepsGoingBackDoesNotOverflowTheColumn() {
     now = hour(240);
     deploy(AT_FORTY);
@@ -69,8 +87,9 @@ class RepeatedClockJumpTest extends JobPlanFixture {
         .hasSizeLessThanOrEqualTo(JobTable.MAX_DETAIL);
   }
 
-  @Test
-  void aSeedWithSeveralLongJumpsEndsWithoutABacklog() throws SQLException {
-    assertThat(JobSimulation.violation(3_127_078_553L, Optional.empty())).isEmpty();
+  @ParameterizedTest
+  @ValueSource(longs = {3_127_078_553L, 3_127_080_428L})
+  void seedsWithSeveralLongJumpsKeepTheRules(long seed) throws SQLException {
+    assertThat(JobSimulation.violation(seed, Optional.empty())).isEmpty();
   }
 }
