@@ -1,11 +1,16 @@
 package dev.incumbent.cli.supervisor;
 
+import dev.incumbent.threads.internal.Daemon;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Identifies the command's process group, so that it can be killed if the watchdog fails.
@@ -15,6 +20,7 @@ import java.util.OptionalLong;
  */
 record ProcessGroup(long id, long startTime) {
   private static final Duration BOUND = Duration.ofSeconds(5);
+  private static final Duration FALLBACK_DELAY = Duration.ofMillis(50);
 
   /** Fields of {@code /proc/PID/stat}, counted from the one after the name. */
   private static final int GROUP_FIELD = 2;
@@ -23,7 +29,12 @@ record ProcessGroup(long id, long startTime) {
 
   /** Sends SIGKILL repeatedly for up to 2 s. Returns whether the whole group has exited. */
   boolean kill(Perl perl) {
-    killCurrentMembers();
+    Daemon.start(
+        "incumbent-supervisor-kill",
+        () -> {
+          LockSupport.parkNanos(FALLBACK_DELAY.toNanos());
+          killCurrentMembers();
+        });
     try {
       String left = perl.run(BOUND, "kill-group", Long.toString(id), Long.toString(startTime));
       return left.isBlank();
@@ -33,18 +44,22 @@ record ProcessGroup(long id, long startTime) {
   }
 
   /**
-   * On a busy machine, starting perl can outlast the lease. It is still needed for the processes
-   * that are forked meanwhile, because Java cannot signal a group.
+   * On a busy machine, starting perl can outlast the lease. This needs no new process, but Java
+   * cannot signal a group at once, so it is only the fallback.
    */
-  private void killCurrentMembers() {
-    if (stat(id, START_TIME_FIELD).orElse(startTime) != startTime) {
+  void killCurrentMembers() {
+    String[] names = new File("/proc").list((directory, name) -> Character.isDigit(name.charAt(0)));
+    if (names == null || stat(id, START_TIME_FIELD).orElse(startTime) != startTime) {
       return;
     }
-    for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
-      if (stat(process.pid(), GROUP_FIELD).orElse(-1) == id) {
-        process.destroyForcibly();
-      }
-    }
+    Stream.of(names)
+        .map(Long::valueOf)
+        .filter(pid -> stat(pid, GROUP_FIELD).orElse(-1) == id)
+        // A shell before its children, and the end of a pipeline before its start.
+        .sorted(Comparator.comparingLong(pid -> pid == id ? Long.MIN_VALUE : -pid))
+        .flatMap(pid -> ProcessHandle.of(pid).stream())
+        .toList()
+        .forEach(ProcessHandle::destroyForcibly);
   }
 
   /** Empty if the process has exited. */

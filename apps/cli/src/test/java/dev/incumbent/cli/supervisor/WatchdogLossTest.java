@@ -146,7 +146,10 @@ final class WatchdogLossTest {
     long pid = supervisor.commandPid().orElseThrow();
 
     boolean gone = new ProcessGroup(pid, 1).kill(Perl.find());
+    new ProcessGroup(pid, 1).killCurrentMembers();
 
+    long afterNanos = inMillis(300);
+    Await.until("runs on", () -> stamps.lastNanos() - afterNanos > 0);
     assertThat(gone).isTrue();
     assertThat(Rig.isAlive(pid)).isTrue();
   }
