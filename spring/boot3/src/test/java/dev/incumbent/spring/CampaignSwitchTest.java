@@ -161,8 +161,9 @@ class CampaignSwitchTest {
       Await.answer(only.bean(CampaignSwitch.class).switchOff());
 
       Await.until(() -> problems(only).equals(List.of("job", "tenants")));
-      assertThat(log.text())
-          .containsOnlyOnce("This replica is out of service, and no other has taken over 'job'");
+      String warning = "This replica is out of service, and no other has taken over 'job'";
+      Await.until("the warning is logged", () -> log.text().contains(warning));
+      assertThat(log.text()).containsOnlyOnce(warning);
       try (Replica next = start("b")) {
         awaitServing(next);
         Await.until(() -> problems(only).isEmpty());
