@@ -35,6 +35,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
@@ -58,6 +59,8 @@ final class ClientWarmUp {
   /** How long the result of a check is reused, and the delay before a failed one is repeated. */
   private static final long AGAIN_MILLIS = 5_000;
 
+  private static final int ROUNDS = 100;
+
   /** One warm-up loads the code for all clients of the process. */
   private static final AtomicBoolean LED = new AtomicBoolean();
 
@@ -71,6 +74,9 @@ final class ClientWarmUp {
   private final Map<Fence, Check> checks = new LinkedHashMap<>();
 
   private final Set<ClientCandidacy> recovering = ConcurrentHashMap.newKeySet();
+  private final ReentrantLock simulating = new ReentrantLock();
+  private final CountDownLatch roundsLeft = new CountDownLatch(ROUNDS);
+  private volatile boolean closed;
   private final Clocks clocks;
   private final SerialExecutor executor;
   private final LeadObstacles obstacles;
@@ -97,10 +103,37 @@ final class ClientWarmUp {
     return timer.schedule(() -> executor.execute(rehearsal), delayMillis, TimeUnit.MILLISECONDS);
   }
 
-  private void rehearse(CampaignConfig config, ClientCandidacy candidacy) {
-    if (LED.compareAndSet(false, true)) {
-      WarmUpCoordinator.run();
+  /**
+   * Ends a running simulation and waits for it. Otherwise its client could outlive the class loader
+   * of an undeployed application, and then never close.
+   */
+  void close() {
+    closed = true;
+    while (roundsLeft.getCount() > 0) {
+      roundsLeft.countDown();
     }
+    Uninterruptibles.quietly(
+        () -> {
+          simulating.lockInterruptibly();
+          simulating.unlock();
+        });
+  }
+
+  private void simulateOnce() {
+    simulating.lock();
+    try {
+      if (!closed && LED.compareAndSet(false, true)) {
+        WarmUpCoordinator.run(roundsLeft);
+        // If it was cut short, the next client repeats it.
+        LED.set(!closed);
+      }
+    } finally {
+      simulating.unlock();
+    }
+  }
+
+  private void rehearse(CampaignConfig config, ClientCandidacy candidacy) {
+    simulateOnce();
     long id = candidacy.resources().id();
     Optional<String> why = config.fences().stream().flatMap(it -> check(it).stream()).findFirst();
     if (why.isEmpty()) {
@@ -184,7 +217,6 @@ final class ClientWarmUp {
    */
   private static final class WarmUpCoordinator
       implements Transport, ClientMessage.Cases<List<ServerMessage>> {
-    private static final int TIMES = 100;
     private static final long BOUND_SECONDS = 10;
     private static final String NAME = "rehearsal";
 
@@ -204,8 +236,8 @@ final class ClientWarmUp {
       this.tell = tell;
     }
 
-    /** Runs the warm-up, and returns when it has finished. */
-    static void run() {
+    /** Runs the warm-up, and returns when the latch has opened. Each leadership counts it down. */
+    static void run(CountDownLatch led) {
       RandomSource random = new SplittableRandom()::nextLong;
       try (SessionClient client =
           SessionClient.start(SETTINGS, Clocks.ofSystem(), random, WarmUpCoordinator::new)) {
@@ -214,7 +246,6 @@ final class ClientWarmUp {
                 .revocation(Revocation.ON_SUSPICION)
                 .fencedBy(new CoordinatorStoreFence(client))
                 .build();
-        CountDownLatch led = new CountDownLatch(TIMES);
         client.campaign(
             campaign,
             leadership -> {

@@ -69,6 +69,7 @@ public final class SessionClient implements AutoCloseable {
   private final ClientObservers observers;
   private final HealthNotifier health;
   private final ClientProblems problems;
+  private final ClientWarmUp warmUp;
   private final Transport transport;
   private final ClientProtocol protocol;
   private final SerialLoop<ClientEvent> loop;
@@ -93,6 +94,7 @@ public final class SessionClient implements AutoCloseable {
                 ClientCandidacies.Common.of(
                     new LeadObstacles(OBSTACLES_LAST, health::obstructed), clocks));
     problems = common.problems();
+    warmUp = common.warmUp();
     candidacies = new ClientCandidacies(random.nextLong(), slow, calls, clocks, loop::tell, common);
     protocol = new ClientProtocol(settings, random, clocks.read());
     startLonger =
@@ -253,6 +255,7 @@ public final class SessionClient implements AutoCloseable {
       all.forEach(it -> Uninterruptibles.quietly(it.closed));
       all.forEach(it -> Uninterruptibles.quietly(it.transport::awaitClosed));
     }
+    warmUp.close();
   }
 
   /**
