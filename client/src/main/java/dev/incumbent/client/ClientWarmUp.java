@@ -104,8 +104,8 @@ final class ClientWarmUp {
   }
 
   /**
-   * Ends a running simulation and waits for it. Otherwise its client could outlive the class loader
-   * of an undeployed application, and then never close.
+   * Ends a running simulation and waits for it, unless the caller is interrupted. Otherwise its
+   * client could outlive the class loader of an undeployed application, and then never close.
    */
   void close() {
     closed = true;
@@ -134,6 +134,9 @@ final class ClientWarmUp {
 
   private void rehearse(CampaignConfig config, ClientCandidacy candidacy) {
     simulateOnce();
+    if (closed) {
+      return;
+    }
     long id = candidacy.resources().id();
     Optional<String> why = config.fences().stream().flatMap(it -> check(it).stream()).findFirst();
     if (why.isEmpty()) {

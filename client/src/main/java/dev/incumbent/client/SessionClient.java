@@ -254,8 +254,8 @@ public final class SessionClient implements AutoCloseable {
     if (all.stream().noneMatch(it -> it.candidacies.runsOwnThread())) {
       all.forEach(it -> Uninterruptibles.quietly(it.closed));
       all.forEach(it -> Uninterruptibles.quietly(it.transport::awaitClosed));
+      warmUp.close();
     }
-    warmUp.close();
   }
 
   /**
