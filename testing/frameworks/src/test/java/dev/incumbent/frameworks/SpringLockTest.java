@@ -65,7 +65,7 @@ final class SpringLockTest {
     try (Hold hold = database.hold("payment")) {
       stale = holder.pay(2);
       Session writer = hold.awaitWriter();
-      holder.signal("STOP");
+      holder.pause();
       hold.release();
       transaction = writer.awaitTransaction();
     }
