@@ -9,9 +9,12 @@ import org.junit.jupiter.api.Test;
 
 @Tag("sqlite")
 final class SqliteFencedDataSourceTest extends FencedDataSourceContract {
+  /** Not shared: SQLite rejects a write beside an open result if another connection has written. */
+  private static final Database DATABASE = SqliteDatabase.withWriteAheadLog();
+
   @Override
   Database database() {
-    return SqliteDatabase.WRITE_AHEAD_LOG;
+    return DATABASE;
   }
 
   @Test
