@@ -26,6 +26,7 @@ final class PeerRequests {
   private final EntryReceiver entries;
   private final SnapshotReceiver snapshots;
   private final TransitionVoting voting;
+  private final CommitPacer pacer = new CommitPacer();
   private volatile Optional<LeaderCommit> leaderCommit = Optional.empty();
 
   PeerRequests(
@@ -44,7 +45,8 @@ final class PeerRequests {
     if (leaderCommit.filter(it -> it.term() > request.getLeaderTerm()).isEmpty()) {
       leaderCommit = Optional.of(LeaderCommit.of(request, System.nanoTime()));
     }
-    AppendEntriesRequestProto bounded = voting.holdBack(boundCommit(request));
+    AppendEntriesRequestProto bounded =
+        voting.holdBack(pacer.pace(boundCommit(request), System.nanoTime()));
     CompletableFuture<AppendEntriesReplyProto> reply =
         bounded.getEntriesCount() == 0 ? server.appendEntriesAsync(bounded) : entries.take(bounded);
     voting.review();
