@@ -143,7 +143,7 @@ public final class RecordState {
   }
 
   /** Whether the current or else the last holder is a lock's candidate. */
-  boolean isLock() {
+  public boolean isLock() {
     List<ElectionView.Past> ends = election().map(ElectionRecord::history).orElse(List.of());
     return election()
         .flatMap(ElectionRecord::holder)

@@ -93,6 +93,11 @@ public final class RecordCoordinator {
     calls.servers().seenAt(nanos);
   }
 
+  /** Sets whether the store follows {@link WriteHints}, and so does not echo a quiet write. */
+  public void useHints(boolean value) {
+    step.usesHints = value;
+  }
+
   private void settle() {
     syncs.wake();
     do {

@@ -23,6 +23,9 @@ final class RecordStep {
   private Optional<String> unreachable = Optional.empty();
   private List<StoreAction> actions = new ArrayList<>();
 
+  /** Whether the store follows {@link WriteHints}. */
+  boolean usesHints;
+
   RecordStep(RandomSource random, StoreCapabilities capabilities, ClockReading now) {
     this.random = random;
     this.capabilities = capabilities;
