@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** The manual agrees with the code: snippets compile, links resolve, quoted messages exist. */
 final class ManualTest {
@@ -82,6 +84,13 @@ final class ManualTest {
             FILES.stream().filter(file -> !file.contains("/src/test/") && !PAGES.containsKey(file)))
         .flatMap(file -> links.brokenMentions(file, ProjectFiles.read(file)))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvFileSource(resources = "/manual/printed-addresses.csv")
+  void anAddressThatAReleasePrintsLeadsToItsTopic(String address, String topic) {
+    assertThat(new PageLinks(FILES, PAGES).brokenMentions("a release", address)).isEmpty();
+    assertThat(PAGES.get(address.split("#", 2)[0])).as(address).contains(topic);
   }
 
   @Test
