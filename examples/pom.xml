@@ -82,6 +82,42 @@
       <artifactId>incumbent-certs</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-coordinator-zookeeper</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-coordinator-zookeeper</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <version>${curator.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-test</artifactId>
+      <version>${curator.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <version>${zookeeper.metrics.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <version>${zookeeper.snappy.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

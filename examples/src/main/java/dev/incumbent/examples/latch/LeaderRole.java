@@ -1,0 +1,58 @@
+package dev.incumbent.examples.latch;
+
+// docs begin
+import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.Candidacy;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Leadership;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+public final class LeaderRole {
+  private final Incumbent incumbent;
+  private final String election;
+  private final LeadOptions options;
+  private volatile Optional<Leadership> current = Optional.empty();
+
+  public LeaderRole(Incumbent incumbent, String election, String address, LeadOptions options) {
+    this.incumbent = incumbent;
+    this.election = election;
+    this.options = options.campaign(it -> it.metadata(Bytes.utf8(address)));
+  }
+
+  /** Joins the election, and rejoins it after each loss, until you close the result. */
+  public Candidacy start(Runnable isLeader, Runnable notLeader) {
+    return incumbent.lead(
+        election,
+        options,
+        leadership -> {
+          try {
+            isLeader.run();
+            current = Optional.of(leadership);
+            leadership.stopSignal().await();
+          } finally {
+            current = Optional.empty();
+            notLeader.run();
+          }
+        });
+  }
+
+  /** Runs one of the two on this thread. A hand-over waits for {@code asLeader}. */
+  public <T> T call(Callable<T> asLeader, Callable<T> asStandby) throws Exception {
+    Optional<Leadership> leadership = current.filter(it -> it.stopSignal().cause().isEmpty());
+    return leadership.isPresent() ? leadership.get().call(asLeader) : asStandby.call();
+  }
+
+  /** Asks the coordinator. Empty while there is no leader. */
+  public Optional<String> leaderAddress() throws Exception {
+    var elections = incumbent.coordinator().elections();
+    var read = elections.find(new ElectionName(election), Freshness.LINEARIZABLE);
+    var leader = read.get(5, TimeUnit.SECONDS).value().flatMap(it -> it.view().holder());
+    return leader.map(it -> it.metadata().toUtf8());
+  }
+}
+// docs end
