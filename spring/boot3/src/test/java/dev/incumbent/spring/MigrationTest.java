@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.mockito.Mockito.verify;
 
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.UnknownOutcome;
 import java.time.Instant;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +74,34 @@ class MigrationTest {
       assertThat(warnings("runNow(\"purge\")")).hasSize(1);
       assertThat(warnings("@EnableScheduling")).isEmpty();
       assertThat(warnings("Spring Boot")).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void theRecipeRunsATickThatHasWaitedOverAMinuteForASlot() {
+    String cron =
+        LocalTime.now().plusSeconds(45).format(DateTimeFormatter.ofPattern("s m H * * *"));
+    Semaphore end = new Semaphore(0);
+    try (Replica replica =
+        start(List.of(Mail.class), "mail.cron=" + cron, "incumbent.jobs.max-concurrent-runs=1")) {
+      Jobs jobs = replica.bean(Jobs.class);
+      jobs.schedule(JobDefinition.onRequest("slow"), run -> end.acquire());
+      jobs.runNow("slow");
+      for (int seconds : List.of(0, 30, 61)) {
+        Replica.await(
+            () ->
+                jobs.list().stream()
+                    .anyMatch(it -> it.name().equals("mail") && it.overdue().toSeconds() > seconds),
+            "an overdue tick");
+      }
+
+      end.release();
+
+      Replica.await(
+          () -> jobs.history("mail", 1).stream().anyMatch(it -> it.finishedAt().isPresent()),
+          "a result");
+      assertThat(jobs.history("mail", 1).get(0).state()).isEqualTo(RunState.SUCCEEDED);
     }
   }
 
@@ -225,9 +258,8 @@ class MigrationTest {
   static class Mail {
     @ClusterJob(
         name = "mail",
-        cron = "0 0 8 29 2 *",
+        cron = "${mail.cron:0 0 8 29 2 *}",
         maxAttempts = 1,
-        skipAfter = "1m",
         onUnknownOutcome = UnknownOutcome.SKIP)
     public void run() {
       CurrentLeadership.find()
