@@ -59,6 +59,7 @@ final class JobRunner {
   private final ShutdownSafeLog log = new ShutdownSafeLog();
   private volatile Optional<JobAttempt> current = Optional.empty();
   private volatile Optional<RunRecord> reported = Optional.empty();
+  private volatile Instant instantWithoutSlot = Instant.MIN;
   private volatile boolean retired;
   private volatile boolean shuttingDown;
   private volatile boolean cancelled;
@@ -165,6 +166,17 @@ final class JobRunner {
     if (!retired) {
       deployment.rejoin(reading);
     }
+  }
+
+  /** Remembers the instant that could start now if the replica had a free slot. */
+  void noteFullSlots(Reading reading) {
+    Instant now = reading.now();
+    reading
+        .row(name())
+        .filter(it -> !it.isRunning())
+        .flatMap(it -> plan.nextInstant(it, now))
+        .filter(it -> !it.isAfter(now) && plan.toleratesDelay(it, Duration.between(it, now)))
+        .ifPresent(it -> instantWithoutSlot = it);
   }
 
   boolean isRunning(RunRecord run) {
@@ -368,11 +380,19 @@ final class JobRunner {
       case UNKNOWN ->
           log.log(
               Level.ERROR, which + " has an unknown outcome and is skipped: " + run.detail(), null);
-      case MISSED -> log.log(Level.WARNING, "Job '" + name() + "': " + run.detail(), null);
+      case MISSED -> log.log(Level.WARNING, describeMissed(run), null);
       case RUNNING -> throw new IllegalArgumentException("The run has not ended.");
     }
     reported = Optional.of(run);
     listener.recorded(run, error);
+  }
+
+  private String describeMissed(RunRecord run) {
+    String missed = "Job '" + name() + "': " + run.detail();
+    return run.scheduledFor().equals(instantWithoutSlot)
+        ? "%s This replica's slots were full (max-concurrent-runs is %d). Raise that limit, or the job's skipAfter or catchUp."
+            .formatted(missed, settings.maxConcurrentRuns())
+        : missed;
   }
 
   /** The error and its root cause, without passwords. */

@@ -262,6 +262,9 @@ final class JobScheduler implements JobDispatcher.Host {
         dispatcher.polled(polled, poll);
       }
       for (Entry entry : polled) {
+        if (slots.free() == 0) {
+          entry.runner.noteFullSlots(reading);
+        }
         keepUp(entry, reading);
         entry.watch.checkSlow(reading, settings.store(), entry.candidate);
         entry.watch.checkAbandoned(entry.runner.hungThreads());

@@ -92,6 +92,35 @@ class JobLoggingTest {
   }
 
   @Test
+  void namesFullSlotsOnlyForAnInstantThatCouldOtherwiseHaveStarted() {
+    JobDefinition waiting = JobDefinition.of("waiting", "* * * * * *", ZoneId.of("UTC")).catchUp(3);
+    JobDefinition paused = JobDefinition.of("paused", "* * * * * *", ZoneId.of("UTC"));
+    Semaphore end = new Semaphore(0);
+    try (Jobs jobs = builder().maxConcurrentRuns(1).build()) {
+      jobs.schedule(JOB, run -> end.acquire());
+      jobs.schedule(paused, run -> {});
+      jobs.pause("paused");
+      jobs.runNow("cleanup");
+      Await.until(end::hasQueuedThreads);
+      lines.clear();
+      jobs.schedule(waiting, run -> {});
+      Instant missed = Instant.now().plusSeconds(4);
+      Await.until(() -> Instant.now().isAfter(missed));
+      jobs.resume("paused");
+      Instant polled = Instant.now().plusMillis(200);
+      Await.until(() -> Instant.now().isAfter(polled));
+
+      end.release();
+
+      Await.until(() -> !lines("'waiting': Missed").isEmpty());
+      Await.until(() -> !lines("'paused': Missed").isEmpty());
+      assertThat(lines("'waiting': Missed").get(0))
+          .contains("slots were full (max-concurrent-runs is 1)");
+      assertThat(lines("'paused': Missed").get(0)).doesNotContain("slots");
+    }
+  }
+
+  @Test
   void storesTheRootCauseOfAnErrorWithALongMessage() {
     try (Jobs jobs = builder().build()) {
       jobs.schedule(
