@@ -39,6 +39,15 @@ final class JobDispatcher {
 
   private static final Duration MAX_LEAD = JobPlan.MAX_LEAD;
 
+  /** Shortens the lead of a run that cannot wait a minute, so that few crashes fall into it. */
+  private static final int SHORT_LEAD_DIVISOR = 8;
+
+  /** Others stand by after nine patiences (see {@link #turn}), and need one to be elected. */
+  private static final int TAKEOVER_PATIENCES = 10;
+
+  /** For a successor that is slower than this replica's polls suggest. */
+  private static final Duration TAKEOVER_MARGIN = Duration.ofSeconds(3);
+
   /** More campaigns at a time would only queue for the connections of the claims. */
   private static final int MAX_CAMPAIGNS_AHEAD = 8;
 
@@ -63,6 +72,9 @@ final class JobDispatcher {
   /** One of the replica's jobs. No method blocks. */
   interface Job {
     JobPlan plan();
+
+    /** The lease of its leaderships; empty if the coordinator does not report it. */
+    Optional<Duration> findLease();
 
     boolean isRetired();
 
@@ -369,15 +381,27 @@ final class JobDispatcher {
       }
     } else if (at.isBefore(now.plus(MAX_LEAD).plus(pollInterval))
         && !at.equals(entry.campaignedAheadFor)
-        && entry.job.plan().mayLeadAhead(row, at)) {
+        && (entry.job.plan().mayLeadAhead(row, at) || mayLeadBriefly(entry.job, row, at))) {
       double idleShare = (double) host.freeSlots() / maxConcurrentRuns;
       long spreadNanos = (long) (MAX_LEAD.minus(MIN_LEAD).toNanos() * entry.leadShare * idleShare);
       long dueNanos = poll.nanosAt(at);
-      upcoming.add(
-          new UpcomingJob(entry, at, dueNanos, dueNanos - MIN_LEAD.toNanos() - spreadNanos));
+      boolean isShort = !entry.job.plan().mayLeadAhead(row, at);
+      long leadNanos = (MIN_LEAD.toNanos() + spreadNanos) / (isShort ? SHORT_LEAD_DIVISOR : 1);
+      upcoming.add(new UpcomingJob(entry, at, dueNanos, dueNanos - leadNanos));
+      if (isShort && upcoming.size() <= maxElectedAhead) {
+        return at.plus(load.shortRun()); // A poll at the instant would compete with the start.
+      }
     }
     boolean hasRunner = entry.occupied > 0 || (candidate != null && candidate.isElected());
     return hasRunner ? at.plus(load.shortRun()) : at.plusMillis(jitterMillis);
+  }
+
+  /** Whether another replica would still start the run if this one died while elected for it. */
+  private boolean mayLeadBriefly(Job job, JobRow row, Instant at) {
+    Duration takeover = load.patience().multipliedBy(TAKEOVER_PATIENCES).plus(TAKEOVER_MARGIN);
+    return job.findLease()
+        .filter(lease -> job.plan().mayLeadAhead(row, at, lease.plus(takeover)))
+        .isPresent();
   }
 
   /** Starts the campaigns whose time has come, and returns the nanoseconds until the next. */

@@ -189,7 +189,11 @@ record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay> secon
 
   /** Whether this replica may be elected before {@code at}: a crash could not make it missed. */
   boolean mayLeadAhead(JobRow row, Instant at) {
-    return secondary.isEmpty() && row.openRun().isEmpty() && toleratesDelay(at, CRASH_DELAY);
+    return mayLeadAhead(row, at, CRASH_DELAY);
+  }
+
+  boolean mayLeadAhead(JobRow row, Instant at, Duration crashDelay) {
+    return secondary.isEmpty() && row.openRun().isEmpty() && toleratesDelay(at, crashDelay);
   }
 
   /**

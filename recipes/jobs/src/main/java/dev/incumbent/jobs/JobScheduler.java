@@ -56,6 +56,11 @@ final class JobScheduler implements JobDispatcher.Host {
     }
 
     @Override
+    public Optional<Duration> findLease() {
+      return settings.coordinator().findTtl(runner.longerTtl());
+    }
+
+    @Override
     public boolean isRetired() {
       return runner.isRetired();
     }

@@ -47,6 +47,19 @@ class JobDispatcherTest implements JobDispatcher.Host {
   }
 
   @Test
+  void campaignsBrieflyAheadOnlyForAFrequentJobThatCanWaitForATakeover() {
+    add("patient", "0,18 0 * * * *");
+    add("urgent", "0,17 0 * * * *");
+    pollAt(hour(1).minusMillis(501));
+    assertThat(campaigns).isEmpty();
+
+    now = hour(1).minusMillis(125);
+    dispatcher.advance(false, nanos());
+
+    assertThat(campaigns).extracting(it -> it.job).containsExactly("patient");
+  }
+
+  @Test
   void campaignsForTheOldestDueRunsThatItHasSlotsFor() {
     add("newest", "0 50 * * * *");
     add("oldest", "0 35 * * * *");
@@ -263,6 +276,11 @@ class JobDispatcherTest implements JobDispatcher.Host {
     @Override
     public JobHold hold() {
       return hold;
+    }
+
+    @Override
+    public Optional<Duration> findLease() {
+      return Optional.of(Duration.ofSeconds(5));
     }
 
     @Override

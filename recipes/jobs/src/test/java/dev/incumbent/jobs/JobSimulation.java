@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Properties;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,7 +38,7 @@ final class JobSimulation {
   static final String PLAIN_SEEDS = "seeds without clock faults or skips";
 
   static final String JOB = "job";
-  private static final String URL = "jdbc:h2:mem:;QUERY_CACHE_SIZE=32";
+  static final String URL = "jdbc:h2:mem:;QUERY_CACHE_SIZE=32";
   static final Instant START = Instant.parse("2027-01-01T00:00:30Z");
   private static final Instant HEALED = START.plus(Duration.ofHours(3));
   private static final Instant END = HEALED.plus(Duration.ofMinutes(90));
@@ -63,15 +66,27 @@ final class JobSimulation {
   private final Queue<Event> events =
       new PriorityQueue<>(Comparator.comparing(Event::at).thenComparingLong(Event::order));
   final JobInvariants invariants = new JobInvariants();
+  final Set<Instant> succeeded = new TreeSet<>();
   private final SimulatedReplica[] replicas = new SimulatedReplica[3];
   private final List<SimulatedReplica> running = new ArrayList<>();
   private final Optional<FaultScript> script;
   private final boolean skips;
 
   /** How many of the replicas, from the first slot on, are secondary. */
-  final int secondaries;
+  int secondaries;
 
-  final Duration pollInterval;
+  Duration pollInterval;
+  Duration lease = Duration.ofSeconds(15);
+  Supplier<Duration> roundTrip;
+  int maxElectedAhead = 64;
+
+  /** How long a standby waits before it looks at the election again. */
+  Supplier<Duration> standbyDelay = () -> seconds(10);
+
+  /** Whether a campaign must itself watch a silent leader for a whole lease to replace it. */
+  boolean observesExpiry;
+
+  boolean hasRandomFaults;
   private final ClockFaults clockFaults;
   final JobDefinition options;
   final boolean transactional;
@@ -85,10 +100,12 @@ final class JobSimulation {
   long claimed;
   Optional<SimulatedReplica> holder = Optional.empty();
 
-  private JobSimulation(long seed, Optional<FaultScript> script, Connection connection) {
+  JobSimulation(long seed, Optional<FaultScript> script, Connection connection) {
     this.script = script;
     this.connection = connection;
     random = new SplittableRandom(seed);
+    roundTrip = () -> Duration.ofMillis(random.nextInt(50));
+    hasRandomFaults = script.isEmpty();
     clockFaults = pick(List.of(ClockFaults.values()));
     transactional = random.nextBoolean();
     pollInterval = Duration.ofSeconds(pick(List.of(20, 45, 60)));
@@ -139,13 +156,18 @@ final class JobSimulation {
     script.ifPresent(it -> it.schedule(this));
     after(seconds(120), this::fault);
     after(Duration.between(time, HEALED), this::heal);
-    while (events.element().at().isBefore(END)) {
+    runUntil(END);
+    return invariants.finish(
+        read().rows().get(JOB), HEALED, HEALED.plus(Duration.ofMinutes(50)), END);
+  }
+
+  void runUntil(Instant end) throws SQLException {
+    while (events.element().at().isBefore(end)) {
       Event event = events.remove();
       time = event.at();
       event.action().run();
     }
-    return invariants.finish(
-        read().rows().get(JOB), HEALED, HEALED.plus(Duration.ofMinutes(50)), END);
+    time = end;
   }
 
   private JobDefinition version(String schedule) {
@@ -352,7 +374,7 @@ final class JobSimulation {
 
   /** Whether random faults occur. */
   boolean isFaulty() {
-    return script.isEmpty() && time.isBefore(HEALED);
+    return hasRandomFaults && time.isBefore(HEALED);
   }
 
   boolean oneIn(int times) {

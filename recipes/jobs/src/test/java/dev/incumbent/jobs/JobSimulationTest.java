@@ -293,12 +293,9 @@ class JobSimulationTest {
     Optional<String> script =
         row.size() > 5 ? Optional.of(row.get(5, FaultScript.class).name()) : Optional.empty();
     int seeds = script.isPresent() ? 1 : SEEDS_PER_DEFECT;
-    String source = Files.readString(SOURCES.resolve(type + ".java"));
-    assertThat(source).containsOnlyOnce(sound);
-    Path file = Files.writeString(directory.resolve(type + ".java"), source.replace(sound, broken));
 
     Optional<String> violation = Optional.empty();
-    try (URLClassLoader loader = compile(file, directory)) {
+    try (URLClassLoader loader = compile(type, sound, broken, directory)) {
       Method run =
           loader
               .loadClass(JobSimulation.class.getName())
@@ -316,8 +313,12 @@ class JobSimulationTest {
     assertThat(violation).as(defect).isPresent();
   }
 
-  /** Returns a loader that has the compiled class in place of the real one. */
-  private static URLClassLoader compile(Path file, Path directory) throws Exception {
+  /** Returns a loader that has the class with that defect in place of the real one. */
+  static URLClassLoader compile(String type, String sound, String broken, Path directory)
+      throws Exception {
+    String source = Files.readString(SOURCES.resolve(type + ".java"));
+    assertThat(source).containsOnlyOnce(sound);
+    Path file = Files.writeString(directory.resolve(type + ".java"), source.replace(sound, broken));
     String classPath = System.getProperty("java.class.path");
     String[] arguments = {"-proc:none", "-cp", classPath, "-d", "" + directory, "" + file};
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();

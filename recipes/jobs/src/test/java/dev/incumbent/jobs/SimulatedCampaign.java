@@ -26,6 +26,7 @@ final class SimulatedCampaign implements JobCampaign {
   private final SimulatedReplica replica;
   private final JobPlan plan;
   private final Kind kind;
+  private final Instant since;
   private Phase phase = Phase.WAITING;
   private long token;
   private long dueNanos;
@@ -38,6 +39,7 @@ final class SimulatedCampaign implements JobCampaign {
     this.kind = kind;
     this.dueNanos = dueNanos;
     plan = replica.plan();
+    since = world.time;
     replica.next(this::enter);
   }
 
@@ -45,13 +47,14 @@ final class SimulatedCampaign implements JobCampaign {
     if (phase != Phase.WAITING) {
       return;
     }
-    if (world.holder.filter(SimulatedReplica::hasLease).isEmpty()) {
+    boolean seesExpiry = !world.observesExpiry || !world.time.isBefore(since.plus(world.lease));
+    if (world.holder.filter(it -> it.hasLease() || !seesExpiry).isEmpty()) {
       world.holder = Optional.of(replica);
       replica.renewLease();
       token = ++world.granted;
       replica.next(this::claim);
     } else if (kind == Kind.STANDBY) {
-      replica.later(world.seconds(10), this::enter);
+      replica.later(world.standbyDelay.get(), this::enter);
     } else {
       foundOccupied = true;
       finish();
@@ -156,6 +159,9 @@ final class SimulatedCampaign implements JobCampaign {
             : world.table.updateRun(world.forWriting(), run, result);
     if (written) {
       world.invariants.ended(world.time, result);
+      if (result.state() == RunState.SUCCEEDED) {
+        world.succeeded.add(result.scheduledFor());
+      }
     }
     resign();
   }

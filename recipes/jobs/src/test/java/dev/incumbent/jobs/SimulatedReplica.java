@@ -18,7 +18,6 @@ import java.util.TreeSet;
  * One process with one job. It hosts the real {@link JobDispatcher}, as {@link JobScheduler} does.
  */
 final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
-  private static final Duration TTL = Duration.ofSeconds(15);
   private static final int SLOTS = 10;
 
   final int slot;
@@ -49,7 +48,9 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
             job, "replica " + slot, Optional.of(delay).filter(it -> slot < world.secondaries));
     writeBack = new ScheduleWriteBack(job);
     Random random = new Random(world.random.nextLong());
-    dispatcher = new JobDispatcher(this, new JobLoad(), random, world.pollInterval, SLOTS, 64);
+    dispatcher =
+        new JobDispatcher(
+            this, new JobLoad(), random, world.pollInterval, SLOTS, world.maxElectedAhead);
     world.setInService(this, true);
     next(() -> deploy(this::start));
   }
@@ -70,7 +71,7 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
     if (wasAlive) {
       note("crashes");
       alive = false;
-      leaseEnds = world.time.plus(TTL);
+      leaseEnds = world.time.plus(world.lease);
       world.setInService(this, false);
     }
     return wasAlive;
@@ -79,7 +80,7 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
   void stall(Duration duration) {
     note("stalls for " + duration);
     stalledUntil = world.time.plus(duration);
-    leaseEnds = world.time.plus(TTL);
+    leaseEnds = world.time.plus(world.lease);
   }
 
   /** Other jobs take all its slots. */
@@ -128,8 +129,7 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
         stall(world.seconds(200));
       }
     }
-    later(
-        world.oneIn(30) ? world.seconds(40) : Duration.ofMillis(world.random.nextInt(50)), action);
+    later(world.oneIn(30) ? world.seconds(40) : world.roundTrip.get(), action);
   }
 
   void later(Duration delay, Action action) {
@@ -297,6 +297,11 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
   @Override
   public JobPlan plan() {
     return plan;
+  }
+
+  @Override
+  public Optional<Duration> findLease() {
+    return Optional.of(world.lease);
   }
 
   @Override
