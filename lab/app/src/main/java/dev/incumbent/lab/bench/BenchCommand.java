@@ -19,6 +19,7 @@ import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import dev.incumbent.lab.bench.jobs.BurstReport;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsReport;
+import dev.incumbent.lab.bench.jobs.LatenessBenchmark;
 import dev.incumbent.lab.bench.locks.LocksBenchmark;
 import dev.incumbent.lab.bench.locks.LocksReport;
 import dev.incumbent.lab.bench.peers.PeerSystems;
@@ -94,6 +95,13 @@ public final class BenchCommand implements Callable<Integer> {
           "How long 'bench jobs' injects faults (default: 5m), or 'bench regions' observes (10m). Range: 1m to 1h.")
   private @Nullable Duration duration;
 
+  @Option(
+      names = "--lateness",
+      description =
+          "For jobs: inject no faults, and measure for 200s how late runs start. "
+              + "--against then takes shedlock (the default), none, or another version's jar.")
+  private boolean lateness;
+
   @Mixin private final ScaleOptions scale = new ScaleOptions();
 
   private final GlobalOptions options;
@@ -130,6 +138,9 @@ public final class BenchCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (name.equals(JobsBenchmark.NAME)) {
       return measureJobs();
+    }
+    if (lateness) {
+      throw CommandFailedException.badInput("--lateness is only for 'bench jobs'");
     }
     if (name.equals(RegionsBenchmark.NAME)) {
       return measureRegions();
@@ -241,6 +252,10 @@ public final class BenchCommand implements Callable<Integer> {
       throw CommandFailedException.badInput("--runs is not for 'bench jobs'. Use --duration");
     }
     Output output = options.output();
+    if (lateness) {
+      return new LatenessBenchmark(Optional.ofNullable(duration), against, PeerSystems.jar())
+          .run(output);
+    }
     Duration time = duration == null ? JobsBenchmark.DEFAULT_DURATION : duration;
     try (JobsBenchmark benchmark =
         new JobsBenchmark(time, against, PeerSystems.jar(), output::note)) {

@@ -88,6 +88,9 @@ class BenchCommandTest {
           shards --postgresql --coordinator jdbc:postgresql:x | Leave out --coordinator
           shards --coordinator mem:bench | needs PostgreSQL
           shards --latency 30ms | only for 'bench jobs-burst'
+          jobs --lateness --against db-scheduler | allowed shedlock, none
+          jobs --lateness --duration 20s | allowed 1m to 1h
+          crash --lateness | only for 'bench jobs'
           jobs-burst --count 10001 | allowed 1 to 10000
           jobs-burst --latency 2s | is out of range
           jobs-burst --ttl 5s | only for 'bench shards'

@@ -55,13 +55,23 @@ public record JobWorkload(String url, boolean idle) {
     return new JobWorkload(arguments[0], Boolean.parseBoolean(arguments[1]));
   }
 
+  /**
+   * The JVM options that leave a replica only the jobs of a period's first seconds, and shift them.
+   */
+  public static List<String> staggered(int seconds, int shiftSeconds) {
+    return List.of("-Dbench.seconds=" + seconds, "-Dbench.shift=" + shiftSeconds);
+  }
+
   public List<Job> jobs() {
     if (idle) {
       // Not due for months.
       String cron = "0 0 0 1 " + LocalDate.now(ZoneOffset.UTC).plusMonths(6).getMonthValue() + " *";
       return IntStream.range(0, IDLE_JOBS).mapToObj(i -> new Job("idle-" + i, cron, 0)).toList();
     }
+    int shift = Integer.getInteger("bench.shift", 0);
     return IntStream.range(0, BUSY_JOBS)
+        .filter(i -> i % PERIOD_SECONDS < Integer.getInteger("bench.seconds", PERIOD_SECONDS))
+        .map(i -> i + shift)
         .mapToObj(
             i ->
                 new Job(

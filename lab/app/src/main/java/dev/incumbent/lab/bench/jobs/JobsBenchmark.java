@@ -72,14 +72,10 @@ public final class JobsBenchmark implements AutoCloseable {
    */
   public JobsBenchmark(
       Duration duration, List<String> against, Path peers, Consumer<String> progress) {
-    if (duration.compareTo(CYCLE) < 0 || duration.compareTo(MAX_DURATION) > 0) {
-      throw CommandFailedException.badInput(
-          "--duration '" + JobSchedule.text(duration) + "' is out of range: allowed 1m to 1h");
-    }
+    requireInRange(duration);
     this.schedulers = select(against);
-    if (schedulers.size() > 1 && !Files.isRegularFile(peers)) {
-      throw CommandFailedException.badInput(
-          "the other schedulers are not built. Run ./incumbent bench jobs in a checkout, or add --against none");
+    if (schedulers.size() > 1) {
+      requireBuilt(peers);
     }
     BenchDatabase.requireInstalled();
     this.duration = duration.truncatedTo(ChronoUnit.SECONDS);
@@ -88,6 +84,20 @@ public final class JobsBenchmark implements AutoCloseable {
     this.directory = new TemporaryDirectory("incumbent-bench-jobs");
     this.replicaProcesses = new ChildProcesses(directory.path());
     this.serverProcesses = new ChildProcesses(directory.path());
+  }
+
+  static void requireInRange(Duration duration) {
+    if (duration.compareTo(CYCLE) < 0 || duration.compareTo(MAX_DURATION) > 0) {
+      throw CommandFailedException.badInput(
+          "--duration '" + JobSchedule.text(duration) + "' is out of range: allowed 1m to 1h");
+    }
+  }
+
+  static void requireBuilt(Path peers) {
+    if (!Files.isRegularFile(peers)) {
+      throw CommandFailedException.badInput(
+          "the other schedulers are not built. Run ./incumbent bench jobs in a checkout, or add --against none");
+    }
   }
 
   private static Set<ComparedScheduler> select(List<String> against) {

@@ -23,6 +23,8 @@ import javax.sql.DataSource;
 public final class JobsReplica {
   static final String STEP_TABLE = "CREATE TABLE step (id bigserial, fenced boolean, token bigint)";
 
+  static final String NO_CONTROL = "no-control";
+
   private static final int STEPS = JobWorkload.PERIOD_SECONDS - 2;
   private static final int LAST_STEPS = 3;
 
@@ -41,7 +43,7 @@ public final class JobsReplica {
           JobDefinition.of(job.name(), job.cron(), ZoneOffset.UTC),
           (run, connection) -> JobWorkload.run(connection, job, run.scheduledFor()));
     }
-    if (!workload.idle()) {
+    if (!workload.idle() && !arguments[2].equals(NO_CONTROL)) {
       jobs.schedule(
           JobDefinition.of("control", "* * * * * *", ZoneOffset.UTC),
           run -> writeSteps(database, run.leadership().token().value()));
