@@ -11,6 +11,7 @@ import dev.incumbent.lab.bench.driver.MachineDescription;
 import dev.incumbent.lab.harness.JobWorkload;
 import dev.incumbent.output.Output;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public final class LatenessBenchmark {
     systems.add(new LatenessSystem("incumbent", ComparedScheduler.INCUMBENT, own));
     for (String name : against.isEmpty() ? List.of("shedlock") : against) {
       if (name.endsWith(".jar") && Files.isRegularFile(Path.of(name))) {
-        String classPath = Path.of(name).toAbsolutePath() + File.pathSeparator + own;
+        String classPath = copy(Path.of(name)) + File.pathSeparator + own;
         systems.add(new LatenessSystem(name, ComparedScheduler.INCUMBENT, classPath));
       } else if (name.equals("shedlock")) {
         JobsBenchmark.requireBuilt(peers);
@@ -69,6 +70,19 @@ public final class LatenessBenchmark {
       throw CommandFailedException.badInput("--against names too many systems: allowed 2");
     }
     BenchDatabase.requireInstalled();
+  }
+
+  /** In its own directory, the jar's manifest would also load that version's benchmark. */
+  private static Path copy(Path jar) {
+    try {
+      Path directory = Files.createTempDirectory("incumbent-bench-version");
+      Path copy = directory.resolve("incumbent.jar");
+      directory.toFile().deleteOnExit();
+      copy.toFile().deleteOnExit();
+      return Files.copy(jar, copy);
+    } catch (IOException e) {
+      throw CommandFailedException.badInput("--against '" + jar + "' cannot be copied: " + e);
+    }
   }
 
   /** Prints the result, and returns the exit code: 1 if this build missed or doubled a run. */
