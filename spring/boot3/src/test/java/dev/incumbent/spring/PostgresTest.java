@@ -302,7 +302,9 @@ class PostgresTest {
       Runnable vacuum = () -> replica.bean(JdbcTemplate.class).execute("VACUUM entry");
       Jobs jobs = replica.bean(Jobs.class);
       Maintenance maintenance = replica.bean(Maintenance.class);
-      assertThatThrownBy(() -> jobs.run(vacuum)).hasMessageContaining("VACUUM");
+      assertThatThrownBy(() -> jobs.run(vacuum))
+          .rootCause()
+          .hasMessageContainingAll("VACUUM", "@Unfenced");
 
       maintenance.job(vacuum);
       jobs.run(() -> maintenance.step(vacuum));

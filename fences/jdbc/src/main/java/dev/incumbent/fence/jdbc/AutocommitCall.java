@@ -58,7 +58,7 @@ final class AutocommitCall {
       return transaction.executeAlone(writer, commands, statement, isData, this::run);
     } catch (SQLException e) {
       if (!mayRetry || !PostgresDriver.wouldRetry(target, e)) {
-        throw e;
+        throw SqlStates.needsAutocommit(e) ? FenceRefusals.needsAutocommit(e) : e;
       }
     }
     mayRetry = false;

@@ -18,6 +18,10 @@ final class FenceRefusals {
       "set keepIdleTimeout(true) on the builder, or incumbent.keep-idle-timeout=true in"
           + " Spring Boot";
 
+  static final String OPT_OUT =
+      "If a stale leader can safely run it, use @Unfenced in Spring Boot, or"
+          + " FencedDataSource.withoutFence(...) or unfenced()";
+
   private static final String ROUTING =
       " If the data source routes its connections, this one may have reached a database without"
           + " the leader's claim. With read replicas, route a leader to the primary. With separate"
@@ -66,7 +70,16 @@ final class FenceRefusals {
 
   /** A standby cannot lock the row. The SQL state stays, because it also signals a failover. */
   static SQLException standby(SQLException error) {
-    String message = STANDBY + " The fence's check failed with: " + error.getMessage();
+    return reworded(error, STANDBY + " The fence's check failed with: " + error.getMessage());
+  }
+
+  /** The database does not allow an autocommit statement in the fence's transaction. */
+  static SQLException needsAutocommit(SQLException error) {
+    String cause = "The fence runs this statement in a transaction, which the database rejects. ";
+    return reworded(error, cause + OPT_OUT + ". It failed with: " + error.getMessage());
+  }
+
+  private static SQLException reworded(SQLException error, String message) {
     SQLException explained = new SQLException(message, error.getSQLState(), error.getErrorCode());
     // Not its cause, because frameworks and the health report only the root cause.
     explained.addSuppressed(error);

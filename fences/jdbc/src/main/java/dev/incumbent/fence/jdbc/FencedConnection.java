@@ -376,7 +376,7 @@ final class FencedConnection {
       throw refused(
           call + " on a leader's connection",
           "in autocommit mode",
-          "a call within a transaction or within FencedDataSource.withoutFence(...)");
+          "a call within a transaction. " + FenceRefusals.OPT_OUT);
     }
     transaction.enter(writer);
   }
@@ -403,8 +403,8 @@ final class FencedConnection {
           "SQL command from a leader",
           sql.strip(),
           "a statement that does not commit implicitly (for example, DELETE instead of"
-              + " TRUNCATE). If a stale leader can safely run it, use"
-              + " FencedDataSource.withoutFence(...) or unfenced()");
+              + " TRUNCATE). "
+              + FenceRefusals.OPT_OUT);
     }
   }
 

@@ -243,7 +243,9 @@ final class FencedTransaction {
                 + " bypassed the fence, a statement that commits implicitly (such as DDL), or an"
                 + " ignored deadlock. The statements before that point were either all committed or"
                 + " all rolled back. Later statements ran without the fence's lock, and were rolled"
-                + " back unless the work committed them too"));
+                + " back unless the work committed them too. A procedure that commits cannot be"
+                + " fenced. "
+                + FenceRefusals.OPT_OUT));
   }
 
   private Failure failure(FailureCode code, String what) {

@@ -97,6 +97,13 @@ final class SqlStates {
     return state(e).equals("42501") || state(e).equals("90096") || e.getErrorCode() == 1142;
   }
 
+  /** The statement cannot run in a transaction, or commits. SQLite has no code for that. */
+  static boolean needsAutocommit(SQLException e) {
+    return (e.getSQLState() == null && e.getErrorCode() == SQLITE_ERROR)
+        ? String.valueOf(e.getMessage()).matches("(?s).* (within|inside) a transaction.*")
+        : state(e).equals("25001") || state(e).equals("2D000");
+  }
+
   static boolean isRetryable(SQLException e) {
     return RETRYABLE.contains(state(e));
   }

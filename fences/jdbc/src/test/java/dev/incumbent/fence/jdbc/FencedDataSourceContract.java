@@ -378,7 +378,7 @@ abstract class FencedDataSourceContract {
       assertThatThrownBy(() -> scene.lead(5, define))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("CREATE TABLE")
-          .hasMessageContaining("unfenced()");
+          .hasMessageContainingAll("unfenced()", "@Unfenced");
     } else {
       assertThat(scene.lead(5, define)).isTrue();
     }

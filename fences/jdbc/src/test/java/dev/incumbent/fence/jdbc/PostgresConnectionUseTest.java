@@ -28,9 +28,13 @@ final class PostgresConnectionUseTest extends ConnectionUseContract {
     scene.claim(5);
     database().run("CREATE OR REPLACE PROCEDURE commits() LANGUAGE plpgsql AS 'BEGIN COMMIT; END'");
     try (Connection connection = scene.dataSource().getConnection()) {
-      for (String command : List.of("VACUUM ledger", "CALL commits()")) {
+      for (String command :
+          List.of("VACUUM ledger", "DROP DATABASE IF EXISTS absent", "CALL commits()")) {
         Callable<Boolean> work = () -> connection.createStatement().execute(command);
-        assertThatThrownBy(() -> scene.lead(5, work)).isInstanceOf(SQLException.class);
+        assertThatThrownBy(() -> scene.lead(5, work))
+            .hasMessageContaining("@Unfenced")
+            .isInstanceOfSatisfying(
+                SQLException.class, e -> assertThat(e.getSQLState()).isIn("25001", "2D000"));
         scene.lead(5, () -> FencedDataSource.withoutFence(work));
       }
       StringReader row = new StringReader(scene.ledger().scope() + "\tcopied\t5\n");
@@ -38,7 +42,7 @@ final class PostgresConnectionUseTest extends ConnectionUseContract {
           () -> ((PGConnection) connection).getCopyAPI().copyIn("COPY ledger FROM STDIN", row);
       assertThatThrownBy(() -> scene.lead(5, copy))
           .isInstanceOf(RejectedException.class)
-          .hasMessageContaining("withoutFence");
+          .hasMessageContainingAll("withoutFence", "@Unfenced");
       scene.lead(5, () -> FencedDataSource.withoutFence(copy));
     }
     assertThat(scene.entries()).containsExactly("copied");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.RejectedException;
+import java.sql.Connection;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,20 @@ final class SqliteFencedDataSourceTest extends FencedDataSourceContract {
   void failedStatementKeepsAWrappedConnectionInImmediateMode() throws Exception {
     String url = database().address().url() + "&transaction_mode=IMMEDIATE";
     failWhileReading(new Database.Address(url, "", "").dataSource());
+  }
+
+  @Test
+  void namesTheOptOutOnlyIfTheFencesTransactionIsTheCause() throws Exception {
+    FencedScene scene = FencedScene.created(database());
+    scene.claim(5);
+    try (Connection connection = scene.dataSource().getConnection()) {
+      for (String sql : List.of("VACUUM", "PRAGMA synchronous = FULL")) {
+        assertThatThrownBy(() -> scene.lead(5, () -> connection.createStatement().execute(sql)))
+            .hasMessageContaining("@Unfenced");
+      }
+      assertThatThrownBy(() -> scene.lead(5, () -> connection.createStatement().execute("VACUM")))
+          .hasMessageNotContaining("@Unfenced");
+    }
   }
 
   @Test
