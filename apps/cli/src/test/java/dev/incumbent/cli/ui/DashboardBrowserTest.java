@@ -295,14 +295,18 @@ class DashboardBrowserTest {
 
   @Test
   void aStuckLockIsAWarningWithUnknownTimeouts() {
-    campaign("orders/lock/7", "anna#lock", "[job lock=1 key=3432]");
+    campaign("orders/lock/7", "anna#lock", "[job lock=1 key=3c696d673e]");
     campaign("orders/lock/7", "bert#lock", "[job lock=1 key=3432]");
     page.navigate(ui.url());
     assertThat(page.locator(".concern")).containsText("incumbent revoke orders/lock/7 --token");
+    assertThat(page.locator(".concern")).containsText("has held key '<img>'");
     page.locator("a:text-is('orders/lock/*')").click();
     assertThat(page.locator(".title .badge.warn")).hasText("Long hold");
     assertThat(page.locator(".tile.warn")).containsText("Oldest hold");
     assertThat(page.locator(".tile:has-text('timeouts') .value")).hasText("Unknown");
+    page.locator("td a:text-is('orders/lock/7')").click();
+    assertThat(page.locator(".key")).hasText("Held for key <img>");
+    assertThat(page.locator("main img")).hasCount(0);
   }
 
   @Test

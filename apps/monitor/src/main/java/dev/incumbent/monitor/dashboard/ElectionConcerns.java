@@ -2,12 +2,14 @@ package dev.incumbent.monitor.dashboard;
 
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.JobArguments;
 import dev.incumbent.monitor.dashboard.Concern.Remedy;
+import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionHealth.Kind;
 import dev.incumbent.monitor.health.ElectionHealth.Problem;
@@ -261,11 +263,15 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
   }
 
   private Concern longHold(ElectionView.Holder holder) {
+    String lock =
+        LockNames.findKey(holder.metadata())
+            .map(key -> "key '" + HealthOutput.printable(key) + "' (" + election.name() + ")")
+            .orElse(election.name());
     return concern(
         Problem.LONG_HOLD,
         "%s has held %s for so long that other callers may time out."
-            .formatted(holder.candidate(), election.name()),
-        command("Take a thread dump of the holder. For its process and key", "show", ""),
+            .formatted(holder.candidate(), lock),
+        command("Take a thread dump of the holder. For its process", "show", ""),
         command(
             "If it is stuck, free the lock. Its code keeps running",
             "revoke",

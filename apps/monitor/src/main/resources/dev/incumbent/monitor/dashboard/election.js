@@ -16,9 +16,11 @@ export function election({status, row, detail, group, job}, {name}) {
   if (!row) return [back, h('h1', name), empty('No such election', 'It was deleted, or has never had a candidate.')];
   const now = status.readAtMillis;
   const holder = detail.holder;
+  const key = row.locks?.holders[0]?.key;
   return [
     back,
     h('div.title', h('h1', row.name), badge('idle', kindOf(row)), stateBadges(row, status)),
+    key ? h('p.key', 'Held for key ', h('code', h('bdi', key))) : null,
     row.job ? jobTiles(row.job, now) : h('div.tiles',
       tile('Leader', row.leader ?? none(),
         row.leader !== null ? `for ${duration(now - holder.grantedAtMillis)}` : row.concerns.length > 0 ? 'vacant' : 'idle'),

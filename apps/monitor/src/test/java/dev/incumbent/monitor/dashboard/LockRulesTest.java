@@ -105,6 +105,15 @@ class LockRulesTest {
   }
 
   @Test
+  void namesTheKeyOfALongHoldOnOneLine() {
+    Listing stuck = lock("orders/lock/029406").metadata(LockNames.metadata("%s 42\n").toUtf8());
+
+    assertThat(stuck.heldFor(Duration.ofHours(1)).concerns().get(0).detail())
+        .contains("has held key '%s 42", "' (orders/lock/029406)")
+        .doesNotContain("\n");
+  }
+
+  @Test
   void keepsTheLongHoldsOfOneReplicaApart() {
     Stream<Concern> holds =
         Stream.of("orders/lock/10", "orders/lock/99")
