@@ -27,6 +27,8 @@ final class ManualTest {
   /** Headings of the troubleshooting page quote a message; … stands for a variable part. */
   private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?m)^### `(.+)`$");
 
+  private static final Pattern MARKED = Pattern.compile("(?s)// docs begin\n(.*?)\n+ *// docs end");
+
   @TempDir private Path classes;
 
   @Test
@@ -155,10 +157,9 @@ final class ManualTest {
   void thePagesShowTheMarkedPartsOfTheExamples() {
     List<String> marked =
         FILES.stream()
-            .filter(file -> file.startsWith("examples/"))
-            .map(ProjectFiles::read)
-            .filter(source -> source.contains("// docs begin"))
-            .map(source -> source.replaceAll("(?s)^.*// docs begin\n|\n+ *// docs end.*", ""))
+            .filter(file -> file.matches("(examples|spring)/.*\\.java"))
+            .flatMap(file -> MARKED.matcher(ProjectFiles.read(file)).results())
+            .map(part -> part.group(1))
             .map(String::stripIndent)
             .toList();
     String manual = String.join("\n", PAGES.values());

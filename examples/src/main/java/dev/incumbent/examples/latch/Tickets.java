@@ -25,7 +25,7 @@ import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.sqlite.SQLiteDataSource;
 
-/** Every replica accepts a POST with a customer's name, and the leader books the ticket. */
+/** Every replica accepts a POST with a name, and the leader books a ticket for it. */
 public final class Tickets {
   private static final String FORWARDED = "Forwarded-To-Leader";
   private static final int MAX_BODY_BYTES = 1024;

@@ -31,8 +31,7 @@ final class SpringLockTest {
     database = new Database(server.url());
     Path jar = ExampleBuild.build("spring-lock").resolve("spring-lock.jar");
     Path directory = Files.createDirectories(ExampleBuild.TARGET.resolve("logs/spring-lock"));
-    Files.writeString(
-        directory.resolve("application.properties"), "card.delay=300ms\norders.wait=15s\n");
+    Files.writeString(directory.resolve("application.properties"), "card.delay=300ms\n");
     for (String name : List.of("a", "b", "c")) {
       Replica replica = Replica.start(name, jar, server.url(), directory);
       replicas.add(replica);
