@@ -7,13 +7,14 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.lab.bench.database.DatabaseCrashBenchmark;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
-import dev.incumbent.lab.bench.deployment.TlsSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentVariant;
 import dev.incumbent.lab.bench.driver.Benchmark;
 import dev.incumbent.lab.bench.driver.BenchmarkJson;
 import dev.incumbent.lab.bench.driver.BenchmarkResult;
 import dev.incumbent.lab.bench.driver.BenchmarkText;
 import dev.incumbent.lab.bench.driver.Comparison;
 import dev.incumbent.lab.bench.driver.MachineDescription;
+import dev.incumbent.lab.bench.driver.RateWorkload;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import dev.incumbent.lab.bench.jobs.BurstReport;
@@ -77,7 +78,9 @@ public final class BenchCommand implements Callable<Integer> {
       description =
           "Also measure these systems for comparison: etcd, zookeeper, or etcd-best, "
               + "zookeeper-best for only their tuned settings. Requires a source "
-              + "checkout. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
+              + "checkout. For a variant of the built-in cluster: another version's jar, or "
+              + "'NAME=WORDS' with any of a jar, tls, and server JVM options that replace the "
+              + "launcher's. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
               + "default: all. For jobs-burst: db-scheduler (the default), none, or the jar of "
               + "another version of Incumbent. For locks: jdbc-lock-registry, curator, none, "
               + "or another version as incumbent.jar:incumbent-locks.jar; "
@@ -86,6 +89,11 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(names = "--tls", description = "Also measure the built-in cluster with mutual TLS.")
   private boolean tls;
+
+  @Option(
+      names = "--as-shipped",
+      description = "For writes, cycles and renewals: leave out the rows with equal compilers.")
+  private boolean asShipped;
 
   @Option(
       names = "--duration",
@@ -121,6 +129,9 @@ public final class BenchCommand implements Callable<Integer> {
   /** Only the option selects a database, because the environment may name a production one. */
   private Benchmark benchmark() {
     Benchmark named = Benchmarks.of(name);
+    if (named.procedure() instanceof RateWorkload) {
+      return named;
+    }
     scale.rejectUnrelated(false, named.procedure() instanceof ShardsBenchmark);
     if (named.procedure() instanceof ShardsBenchmark shards) {
       Optional<String> url =
@@ -136,6 +147,12 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    boolean isRate =
+        Benchmarks.ALL.stream()
+            .anyMatch(it -> it.name().equals(name) && it.procedure() instanceof RateWorkload);
+    if (asShipped && !isRate) {
+      throw CommandFailedException.badInput("--as-shipped is only for writes, cycles and renewals");
+    }
     if (name.equals(JobsBenchmark.NAME)) {
       return measureJobs();
     }
@@ -157,16 +174,10 @@ public final class BenchCommand implements Callable<Integer> {
     }
     Benchmark benchmark = benchmark();
     int runCount = benchmark.requireRuns(runs == null ? benchmark.runs().byDefault() : runs);
-    List<ComparedSystem> systems = new ArrayList<>(benchmark.procedure().systems());
-    if (tls) {
-      Benchmarks.requireTlsSupport(benchmark);
-      systems.add(new TlsSystem());
-    }
-    systems.addAll(
-        PeerSystems.require(
-            benchmark, against, options.surroundings().environment(), PeerSystems.jar()));
+    Duration warmUp = isRate ? scale.rateWarmUp() : Duration.ZERO;
+    List<ComparedSystem> systems = systems(benchmark, isRate && !asShipped);
     Output output = options.output();
-    try (Comparison comparison = new Comparison(output::note)) {
+    try (Comparison comparison = new Comparison(output::note, warmUp)) {
       Thread cleanup = new Thread(comparison::close, "bench-stop");
       Runtime.getRuntime().addShutdownHook(cleanup);
       BenchmarkResult result = comparison.run(benchmark, systems, runCount);
@@ -174,6 +185,37 @@ public final class BenchCommand implements Callable<Integer> {
       output.answer(() -> BenchmarkText.table(result), () -> BenchmarkJson.of(result));
       return result.clean() ? ExitCode.DONE : ExitCode.NO;
     }
+  }
+
+  /** Incumbent comes first. The rows with equal compilers come last, so a peer keeps its index. */
+  private List<ComparedSystem> systems(Benchmark benchmark, boolean equalCompilers) {
+    List<ComparedSystem> systems = new ArrayList<>(benchmark.procedure().systems());
+    if (tls) {
+      Benchmarks.requireVariantSupport(benchmark, "--tls");
+      systems.add(IncumbentVariant.shipped(true));
+    }
+    for (String text : against.stream().filter(IncumbentVariant::isVariant).toList()) {
+      Benchmarks.requireVariantSupport(benchmark, "--against '" + text + "'");
+      IncumbentVariant variant = IncumbentVariant.parse(text);
+      // The class data archive fits only this build, and would give it an advantage.
+      variant.jar().ifPresent(jar -> System.clearProperty("incumbent.archive"));
+      systems.add(variant);
+    }
+    List<String> peers = against.stream().filter(it -> !IncumbentVariant.isVariant(it)).toList();
+    systems.addAll(
+        PeerSystems.require(
+            benchmark, peers, options.surroundings().environment(), PeerSystems.jar()));
+    if (equalCompilers && (tls || !peers.isEmpty())) {
+      IncumbentVariant.shipped(false).withEqualCompilers().ifPresent(systems::add);
+      if (tls) {
+        IncumbentVariant.shipped(true).withEqualCompilers().ifPresent(systems::add);
+      }
+    }
+    if (systems.stream().map(ComparedSystem::name).distinct().count() < systems.size()) {
+      throw CommandFailedException.badInput(
+          "--against gives two systems the same name. Name each variant, as in 'old=incumbent.jar'");
+    }
+    return systems;
   }
 
   private int measureRegions() throws InterruptedException {

@@ -56,7 +56,7 @@ public final class Benchmarks {
           "writes",
           "fenced replicated writes of 256 bytes a second, one client",
           MeasuredUnit.PER_SECOND,
-          new Runs(15, 1_000, 0),
+          new Runs(40, 1_000, 0),
           new OperationRate("write", 1),
           PeerSettings.DEFAULT);
 
@@ -65,7 +65,7 @@ public final class Benchmarks {
           "writes-64",
           "fenced replicated writes of 256 bytes a second, 64 clients",
           MeasuredUnit.PER_SECOND,
-          new Runs(15, 1_000, 0),
+          new Runs(40, 1_000, 0),
           new OperationRate("write", 64),
           PeerSettings.DEFAULT);
 
@@ -74,7 +74,7 @@ public final class Benchmarks {
           "cycles",
           "an election acquired and released, times a second, one election",
           MeasuredUnit.PER_SECOND,
-          new Runs(15, 1_000, 0),
+          new Runs(40, 1_000, 0),
           new OperationRate("cycle", 1),
           PeerSettings.DEFAULT);
 
@@ -83,7 +83,7 @@ public final class Benchmarks {
           "cycles-64",
           "an election acquired and released, times a second, 64 elections at once",
           MeasuredUnit.PER_SECOND,
-          new Runs(15, 1_000, 0),
+          new Runs(40, 1_000, 0),
           new OperationRate("cycle", 64),
           PeerSettings.DEFAULT);
 
@@ -157,7 +157,7 @@ public final class Benchmarks {
           "acknowledged renewals of sessions a second, 10,000 sessions in four processes",
           MeasuredUnit.PER_SECOND,
           new Runs(15, 200, 0),
-          new RenewalsBenchmark(4, 2_500, 5_000),
+          new RenewalsBenchmark(4, 2_500, 60_000),
           PeerSettings.ETCD_ONLY);
 
   public static final Benchmark MASS_ACQUIRE = massAcquire("mass-acquire", 1_000, 15);
@@ -226,8 +226,8 @@ public final class Benchmarks {
           SCALE_100000,
           SCALE_1000000);
 
-  private static final List<Benchmark> WITH_TLS =
-      List.of(HANDOVER, CRASH, WRITES, WRITES_64, COORDINATOR_CRASH);
+  private static final List<Benchmark> WITH_VARIANTS =
+      List.of(HANDOVER, CRASH, WRITES, WRITES_64, CYCLES, CYCLES_64, COORDINATOR_CRASH);
 
   private Benchmarks() {}
 
@@ -294,12 +294,13 @@ public final class Benchmarks {
                     "benchmark '" + name + "' is refused: allowed " + nameList()));
   }
 
-  /** Rejects the command as bad input unless the benchmark can also be measured with TLS. */
-  static void requireTlsSupport(Benchmark benchmark) {
-    if (!WITH_TLS.contains(benchmark)) {
+  /** Rejects the command as bad input unless the benchmark can measure variants of the cluster. */
+  static void requireVariantSupport(Benchmark benchmark, String option) {
+    if (!WITH_VARIANTS.contains(benchmark)) {
       throw CommandFailedException.badInput(
-          "--tls is not for this benchmark. Use it on the built-in cluster with "
-              + WITH_TLS.stream().map(Benchmark::name).collect(Collectors.joining(", ")));
+          option
+              + " is not for this benchmark. Use it on the built-in cluster with "
+              + WITH_VARIANTS.stream().map(Benchmark::name).collect(Collectors.joining(", ")));
     }
   }
 }

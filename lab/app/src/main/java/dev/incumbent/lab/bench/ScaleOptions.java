@@ -3,6 +3,7 @@ package dev.incumbent.lab.bench;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.lab.bench.database.BenchSchema;
+import dev.incumbent.lab.bench.driver.RateWorkload;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import dev.incumbent.lab.bench.locks.LocksBenchmark.LockPlan;
 import dev.incumbent.lab.bench.shards.ShardsBenchmark;
@@ -52,7 +53,9 @@ final class ScaleOptions {
       names = "--warm-up",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "For locks: how long each system warms up. Range: 0s to 10m. Default: 150s.")
+      description =
+          "How long each system warms up. Range: 0s to 10m. Default: 150s for locks;"
+              + " 90s for writes, cycles and renewals.")
   private @Nullable Duration warmUp;
 
   @Option(names = "--recovery", description = "For locks: measure only a stall and an overload.")
@@ -91,8 +94,22 @@ final class ScaleOptions {
 
   /** Rejects the options that the benchmark would ignore. */
   void rejectUnrelated(boolean isBurst, boolean isShards) {
+    reject(warmUp != null, "--warm-up is only for 'bench locks', writes, cycles and renewals");
+    rejectUnrelatedExceptWarmUp(isBurst, isShards);
+  }
+
+  /** Returns the warm-up of a rate benchmark, and rejects the other options. */
+  Duration rateWarmUp() {
+    rejectUnrelatedExceptWarmUp(false, false);
+    return require(
+        "--warm-up",
+        Objects.requireNonNullElse(warmUp, RateWorkload.DEFAULT_WARM_UP),
+        Duration.ZERO,
+        Duration.ofMinutes(10));
+  }
+
+  private void rejectUnrelatedExceptWarmUp(boolean isBurst, boolean isShards) {
     reject(recovery, "--recovery is only for 'bench locks'");
-    reject(warmUp != null, "--warm-up is only for 'bench locks'");
     reject(
         !isBurst && latency != null, "--latency is only for 'bench jobs-burst' and 'bench locks'");
     reject(!isShards && postgresql, "--postgresql is only for 'bench shards' and 'bench locks'");

@@ -105,7 +105,14 @@ class BenchCommandTest {
           locks --latency 1s | is out of range
           locks --warm-up 1h | is out of range
           locks --count 3 | only for 'bench jobs-burst' and 'bench shards'
-          writes --warm-up 1s | only for 'bench locks'
+          crash --warm-up 1s | only for 'bench locks'
+          writes --warm-up 1h | is out of range
+          locks --as-shipped | only for writes, cycles and renewals
+          writes --against missing.jar | cannot use 'missing.jar'
+          writes --against old=pom.xml | cannot use 'pom.xml'
+          writes --against=-XX:TieredStopAtLevel=4 | has no name
+          crash --against a=tls,a=-Xmn8m | the same name
+          startup --against a=tls | is not for this benchmark
           writes --postgresql | only for 'bench shards' and 'bench locks'
           writes --recovery | only for 'bench locks'
           locks --recovery --latency 1ms | has a fixed warm-up and latency

@@ -27,6 +27,33 @@ class SingleRunTest {
   }
 
   @Test
+  void pairsTheRatesOfVariantsAndReportsWhatEachConsumes() {
+    CommandLineRun run =
+        CommandLineRun.of(
+            "bench",
+            "writes",
+            "--runs=3",
+            "--warm-up=2s",
+            "--json",
+            "--against=big=tls -Xms512m -XX:+AlwaysPreTouch");
+
+    assertThat(run.exitCode()).as(run.err() + run.out()).isEqualTo(ExitCode.DONE);
+    JsonObject object = JsonParser.parseString(run.out()).getAsJsonObject();
+    for (String name : List.of("cold", "CPU of servers", "CPU of client", "JIT compilers")) {
+      assertThat(beside(object, name).get("median").getAsDouble()).as(name).isPositive();
+    }
+    JsonObject pair = object.getAsJsonArray("pairedRatios").get(0).getAsJsonObject();
+    assertThat(pair.get("against").getAsString()).isEqualTo("big");
+    assertThat(pair.get("value").getAsDouble())
+        .isBetween(pair.get("low").getAsDouble(), pair.get("high").getAsDouble());
+    JsonObject big = object.getAsJsonArray("peers").get(0).getAsJsonObject();
+    assertThat(big.get("ratio").getAsDouble()).isPositive();
+    JsonObject memory = big.getAsJsonObject("beside").getAsJsonObject("server memory");
+    assertThat(memory.get("min").getAsDouble()).isGreaterThan(512);
+    assertThat(beside(object, "server memory").get("max").getAsDouble()).isLessThan(512);
+  }
+
+  @Test
   void measuresACrashOfTheCoordinatorsLeaderWhichCostsNoLeadership() {
     JsonObject object = bench("coordinator-crash");
 

@@ -1,5 +1,6 @@
 package dev.incumbent.lab.peers;
 
+import dev.incumbent.lab.harness.RenewalLoad;
 import dev.incumbent.lab.harness.StdinCommands;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -14,7 +15,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A process with many etcd leases, each renewed again as soon as its previous keep-alive is
@@ -31,7 +31,7 @@ final class EtcdRenewals {
   private final Client client;
   private final ManagedChannel leader;
   private final long ttlSeconds;
-  private final LongAdder acknowledged = new LongAdder();
+  private final RenewalLoad load = new RenewalLoad();
   private volatile boolean stopping;
 
   private EtcdRenewals(Client client, ManagedChannel leader, long ttlSeconds) {
@@ -70,7 +70,7 @@ final class EtcdRenewals {
   private void execute(String[] command) throws Exception {
     switch (command[0]) {
       case "open" -> open(Integer.parseInt(command[1]));
-      case "count" -> count(Long.parseLong(command[1]));
+      case "count" -> System.out.println(load.run(Long.parseLong(command[1])));
       default -> throw StdinCommands.unknown(command[0]);
     }
   }
@@ -90,14 +90,6 @@ final class EtcdRenewals {
     System.out.println("opened " + count + " " + System.nanoTime());
   }
 
-  private void count(long millis) throws InterruptedException {
-    long before = acknowledged.sum();
-    long startNanos = System.nanoTime();
-    Thread.sleep(millis);
-    long count = acknowledged.sum() - before;
-    System.out.println("did " + count + " " + (System.nanoTime() - startNanos));
-  }
-
   /** A stream that sends a lease's next keep-alive when the previous one is acknowledged. */
   private static final class Stream implements StreamObserver<LeaseKeepAliveResponse> {
     private final EtcdRenewals owner;
@@ -110,7 +102,8 @@ final class EtcdRenewals {
 
     private void start(List<Long> leases, int first) {
       for (int i = first; i < leases.size(); i += STREAMS) {
-        sendKeepAlive(leases.get(i));
+        long lease = leases.get(i);
+        owner.load.ready(lease, () -> sendKeepAlive(lease));
       }
     }
 
@@ -125,8 +118,7 @@ final class EtcdRenewals {
         System.out.println("violated - a lease that was kept alive has ended");
         return;
       }
-      owner.acknowledged.increment();
-      sendKeepAlive(response.getID());
+      owner.load.acknowledged(response.getID(), () -> sendKeepAlive(response.getID()));
     }
 
     @Override

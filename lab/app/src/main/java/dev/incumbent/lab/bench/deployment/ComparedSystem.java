@@ -19,6 +19,14 @@ public interface ComparedSystem {
   Deployment open(Path directory) throws InterruptedException;
 
   /**
+   * As {@link #open}, but the clients send their requests directly to the leading server, as
+   * Incumbent's always do. They may not survive its failure.
+   */
+  default Deployment openAtLeader(Path directory) throws InterruptedException {
+    return open(directory);
+  }
+
+  /**
    * Returns the servers alone, not yet started.
    *
    * @param directory an empty directory for data and logs

@@ -63,15 +63,9 @@ public final class IncumbentDeployment extends RecordingDeployment {
         new CandidateSetup(candidateJvmOptions, revocation, dependency));
   }
 
-  /** Default servers and fenced candidates, with mutual TLS between all of them. */
-  static IncumbentDeployment openWithTls(Path directory) throws InterruptedException {
-    ChildProcesses children = new ChildProcesses(directory);
-    IncumbentServers servers =
-        new IncumbentServers(
-            children,
-            directory,
-            IncumbentSystem.serverJvmOptions(IncumbentSystem.SERVER_JVM_OPTIONS));
-    servers.requireTls(directory);
+  /** These servers, with default fenced candidates. */
+  static IncumbentDeployment open(Path directory, ChildProcesses children, IncumbentServers servers)
+      throws InterruptedException {
     return open(
         directory,
         children,

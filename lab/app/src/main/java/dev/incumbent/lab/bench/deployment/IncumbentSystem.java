@@ -50,10 +50,14 @@ public record IncumbentSystem(Revocation revocation, List<String> jvmOptions)
   public static List<String> serverJvmOptions(List<String> jvmOptions) {
     List<String> options = new ArrayList<>(jvmOptions);
     options.add(QUIET);
-    if (Runtime.getRuntime().availableProcessors() < PROCESSORS_TO_OPTIMIZE) {
-      options.addAll(LocalCluster.FEW_PROCESSORS);
-    }
+    options.addAll(launcherOptions());
     return options;
+  }
+
+  static List<String> launcherOptions() {
+    return Runtime.getRuntime().availableProcessors() < PROCESSORS_TO_OPTIMIZE
+        ? LocalCluster.FEW_PROCESSORS
+        : List.of();
   }
 
   @Override

@@ -14,4 +14,9 @@ public interface SystemServers {
 
   /** The servers' addresses, in the format that the candidate's program accepts. */
   String endpoints();
+
+  /** The endpoints with which a client sends its requests directly to the leading server. */
+  default String leaderEndpoints() throws InterruptedException {
+    return endpoints();
+  }
 }

@@ -24,6 +24,16 @@ public final class BenchmarkJson {
       peers.add(entry);
     }
     object.add("peers", peers);
+    if (result.slices().isPresent()) {
+      JsonArray pairs = new JsonArray();
+      for (BenchmarkResult.Pair pair : result.pairs()) {
+        JsonObject entry = pair.ratio().toJson();
+        entry.addProperty("system", pair.system());
+        entry.addProperty("against", pair.against());
+        pairs.add(entry);
+      }
+      object.add("pairedRatios", pairs);
+    }
     object.add("machine", result.machine().toJson());
     object.addProperty("verdict", result.clean() ? "clean" : "violated");
     return object;

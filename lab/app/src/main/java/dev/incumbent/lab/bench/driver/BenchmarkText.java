@@ -17,7 +17,11 @@ public final class BenchmarkText {
     text.append(row("", "median", "p99", "min", "max", "n", "ratio"));
     appendRows(text, result.incumbent(), "");
     result.peers().forEach(peer -> appendRows(text, peer, ratio(result.ratio(peer))));
-    appendRatios(text, result);
+    if (result.pairs().isEmpty()) {
+      appendRatios(text, result);
+    } else {
+      appendPairs(text, result);
+    }
     result.measured().forEach(measured -> appendTimeouts(text, measured));
     result.measured().forEach(measured -> appendSettings(text, measured.system()));
     result.measured().forEach(measured -> appendViolations(text, measured));
@@ -41,6 +45,15 @@ public final class BenchmarkText {
           .append(": ")
           .append(comparison)
           .append('\n');
+    }
+  }
+
+  private static void appendPairs(StringBuilder text, BenchmarkResult result) {
+    text.append(
+        "\nratios slice by slice, with 95 % confidence intervals; incumbent is as shipped\n");
+    for (BenchmarkResult.Pair pair : result.pairs()) {
+      text.append("%-58s %s".formatted(pair.system() + " / " + pair.against(), pair.ratio()));
+      text.append(pair.ratio().high() < 1 ? ", BEHIND\n" : "\n");
     }
   }
 

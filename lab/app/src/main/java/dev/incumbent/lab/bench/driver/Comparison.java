@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures the systems in alternating rounds (A B A B), so that other load on the machine affects
- * them alike. Each round has its own processes, which stop before the next round.
+ * them alike. Each round has its own processes, which stop before the next round. Rates are
+ * measured by {@link RateComparison} instead.
  *
  * <p>Not thread-safe, except for {@link #close}.
  */
@@ -30,10 +32,16 @@ public final class Comparison implements AutoCloseable {
 
   private final TemporaryDirectory directory = new TemporaryDirectory("incumbent-bench-");
   private final Consumer<String> progress;
+  private final Duration rateWarmUp;
   private volatile Optional<Runnable> roundCleanup = Optional.empty();
 
   public Comparison(Consumer<String> progress) {
+    this(progress, RateWorkload.DEFAULT_WARM_UP);
+  }
+
+  public Comparison(Consumer<String> progress, Duration rateWarmUp) {
     this.progress = progress;
+    this.rateWarmUp = rateWarmUp;
   }
 
   /** Measures each system {@code runs} times. The first system is Incumbent. */
@@ -45,6 +53,18 @@ public final class Comparison implements AutoCloseable {
       measured.add(
           new BenchmarkResult.Measured(
               system, Figure.in(benchmark.unit().label()), new ArrayList<>()));
+    }
+    if (benchmark.procedure() instanceof RateWorkload workload) {
+      try (RateComparison rates = new RateComparison(workload, progress)) {
+        registerCleanup(rates::close);
+        for (BenchmarkResult.Measured result : measured) {
+          rates.start(result, newRoundDirectory());
+        }
+        return new BenchmarkResult(
+            benchmark, machine, measured, Optional.of(rates.run(rateWarmUp, runs)));
+      } finally {
+        roundCleanup = Optional.empty();
+      }
     }
     int rounds = Math.min(benchmark.procedure().rounds(), runs);
     for (int round = 0; round < rounds; round++) {

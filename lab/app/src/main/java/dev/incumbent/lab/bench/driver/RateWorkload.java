@@ -1,41 +1,39 @@
 package dev.incumbent.lab.bench.driver;
 
+import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 
-/**
- * A workload that measures a rate in runs of two seconds. Every system warms up by the same rule,
- * however many runs are counted, because each compiles its code at its own pace.
- */
+/** A workload whose clients work in slices, and are idle between them. */
 public interface RateWorkload extends Workload {
-  int MIN_WARM_UP_RUNS = 10;
-  int MAX_WARM_UP_RUNS = 30;
-  int WINDOW_RUNS = 3;
-  double STEADY_GAIN = 1.05;
+  /** The length of a run outside the measured slices, such as in the warm-up. */
+  long RUN_MILLIS = 2_000;
+
+  /** On two processors, the optimizing compiler is busy for more than a minute of load. */
+  Duration DEFAULT_WARM_UP = Duration.ofSeconds(90);
+
+  /** The operations that were acknowledged in a slice, and its length. */
+  record Completed(long operations, long nanos) {
+    double perSecond() {
+      return operations * 1e9 / nanos;
+    }
+  }
+
+  /** The length of a measured slice: short, but many times an operation's latency. */
+  long sliceMillis();
+
+  /** Returns the processes that generate the load, when they are ready. */
+  List<CandidateProcess> awaitClients(Deployment deployment) throws InterruptedException;
+
+  Completed runSlice(List<CandidateProcess> processes, long millis) throws InterruptedException;
 
   @Override
-  default void warmUp(Deployment deployment, BenchmarkRun run) throws InterruptedException {
-    List<Double> rates = new ArrayList<>();
-    while (!isWarm(rates)) {
-      Figure rate = Figure.in("uncounted");
-      run(deployment, 1, rate);
-      rates.add(rate.median());
+  default void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    List<CandidateProcess> clients = awaitClients(deployment);
+    for (int i = 0; i < times; i++) {
+      measured.add(runSlice(clients, RUN_MILLIS).perSecond());
     }
-    run.figure().beside("cold", run.figure().unit()).add(rates.get(0));
-    run.figure().beside("warm-up", "runs").add(rates.size());
-  }
-
-  /** Whether the last runs were no faster than those before them, or the limit is reached. */
-  static boolean isWarm(List<Double> rates) {
-    int count = rates.size();
-    return count >= MAX_WARM_UP_RUNS
-        || (count >= MIN_WARM_UP_RUNS
-            && window(rates, count) <= STEADY_GAIN * window(rates, count - WINDOW_RUNS));
-  }
-
-  private static double window(List<Double> rates, int end) {
-    return rates.subList(end - WINDOW_RUNS, end).stream().mapToDouble(it -> it).sum();
   }
 }

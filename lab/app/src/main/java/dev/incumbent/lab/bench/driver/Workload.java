@@ -16,16 +16,12 @@ public interface Workload extends BenchmarkProcedure {
    */
   void run(Deployment deployment, int times, Figure measured) throws InterruptedException;
 
-  default void warmUp(Deployment deployment, BenchmarkRun run) throws InterruptedException {
-    run(deployment, run.warmUpRuns(), Figure.in("uncounted"));
-  }
-
   @Override
   default List<String> measureRound(BenchmarkRun run) throws InterruptedException {
     try (Deployment deployment = run.system().open(run.directory())) {
       run.registerCleanup().accept(deployment::close);
       Thread.sleep(SETTLE_MILLIS);
-      warmUp(deployment, run);
+      run(deployment, run.warmUpRuns(), Figure.in("uncounted"));
       run(deployment, run.runs(), run.figure());
       return deployment.stopAndCheck();
     }

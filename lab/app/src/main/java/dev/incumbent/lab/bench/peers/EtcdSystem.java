@@ -38,10 +38,20 @@ public record EtcdSystem(Path jar, String name, int leaseSeconds, List<String> s
 
   @Override
   public Deployment open(Path directory) throws InterruptedException {
+    return open(directory, false);
+  }
+
+  private Deployment open(Path directory, boolean atLeader) throws InterruptedException {
     return PeerDeployment.open(
         directory,
+        atLeader,
         children -> servers(children, directory),
         new PeerDeployment.Program(jar, MAIN_CLASS_PREFIX, Integer.toString(leaseSeconds)));
+  }
+
+  @Override
+  public Deployment openAtLeader(Path directory) throws InterruptedException {
+    return open(directory, true);
   }
 
   @Override

@@ -35,6 +35,7 @@ final class PeerDeployment implements Deployment {
   private final PeerServers servers;
   private final Program program;
   private final WorkerProcesses workers = new WorkerProcesses(this::startWorker);
+  private String endpoints = "";
 
   private PeerDeployment(ChildProcesses children, PeerServers servers, Program program) {
     this.children = children;
@@ -44,12 +45,15 @@ final class PeerDeployment implements Deployment {
 
   /** Starts the servers and, when they are ready, the candidates. */
   static Deployment open(
-      Path directory, Function<ChildProcesses, PeerServers> servers, Program program)
+      Path directory,
+      boolean atLeader,
+      Function<ChildProcesses, PeerServers> servers,
+      Program program)
       throws InterruptedException {
     ChildProcesses children = new ChildProcesses(directory);
     PeerDeployment deployment = new PeerDeployment(children, servers.apply(children), program);
     try {
-      deployment.start();
+      deployment.start(atLeader);
       return deployment;
     } catch (InterruptedException | RuntimeException e) {
       deployment.close();
@@ -57,8 +61,9 @@ final class PeerDeployment implements Deployment {
     }
   }
 
-  private void start() throws InterruptedException {
+  private void start(boolean atLeader) throws InterruptedException {
     servers.start();
+    endpoints = atLeader ? servers.leaderEndpoints() : servers.endpoints();
     for (int slot = 0; slot < IncumbentSystem.CANDIDATES; slot++) {
       candidates.add(startCandidate(slot, 1));
     }
@@ -86,7 +91,7 @@ final class PeerDeployment implements Deployment {
   }
 
   private List<String> mainAndArgs(String suffix, String name) {
-    return List.of(program.mainClassPrefix() + suffix, servers.endpoints(), name, program.lease());
+    return List.of(program.mainClassPrefix() + suffix, endpoints, name, program.lease());
   }
 
   @Override
@@ -96,7 +101,7 @@ final class PeerDeployment implements Deployment {
 
   @Override
   public String endpoints() {
-    return servers.endpoints();
+    return endpoints;
   }
 
   @Override

@@ -8,6 +8,11 @@ interface PeerServers extends SystemServers {
   /** Waits until a server is the leader, and returns its zero-based index. */
   int awaitLeader() throws InterruptedException;
 
+  @Override
+  default String leaderEndpoints() throws InterruptedException {
+    return endpoints().split(",", -1)[awaitLeader()];
+  }
+
   /** A server's process, which may have exited. */
   ChildProcess process(int server);
 

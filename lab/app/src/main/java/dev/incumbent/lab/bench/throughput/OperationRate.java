@@ -1,11 +1,10 @@
 package dev.incumbent.lab.bench.throughput;
 
 import dev.incumbent.lab.CandidateProcess;
-import dev.incumbent.lab.Figure;
-import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.driver.RateWorkload;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Measures the operations per second of clients in the leader's process. Each client has one
@@ -14,16 +13,23 @@ import java.time.Duration;
  * @param command the stdin command that selects the operation
  */
 public record OperationRate(String command, int clients) implements RateWorkload {
-  public static final long RUN_MILLIS = 2_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Override
-  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
-    Candidates.Leader leader = deployment.candidates().awaitLeader(0);
-    for (int i = 0; i < times; i++) {
-      CandidateProcess.Line line = runOnce(leader.candidate(), command, clients);
-      measured.add(line.token() * 1e9 / line.nanos());
-    }
+  public long sliceMillis() {
+    return clients == 1 ? 500 : 1_000;
+  }
+
+  @Override
+  public List<CandidateProcess> awaitClients(Deployment deployment) throws InterruptedException {
+    return List.of(deployment.candidates().awaitLeader(0).candidate());
+  }
+
+  @Override
+  public Completed runSlice(List<CandidateProcess> processes, long millis)
+      throws InterruptedException {
+    CandidateProcess.Line line = execute(processes.get(0), command + " " + clients + " " + millis);
+    return new Completed(line.token(), line.nanos());
   }
 
   /**
@@ -31,8 +37,13 @@ public record OperationRate(String command, int clients) implements RateWorkload
    */
   public static CandidateProcess.Line runOnce(
       CandidateProcess candidate, String command, int clients) throws InterruptedException {
+    return execute(candidate, command + " " + clients + " " + RUN_MILLIS);
+  }
+
+  private static CandidateProcess.Line execute(CandidateProcess candidate, String line)
+      throws InterruptedException {
     int previousResults = resultCount(candidate);
-    candidate.child().say(command + " " + clients + " " + RUN_MILLIS);
+    candidate.child().say(line);
     return awaitResult(candidate, previousResults);
   }
 

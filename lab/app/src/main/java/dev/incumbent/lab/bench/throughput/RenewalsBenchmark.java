@@ -1,7 +1,6 @@
 package dev.incumbent.lab.bench.throughput;
 
 import dev.incumbent.lab.CandidateProcess;
-import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.deployment.WorkerProgram;
 import dev.incumbent.lab.bench.driver.RateWorkload;
@@ -15,24 +14,27 @@ import java.util.stream.IntStream;
  * renewed again as soon as its previous renewal is acknowledged.
  *
  * @param sessions the number of sessions per process
- * @param ttlMillis each session's TTL, if the system lets a client choose it
+ * @param ttlMillis each session's TTL, if the system lets a client choose it. It must outlast the
+ *     other systems' slices, during which no session is renewed.
  */
 public record RenewalsBenchmark(int processes, int sessions, long ttlMillis)
     implements RateWorkload {
-  private static final long RUN_MILLIS = 2_000;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final long POLL_MILLIS = 5;
 
   @Override
-  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+  public long sliceMillis() {
+    return RUN_MILLIS;
+  }
+
+  @Override
+  public List<CandidateProcess> awaitClients(Deployment deployment) throws InterruptedException {
     List<CandidateProcess> workers =
         IntStream.rangeClosed(1, processes)
             .mapToObj(i -> deployment.workers().get(WorkerProgram.RENEWALS, "renewing-" + i))
             .toList();
     open(workers);
-    for (int i = 0; i < times; i++) {
-      measured.add(measureRate(workers));
-    }
+    return workers;
   }
 
   private void open(List<CandidateProcess> workers) throws InterruptedException {
@@ -49,18 +51,22 @@ public record RenewalsBenchmark(int processes, int sessions, long ttlMillis)
   /**
    * All processes count concurrently, each for the same duration from when it receives the command.
    */
-  private static double measureRate(List<CandidateProcess> workers) throws InterruptedException {
+  @Override
+  public Completed runSlice(List<CandidateProcess> workers, long millis)
+      throws InterruptedException {
     List<Integer> previousCounts = new ArrayList<>();
     for (CandidateProcess candidate : workers) {
       previousCounts.add(count(candidate, "did"));
-      candidate.child().say("count " + RUN_MILLIS);
+      candidate.child().say("count " + millis);
     }
-    double rate = 0;
+    long renewals = 0;
+    long nanos = 0;
     for (int i = 0; i < workers.size(); i++) {
       CandidateProcess.Line line = awaitNext(workers.get(i), "did", previousCounts.get(i));
-      rate += line.token() * 1e9 / line.nanos();
+      renewals += line.token();
+      nanos = Math.max(nanos, line.nanos());
     }
-    return rate;
+    return new Completed(renewals, nanos);
   }
 
   private static CandidateProcess.Line awaitNext(

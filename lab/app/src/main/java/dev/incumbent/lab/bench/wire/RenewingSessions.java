@@ -1,13 +1,12 @@
 package dev.incumbent.lab.bench.wire;
 
+import dev.incumbent.lab.harness.RenewalLoad;
 import dev.incumbent.lab.harness.StdinCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A process with many sessions on one connection to the Raft leader. Each is renewed again as soon
@@ -15,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <ul>
  *   <li>{@code open COUNT TTL_MILLIS}: opens the sessions, then prints {@code opened COUNT NANOS}.
- *   <li>{@code count MILLIS}: counts acknowledgements for that time, then prints {@code did COUNT
+ *   <li>{@code count MILLIS}: renews the sessions for that time, then prints {@code did COUNT
  *       NANOS}.
  * </ul>
  *
@@ -31,7 +30,7 @@ public final class RenewingSessions implements WireSession.Listener {
   private final NodeConnections nodes;
   private final String label;
   private final Queue<WireSession> toStart = new ConcurrentLinkedQueue<>();
-  private final LongAdder acknowledged = new LongAdder();
+  private final RenewalLoad load = new RenewalLoad();
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicInteger lost = new AtomicInteger();
   private volatile int targetCount;
@@ -52,7 +51,7 @@ public final class RenewingSessions implements WireSession.Listener {
   private void execute(String[] command) throws InterruptedException {
     switch (command[0]) {
       case "open" -> open(Integer.parseInt(command[1]), Long.parseLong(command[2]));
-      case "count" -> count(Long.parseLong(command[1]));
+      case "count" -> System.out.println(load.run(Long.parseLong(command[1])));
       default -> throw StdinCommands.unknown(command[0]);
     }
   }
@@ -77,27 +76,18 @@ public final class RenewingSessions implements WireSession.Listener {
     }
   }
 
-  private void count(long millis) throws InterruptedException {
-    long before = acknowledged.sum();
-    long startNanos = System.nanoTime();
-    TimeUnit.MILLISECONDS.sleep(millis);
-    long count = acknowledged.sum() - before;
-    System.out.println("did " + count + " " + (System.nanoTime() - startNanos));
-  }
-
   @Override
   public void opened(WireSession session) {
     if (open.incrementAndGet() == targetCount) {
       System.out.println("opened " + targetCount + " " + System.nanoTime());
     }
-    session.renew();
+    load.ready(session, session::renew);
     startNext();
   }
 
   @Override
   public void renewed(WireSession session) {
-    acknowledged.increment();
-    session.renew();
+    load.acknowledged(session, session::renew);
   }
 
   @Override

@@ -5,13 +5,42 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.Benchmarks;
+import dev.incumbent.lab.bench.deployment.IncumbentVariant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The text and JSON forms of a result. */
 class BenchmarkResultTest {
   private static final MachineDescription MACHINE =
       new MachineDescription(2, "17.0.1", "Linux 6", "ext4", 0.25);
+
+  @Test
+  void comparesAPeerWithBothRowsAndFailsOnAViolationInEither() throws InterruptedException {
+    IncumbentVariant equal =
+        new IncumbentVariant(
+                "incumbent", Optional.empty(), false, List.of("-XX:TieredStopAtLevel=1", "-Xmn32m"))
+            .withEqualCompilers()
+            .orElseThrow();
+    Figure figure = Figure.count("a second", 1);
+    BenchmarkResult result =
+        new BenchmarkResult(
+            Benchmarks.WRITES,
+            MACHINE,
+            List.of(
+                new BenchmarkResult.Measured(new FakeSystem("incumbent"), figure, List.of()),
+                new BenchmarkResult.Measured(new FakeSystem("peer"), figure, List.of()),
+                new BenchmarkResult.Measured(equal, figure, List.of("S-1"))),
+            Optional.of(AlternatingSlices.measure(3, 2, system -> system + 1)));
+
+    assertThat(equal.jvmOptions()).containsExactly("-Xmn32m");
+    assertThat(equal.withEqualCompilers()).isEmpty();
+    assertThat(BenchmarkText.table(result).replaceAll(" +", " ").lines())
+        .contains(
+            "incumbent / peer 0.50 (0.50 to 0.50), BEHIND",
+            "incumbent-equal-compilers / peer 1.50 (1.50 to 1.50)",
+            "verdict: VIOLATED");
+  }
 
   @Test
   void showsMedianSpreadNumberAndRatioInATable() {

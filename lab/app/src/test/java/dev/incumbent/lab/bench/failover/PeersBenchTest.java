@@ -10,12 +10,15 @@ import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.peers.PeerSystems;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +66,28 @@ class PeersBenchTest {
 
     assertThat(figure.min()).isPositive();
     assertThat(figure.beside("old one believes after SIGCONT", "ms").count()).isEqualTo(1);
+  }
+
+  @Test
+  void connectsAllCandidatesToZooKeepersLeaderForARate() throws Exception {
+    try (Deployment deployment = tunedPeer("zookeeper").openAtLeader(directory);
+        Socket socket =
+            new Socket("127.0.0.1", Integer.parseInt(deployment.endpoints().split(":", 2)[1]))) {
+      socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+
+      assertThat(socket.getInputStream())
+          .asString(StandardCharsets.US_ASCII)
+          .contains("Mode: leader");
+      for (var candidate : deployment.candidates().active()) {
+        assertThat(
+                ProcessHandle.of(candidate.child().pid())
+                    .orElseThrow()
+                    .info()
+                    .arguments()
+                    .orElseThrow())
+            .contains(deployment.endpoints());
+      }
+    }
   }
 
   private static ComparedSystem tunedPeer(String peer) {

@@ -18,6 +18,7 @@ import dev.incumbent.lab.bench.throughput.RenewalsBenchmark;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -156,7 +157,7 @@ class ScaleBenchmarksTest {
             new Benchmark.Runs(1, 1, warmUpRuns),
             workload,
             Benchmark.PeerSettings.DEFAULT);
-    try (Comparison comparison = new Comparison(progress -> {})) {
+    try (Comparison comparison = new Comparison(progress -> {}, Duration.ofSeconds(2))) {
       return comparison.run(benchmark, List.of(system), 1);
     }
   }
