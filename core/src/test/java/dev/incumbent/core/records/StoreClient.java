@@ -129,6 +129,10 @@ final class StoreClient {
     return host.sweepProblem();
   }
 
+  void usesHints() {
+    host.useHints(true);
+  }
+
   boolean needsLock() {
     return host.needsLock();
   }

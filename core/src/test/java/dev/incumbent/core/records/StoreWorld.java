@@ -35,6 +35,7 @@ final class StoreWorld {
   private final Random random;
   private long nowNanos;
   private boolean away;
+  private long notifications;
   private boolean notifies;
   private Optional<String> server = Optional.empty();
   private StoreCapabilities capabilities =
@@ -204,8 +205,16 @@ final class StoreWorld {
     }
     before.put(action.election(), now);
     records.put(action.election(), action.next());
-    push(new StoreEvent.Changed(action.election()));
+    if (!action.hints().quiet()) {
+      notifications++;
+      push(new StoreEvent.Changed(action.election()));
+    }
     return true;
+  }
+
+  /** The number of writes that were not quiet. */
+  long notifications() {
+    return notifications;
   }
 
   void push(StoreEvent event) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * next caller gets the lock, and the fence rejects the old holder's writes. Inside a job, a
  * leader's work or another lock, the lock gets their stop signal, and is abandoned when they end.
  *
- * <p>Guarantees: <a href="{@docRoot}/guarantees.html#K-1">K-1 to K-13</a>. Not guaranteed: that
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#K-1">K-1 to K-14</a>. Not guaranteed: that
  * unrelated keys never wait for each other (see {@link Builder#wide}); anything about effects that
  * bypass the fence after the lease has ended, such as a request to a payment provider.
  *

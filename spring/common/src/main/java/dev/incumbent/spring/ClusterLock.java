@@ -32,7 +32,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * after-commit listener can call it if it has the propagation {@code REQUIRES_NEW} or {@code
  * NOT_SUPPORTED}.
  *
- * <p>Guarantees: <a href="{@docRoot}/guarantees.html#K-1">K-1 to K-13</a>. The errors are those of
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#K-1">K-1 to K-14</a>. The errors are those of
  * {@link dev.incumbent.locks.Locks#call}. The method's own exceptions pass through unchanged. If
  * the wait is interrupted and the method cannot throw {@link InterruptedException}, the call throws
  * {@link dev.incumbent.error.UnavailableException} and the thread stays interrupted.

@@ -101,6 +101,8 @@ public enum Exercised {
   RECORD_WRITE_LATE,
   /** A record write lost a compare-and-set race. */
   RECORD_CONFLICT,
+  /** A write to a lock's record sent no notification. */
+  RECORD_WRITE_QUIET,
   /** A read returned the previous version of a record. */
   RECORD_READ_STALE,
   /** A read returned an arbitrary earlier version, on a store that declares stale reads. */
