@@ -55,6 +55,18 @@
       <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- SpringRequestTest runs the starter in its own JVM. -->
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -5,6 +5,7 @@ import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.lab.bench.database.BenchSchema;
 import dev.incumbent.lab.bench.driver.RateWorkload;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
+import dev.incumbent.lab.bench.locks.LocksBenchmark.LockCases;
 import dev.incumbent.lab.bench.locks.LocksBenchmark.LockPlan;
 import dev.incumbent.lab.bench.shards.ShardsBenchmark;
 import dev.incumbent.periodic.JobSchedule;
@@ -62,6 +63,11 @@ final class ScaleOptions {
   private boolean recovery;
 
   @Option(
+      names = "--one-thread",
+      description = "For locks: measure only the rates of one thread on PostgreSQL.")
+  private boolean oneThread;
+
+  @Option(
       names = "--spread",
       description =
           "For jobs-burst: one job per second, 21 by default, to measure a single job's lateness.")
@@ -109,6 +115,7 @@ final class ScaleOptions {
   }
 
   private void rejectUnrelatedExceptWarmUp(boolean isBurst, boolean isShards) {
+    reject(oneThread, "--one-thread is only for 'bench locks'");
     reject(recovery, "--recovery is only for 'bench locks'");
     reject(
         !isBurst && latency != null, "--latency is only for 'bench jobs-burst' and 'bench locks'");
@@ -132,6 +139,7 @@ final class ScaleOptions {
     reject(
         recovery && (warmUp != null || latency != null),
         "--recovery has a fixed warm-up and latency. Leave out --warm-up and --latency");
+    reject(recovery && oneThread, "--recovery and --one-thread exclude each other. Leave out one");
     return new LockPlan(
         runs,
         require(
@@ -144,8 +152,14 @@ final class ScaleOptions {
             Objects.requireNonNullElse(latency, Duration.ZERO),
             Duration.ZERO,
             Duration.ofMillis(100)),
-        postgresql,
-        recovery);
+        lockCases());
+  }
+
+  private LockCases lockCases() {
+    if (recovery || oneThread) {
+      return recovery ? LockCases.RECOVERY : LockCases.ONE_THREAD;
+    }
+    return postgresql ? LockCases.POSTGRESQL : LockCases.ALL;
   }
 
   Duration limit() {

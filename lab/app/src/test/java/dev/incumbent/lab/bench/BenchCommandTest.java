@@ -116,6 +116,8 @@ class BenchCommandTest {
           writes --postgresql | only for 'bench shards' and 'bench locks'
           writes --recovery | only for 'bench locks'
           locks --recovery --latency 1ms | has a fixed warm-up and latency
+          writes --one-thread | only for 'bench locks'
+          locks --recovery --one-thread | exclude each other
           locks --tls | is not for 'bench locks'
           locks | jdbc-lock-registry is not built
           regions --duration 30s | expected 1m to 1h

@@ -51,7 +51,8 @@ public final class CountingSockets extends SocketFactory {
     }
   }
 
-  static long requests() {
+  /** The round trips so far. */
+  public static long requests() {
     return REQUESTS.sum();
   }
 

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import javax.sql.DataSource;
@@ -16,13 +15,9 @@ import javax.sql.DataSource;
  * The recovery case of {@code bench locks}: calls for fresh keys that arrive at a fixed rate,
  * whether or not earlier ones have finished. Each method returns the answer to one command.
  */
-public final class LockArrivals {
-  /** The keys from here on are used once each. */
-  public static final int FIRST_KEY = 1_000_000;
-
+final class LockArrivals {
   private static final long SECOND = 1_000_000_000;
   private static final Duration WAIT = Duration.ofSeconds(2);
-  private static final long LATENCY_NANOS = 10_000_000;
   private static final int MAX_THREADS = 4_000;
   private static final int STALL_RATE = 30;
   private static final int STALL_SECONDS = 20;
@@ -30,17 +25,39 @@ public final class LockArrivals {
 
   private final DataSource database;
   private final LockWorkload.KeyLock lock;
-  private final AtomicInteger keys = new AtomicInteger(FIRST_KEY);
+  private final LockRequests requests;
 
-  LockArrivals(DataSource database, LockWorkload.KeyLock lock) {
+  LockArrivals(DataSource database, LockWorkload.KeyLock lock, LockRequests requests) {
+    this.requests = requests;
     this.database = database;
     this.lock = lock;
   }
 
-  /** Returns {@code did CALLS NANOS}, for threads that wait for their answers. */
-  String saturate(int threads, long millis) {
-    CountingSockets.delay(LATENCY_NANOS);
-    return BusyClients.run(threads, millis, it -> () -> call(LockWorkload.WAIT));
+  /**
+   * Returns {@code did CALLS NANOS}, for threads that wait for their answers. As in {@link
+   * #overload}, neither the start nor the draining counts. The latency stays for later commands.
+   */
+  String saturate(int threads, long millis, long latencyNanos) {
+    CountingSockets.delay(latencyNanos);
+    long fromNanos = System.nanoTime() + WAIT.toNanos();
+    long endNanos = fromNanos + millis * 1_000_000;
+    AtomicLong completed = new AtomicLong();
+    BusyClients.Work work =
+        () -> {
+          try {
+            call(WAIT.multipliedBy(5));
+          } catch (Exception e) {
+            return; // A system may still be failing after an overload.
+          }
+          completed.addAndGet(isNowBetween(fromNanos, endNanos) ? 1 : 0);
+        };
+    var unused = BusyClients.run(threads, WAIT.toMillis() + millis, it -> work);
+    return "did " + completed + " " + (endNanos - fromNanos);
+  }
+
+  private static boolean isNowBetween(long fromNanos, long endNanos) {
+    long now = System.nanoTime();
+    return now - fromNanos >= 0 && now - endNanos < 0;
   }
 
   /** Returns {@code did CALLS NANOS}, counted once the queue has had two waits to fill. */
@@ -51,10 +68,7 @@ public final class LockArrivals {
     arrive(
         rate,
         endNanos,
-        arrivedNanos -> {
-          long now = System.nanoTime();
-          completed.addAndGet(now - fromNanos >= 0 && now - endNanos < 0 ? 1 : 0);
-        });
+        arrivedNanos -> completed.addAndGet(isNowBetween(fromNanos, endNanos) ? 1 : 0));
     return "did " + completed + " " + (endNanos - fromNanos);
   }
 
@@ -108,7 +122,7 @@ public final class LockArrivals {
   }
 
   private void call(Duration wait) throws Exception {
-    int key = keys.getAndIncrement();
+    int key = requests.newKey();
     lock.hold(key, true, wait, () -> update(key));
   }
 

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -16,11 +17,12 @@ import javax.sql.DataSource;
 /**
  * The work of a process of {@code bench locks}: threads that each lock random keys in a loop.
  *
- * <p>A command is {@code update|empty THREADS KEYS MILLIS LATENCY_NANOS WAITERS}. Its answer is
- * {@code did ACQUISITIONS NANOS CPU_NANOS THREAD_STARTS DATABASE_REQUESTS ALLOCATED_BYTES
- * TIMEOUTS}. The waiters are further threads that keep timing out on one other key. A second
- * process holds that key between its commands {@code hold} and {@code release}. {@link
- * LockArrivals} has the other commands.
+ * <p>A command is {@code BODY THREADS KEYS MILLIS LATENCY_NANOS WAITERS}, where the body is {@code
+ * empty}, {@code update}, or for one thread {@code used-key} or {@code new-key} ({@link
+ * LockRequests}). Its answer is {@code did ACQUISITIONS NANOS CPU_NANOS THREAD_STARTS
+ * DATABASE_REQUESTS ALLOCATED_BYTES TIMEOUTS}. The waiters are further threads that keep timing out
+ * on one other key. A second process holds that key between its commands {@code hold} and {@code
+ * release}. {@link LockArrivals} has the other commands.
  */
 public final class LockWorkload {
   public static final int MAX_KEYS = 1_000;
@@ -51,6 +53,10 @@ public final class LockWorkload {
   private final KeyLock lock;
   private final AtomicLongArray counters = new AtomicLongArray(MAX_KEYS);
   private final Semaphore release = new Semaphore(0);
+  private final LockRequests requests = new LockRequests();
+
+  /** They take turns, so a key's record has left the client's cache when it returns. */
+  private final ArrayDeque<Integer> usedKeys = new ArrayDeque<>();
 
   public LockWorkload(DataSource database, KeyLock lock) {
     this.database = database;
@@ -59,15 +65,19 @@ public final class LockWorkload {
 
   /** Executes the commands from stdin. */
   public void serve() throws Exception {
-    LockArrivals arrivals = new LockArrivals(database, lock);
+    LockArrivals arrivals = new LockArrivals(database, lock, requests);
     StdinCommands.read(
         command -> {
           switch (command[0]) {
             case "hold" -> new Thread(this::holdUntilReleased).start();
             case "release" -> release.release();
+            case "use-keys" -> System.out.println(useKeys());
             case "saturate" ->
                 System.out.println(
-                    arrivals.saturate(Integer.parseInt(command[1]), Long.parseLong(command[2])));
+                    arrivals.saturate(
+                        Integer.parseInt(command[1]),
+                        Long.parseLong(command[2]),
+                        Long.parseLong(command[3])));
             case "overload" -> System.out.println(arrivals.overload(Long.parseLong(command[1])));
             case "stall" -> System.out.println(arrivals.stall());
             default -> System.out.println(run(command));
@@ -92,7 +102,6 @@ public final class LockWorkload {
   }
 
   private String run(String[] command) {
-    boolean updates = command[0].equals("update");
     int threads = Integer.parseInt(command[1]);
     int keys = Integer.parseInt(command[2]);
     long millis = Long.parseLong(command[3]);
@@ -101,19 +110,19 @@ public final class LockWorkload {
     long bytes = allocatedBytes();
     long cpuNanos = cpuNanos();
     long starts = threadStarts() + threads + waiters + 1;
-    long requests = CountingSockets.requests();
+    long trips = CountingSockets.requests();
     CompletableFuture<String> timedOut =
         CompletableFuture.supplyAsync(
             () -> BusyClients.run(waiters, millis, it -> this::timeOut),
             it -> new Thread(it).start());
-    String did = BusyClients.run(threads, millis, it -> () -> once(updates, keys));
+    String did = BusyClients.run(threads, millis, it -> () -> once(command[0], keys));
     String timeouts = timedOut.join().split(" ", -1)[1];
     return "%s %d %d %d %d %s"
         .formatted(
             did,
             cpuNanos() - cpuNanos,
             threadStarts() - starts,
-            CountingSockets.requests() - requests,
+            CountingSockets.requests() - trips,
             allocatedBytes() - bytes,
             timeouts);
   }
@@ -127,9 +136,32 @@ public final class LockWorkload {
     throw new IllegalStateException("acquired a key that another process holds");
   }
 
-  private void once(boolean updates, int keys) throws Exception {
+  private String useKeys() throws Exception {
+    while (usedKeys.size() < MAX_KEYS) {
+      usedKeys.add(requests.newKey());
+      lock.hold(usedKeys.getLast(), true, WAIT, () -> {});
+    }
+    return "did " + MAX_KEYS;
+  }
+
+  private void once(String body, int keys) throws Exception {
     int key = ThreadLocalRandom.current().nextInt(keys);
-    lock.hold(key, updates, WAIT, updates ? () -> increment(key) : () -> {});
+    switch (body) {
+      case "empty" -> lock.hold(key, false, WAIT, () -> {});
+      case "update" -> lock.hold(key, true, WAIT, () -> increment(key));
+      case "new-key" -> request(requests.newKey());
+      case "used-key" -> {
+        usedKeys.add(usedKeys.remove());
+        request(usedKeys.getLast());
+      }
+      default -> throw new IllegalArgumentException("unknown body: " + body);
+    }
+  }
+
+  private void request(int key) throws Exception {
+    int row = key % MAX_KEYS;
+    lock.hold(key, true, WAIT, () -> LockRequests.increment(database, row));
+    counters.incrementAndGet(row);
   }
 
   /** Two simultaneous holders would write the same value, which the driver notices. */

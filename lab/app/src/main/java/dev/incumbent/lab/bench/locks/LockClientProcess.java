@@ -6,8 +6,6 @@ import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.jobs.BenchDatabase;
 import dev.incumbent.lab.bench.jobs.DatabaseLoad;
-import dev.incumbent.lab.bench.locks.LocksBenchmark.LockCase;
-import dev.incumbent.lab.bench.locks.LocksReport.Cost;
 import dev.incumbent.lab.harness.CountingSockets;
 import dev.incumbent.lab.harness.LockWorkload;
 import java.nio.file.Path;
@@ -60,24 +58,24 @@ final class LockClientProcess {
   }
 
   /**
-   * Runs a case once, and adds its rate to the figure, with the costs per acquisition beside it.
+   * Runs a case once, and returns its rate. Also adds that to the figure, with the costs beside it.
    */
-  void measure(LockCase test, long millis, Figure rate) throws InterruptedException {
+  double measure(LockCase test, long millis, Figure rate) throws InterruptedException {
     if (test.waiters() == 0) {
-      run(test, millis, rate);
-      return;
+      return run(test, millis, rate);
     }
     if (holder == null) {
       holder = new Jvm(name + "-holder");
     }
     holder.ask("hold");
-    run(test, millis, rate);
+    double perSecond = run(test, millis, rate);
     holder.ask("release");
+    return perSecond;
   }
 
-  private void run(LockCase test, long millis, Figure rate) throws InterruptedException {
-    Duration serverCpu = server.cpuTime();
+  private double run(LockCase test, long millis, Figure rate) throws InterruptedException {
     DatabaseLoad before = server.load(database);
+    Duration serverCpu = server.cpuTime();
     long[] did =
         ask(
             "%s %d %d %d %d %d"
@@ -89,17 +87,22 @@ final class LockClientProcess {
                     test.latency().toNanos(),
                     test.waiters()));
     double acquisitions = did[0];
-    Cost.SERVER_CPU.of(rate).add(server.cpuTime().minus(serverCpu).toNanos() / 1e3 / acquisitions);
+    LockCost.SERVER_CPU
+        .of(rate)
+        .add(server.cpuTime().minus(serverCpu).toNanos() / 1e3 / acquisitions);
     DatabaseLoad load = server.load(database).since(before, acquisitions);
-    updates += test.updates() ? did[0] : 0;
-    rate.add(acquisitions * 1e9 / did[1]);
-    Cost.CLIENT_CPU.of(rate).add(did[2] / 1e3 / acquisitions);
-    Cost.THREAD_STARTS.of(rate).add(did[3] / acquisitions);
-    Cost.ROUND_TRIPS.of(rate).add(did[4] / acquisitions);
-    Cost.ALLOCATED.of(rate).add(did[5] / 1024.0 / acquisitions);
-    Cost.TIMEOUTS.of(rate).add(did[6] / acquisitions);
-    Cost.FLUSHES.of(rate).add(load.commits());
-    Cost.WAL.of(rate).add(load.walBytes() / 1024);
+    updates += test.work() == LockCase.LockWork.EMPTY ? 0 : did[0];
+    double perSecond = acquisitions * 1e9 / did[1];
+    rate.add(perSecond);
+    LockCost.TIME.of(rate).add(test.threads() * 1e3 / perSecond);
+    LockCost.CLIENT_CPU.of(rate).add(did[2] / 1e3 / acquisitions);
+    LockCost.THREAD_STARTS.of(rate).add(did[3] / acquisitions);
+    LockCost.ROUND_TRIPS.of(rate).add(did[4] / acquisitions);
+    LockCost.ALLOCATED.of(rate).add(did[5] / 1024.0 / acquisitions);
+    LockCost.TIMEOUTS.of(rate).add(did[6] / acquisitions);
+    LockCost.COMMITS.of(rate).add(load.commits());
+    LockCost.WAL.of(rate).add(load.walBytes() / 1024);
+    return perSecond;
   }
 
   /** Returns the numbers in the answer to a command. */

@@ -8,7 +8,8 @@ import java.util.OptionalLong;
  *
  * @param recoveryMillis from the stall's end to the first success of a later call, if there was one
  * @param failures among the calls that arrived after the stall
- * @param overloadedRate completed calls per second, while three times {@code bestRate} arrive
+ * @param bestRate of threads that wait for their answers, before or after the overload
+ * @param overloadedRate completed calls per second, at three times the best rate until then
  */
 record LockRecovery(
     String system,
@@ -16,6 +17,7 @@ record LockRecovery(
     long failures,
     double bestRate,
     double overloadedRate) {
+  private static final long LATENCY_NANOS = 10_000_000;
   private static final String ROW = "%-20s %14s %14s %11s %14s %6s";
 
   static final String HEADING =
@@ -25,16 +27,28 @@ record LockRecovery(
               "", "first success", "later failures", "best per s", "overload per s", "share");
 
   static LockRecovery measure(LockClientProcess system) throws InterruptedException {
-    var unused = system.ask("saturate 64 15000");
-    double best =
-        Math.max(rate(system.ask("saturate 32 4000")), rate(system.ask("saturate 128 4000")));
+    // Without latency, there are enough calls for the optimizing compiler.
+    var unused = system.ask("saturate 32 25000 0");
+    double before = bestRate(system);
+    if (before == 0) {
+      throw new IllegalStateException(system.name() + " completed no call before the stall");
+    }
     long[] stall = system.ask("stall");
+    double overloaded = rate(system.ask("overload " + (long) Math.ceil(3 * before)));
     return new LockRecovery(
         system.name(),
         stall[1] == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(stall[1] / 1_000_000),
         stall[0],
-        best,
-        rate(system.ask("overload " + (long) Math.ceil(3 * best))));
+        Math.max(before, bestRate(system)),
+        overloaded);
+  }
+
+  private static double bestRate(LockClientProcess system) throws InterruptedException {
+    double best = 0;
+    for (int threads : new int[] {32, 128}) {
+      best = Math.max(best, rate(system.ask("saturate " + threads + " 4000 " + LATENCY_NANOS)));
+    }
+    return best;
   }
 
   private static double rate(long[] did) {

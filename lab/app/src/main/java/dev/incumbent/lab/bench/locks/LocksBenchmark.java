@@ -7,47 +7,48 @@ import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.SystemServers;
+import dev.incumbent.lab.bench.driver.AlternatingSlices;
 import dev.incumbent.lab.bench.jobs.BenchDatabase;
+import dev.incumbent.lab.bench.locks.LockCase.LockWork;
 import dev.incumbent.lab.bench.locks.LocksReport.LockResult;
 import dev.incumbent.lab.bench.peers.PeerSystems;
 import dev.incumbent.lab.harness.LockWorkload;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 /**
  * {@code bench locks}: acquisitions per second on PostgreSQL beside Spring Integration's {@code
  * JdbcLockRegistry}, and on the built-in cluster beside Curator's {@code InterProcessMutex}. The
- * compared systems take turns, run by run.
+ * compared systems stay up, and take turns in short slices.
  */
 public final class LocksBenchmark implements AutoCloseable {
-  public static final String NAME = "locks";
-  public static final int DEFAULT_RUNS = 3;
+  public static final String NAME = LocksReport.NAME;
+  public static final int DEFAULT_RUNS = 10;
 
   private static final String REGISTRY = "jdbc-lock-registry";
   private static final String CURATOR = "curator";
   private static final String OTHER_VERSION = "other-version-";
   private static final String PEERS = "dev.incumbent.lab.peers.";
-  private static final long RUN_MILLIS = 1_000;
+  private static final long SLICE_MILLIS = 500;
+  private static final long WARM_UP_SLICE_MILLIS = 1_000;
   private static final int THREADS = 8;
 
-  /**
-   * One test case.
-   *
-   * @param updates whether the body updates a row, under Incumbent's fence. If not, the body is
-   *     empty and the lock has no fence.
-   * @param latency added to each round trip to the database
-   * @param waiters further threads, which time out on a key that another process holds
-   */
-  record LockCase(boolean updates, int threads, int keys, Duration latency, int waiters) {
-    String body() {
-      return updates ? "update" : "empty";
-    }
+  /** Which cases run. */
+  public enum LockCases {
+    ALL,
+    POSTGRESQL,
+    /** The rates of one thread on PostgreSQL. */
+    ONE_THREAD,
+    RECOVERY
   }
 
   /**
@@ -56,8 +57,7 @@ public final class LocksBenchmark implements AutoCloseable {
    * @param warmUp how long each system works before the runs that count
    * @param latency unless it is zero, the cases on PostgreSQL are repeated with it
    */
-  public record LockPlan(
-      int runs, Duration warmUp, Duration latency, boolean onlyPostgresql, boolean onlyRecovery) {}
+  public record LockPlan(int runs, Duration warmUp, Duration latency, LockCases cases) {}
 
   private final List<String> against;
   private final Path peers;
@@ -66,6 +66,7 @@ public final class LocksBenchmark implements AutoCloseable {
   private final ChildProcesses clientProcesses;
   private final ChildProcesses serverProcesses;
   private final List<LockResult> results = new ArrayList<>();
+  private final List<LockClientProcess> withoutWideGroups = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
 
   /**
@@ -104,6 +105,16 @@ public final class LocksBenchmark implements AutoCloseable {
     return jars.length == 2 && Stream.of(jars).map(Path::of).allMatch(Files::isRegularFile);
   }
 
+  /** Wide groups exist from 0.7.0. */
+  private static boolean hasWideGroups(String jars) {
+    String locks = jars.split(File.pathSeparator, -1)[1];
+    try (ZipFile jar = new ZipFile(locks)) {
+      return jar.getEntry("dev/incumbent/locks/LockWidth.class") != null;
+    } catch (IOException e) {
+      throw CommandFailedException.badInput("--against '" + locks + "' is not a readable jar");
+    }
+  }
+
   /** The directory with the servers' data and the logs, until this is closed. */
   public Path directory() {
     return directory.path();
@@ -118,21 +129,28 @@ public final class LocksBenchmark implements AutoCloseable {
     for (String jars : against.stream().filter(LocksBenchmark::isOtherVersion).toList()) {
       Path classes = Path.of(jars + File.pathSeparator + own);
       systems.add(start(server, OTHER_VERSION + systems.size(), classes, main));
+      if (!hasWideGroups(jars)) {
+        withoutWideGroups.add(systems.get(systems.size() - 1));
+      }
     }
     if (against.contains(REGISTRY)) {
       systems.add(start(server, REGISTRY, peers, PEERS + "RegistryLockClient"));
     }
-    if (!plan.onlyRecovery()) {
-      compare(systems, cases(true, Duration.ZERO).toList(), plan.latency(), plan);
-      systems.removeIf(it -> it.name().startsWith(OTHER_VERSION)); // It may have no wide groups.
+    if (plan.cases() != LockCases.RECOVERY) {
+      compareOnPostgresql(systems, plan);
+      systems.removeIf(it -> it.name().startsWith(OTHER_VERSION));
     }
+    if (plan.cases() == LockCases.ONE_THREAD) {
+      return new LocksReport(results, List.of(), violations);
+    }
+    systems.removeAll(withoutWideGroups);
     List<LockRecovery> recoveries = new ArrayList<>();
     for (LockClientProcess system : systems) {
       progress.accept("stalling and overloading " + system.name());
       recoveries.add(LockRecovery.measure(system));
       system.end(); // Its backlog would slow down the next one.
     }
-    if (plan.onlyPostgresql() || plan.onlyRecovery()) {
+    if (plan.cases() != LockCases.ALL) {
       return new LocksReport(results, recoveries, violations);
     }
 
@@ -142,19 +160,35 @@ public final class LocksBenchmark implements AutoCloseable {
       String ensemble = serve(PeerSystems.zooKeeper(peers));
       systems.add(start(server, CURATOR, peers, PEERS + "CuratorLockClient", ensemble));
     }
-    compare(
-        systems,
-        Stream.concat(cases(false, Duration.ZERO), cases(true, Duration.ZERO)).toList(),
-        Duration.ZERO,
-        plan);
+    List<LockCase> cases = Stream.concat(loops(LockWork.EMPTY), loops(LockWork.UPDATE)).toList();
+    compare(systems, cases, Duration.ZERO, plan);
     return new LocksReport(results, recoveries, violations);
   }
 
-  private static Stream<LockCase> cases(boolean updates, Duration latency) {
+  private void compareOnPostgresql(List<LockClientProcess> systems, LockPlan plan)
+      throws InterruptedException {
+    LockCase used = LockCase.request(LockWork.USED_KEY);
+    for (LockClientProcess system : supporting(systems, used)) {
+      var unused = system.ask("use-keys");
+    }
+    List<LockCase> cases =
+        Stream.concat(loops(LockWork.UPDATE), Stream.of(used, LockCase.request(LockWork.NEW_KEY)))
+            .filter(it -> it.threads() == 1 || plan.cases() != LockCases.ONE_THREAD)
+            .toList();
+    compare(systems, cases, plan.latency(), plan);
+  }
+
+  private List<LockClientProcess> supporting(List<LockClientProcess> systems, LockCase test) {
+    return systems.stream()
+        .filter(it -> !test.isRequest() || !withoutWideGroups.contains(it))
+        .toList();
+  }
+
+  private static Stream<LockCase> loops(LockWork work) {
     return Stream.of(
-        new LockCase(updates, 1, 1, latency, 0),
-        new LockCase(updates, THREADS, 1, latency, 0),
-        new LockCase(updates, THREADS, LockWorkload.MAX_KEYS, latency, 0));
+        LockCase.of(work, 1, 1),
+        LockCase.of(work, THREADS, 1),
+        LockCase.of(work, THREADS, LockWorkload.MAX_KEYS));
   }
 
   private LockClientProcess start(BenchDatabase server, String name, Path classes, String... call) {
@@ -173,40 +207,51 @@ public final class LocksBenchmark implements AutoCloseable {
       throws InterruptedException {
     String names = String.join(" and ", systems.stream().map(LockClientProcess::name).toList());
     progress.accept("warming up " + names);
-    int warmUpRuns = (int) (plan.warmUp().toMillis() / RUN_MILLIS / cases.size());
-    int quarter = warmUpRuns / 4;
-    var unused = measure(systems, cases, quarter);
-    List<LockResult> cold = measure(systems, cases, quarter);
-    unused = measure(systems, cases, warmUpRuns - 2 * quarter);
+    long rounds = plan.warmUp().toMillis() / WARM_UP_SLICE_MILLIS / cases.size();
+    List<List<LockResult>> coldRounds = new ArrayList<>();
+    for (int round = 0; round < rounds; round++) {
+      List<LockResult> measured = measure(systems, cases, 1, WARM_UP_SLICE_MILLIS);
+      if (4L * round / rounds == 1) {
+        coldRounds.add(measured);
+      }
+    }
     progress.accept("measuring " + names);
-    List<LockResult> warm = measure(systems, cases, plan.runs());
-    for (int i = 0; quarter > 0 && i < warm.size(); i++) {
-      cold.get(i)
-          .rate()
-          .sorted()
-          .forEach(warm.get(i).rate().beside(LocksReport.COLD, "per second")::add);
+    List<LockCase> all = new ArrayList<>(cases);
+    if (!latency.isZero()) {
+      cases.forEach(it -> all.add(it.withLatency(latency)));
+    }
+    if (plan.cases() != LockCases.ONE_THREAD) {
+      // Last, because its second process would add load to the other cases.
+      all.add(new LockCase(LockWork.UPDATE, 1, 1, Duration.ZERO, THREADS));
+    }
+    List<LockResult> warm = measure(systems, all, plan.runs(), SLICE_MILLIS);
+    for (List<LockResult> cold : coldRounds) {
+      for (int i = 0; i < cold.size(); i++) {
+        warm.get(i).rate().beside(LocksReport.COLD, "per second").addAll(cold.get(i).rate());
+      }
     }
     results.addAll(warm);
-    if (!latency.isZero()) {
-      results.addAll(measure(systems, cases(true, latency).toList(), plan.runs()));
-    }
-    // Last, because its second process would add load to the other cases.
-    results.addAll(
-        measure(systems, List.of(new LockCase(true, 1, 1, Duration.ZERO, THREADS)), plan.runs()));
     systems.forEach(client -> client.findLostUpdates().ifPresent(violations::add));
   }
 
-  private static List<LockResult> measure(
-      List<LockClientProcess> systems, List<LockCase> cases, int runs) throws InterruptedException {
+  private List<LockResult> measure(
+      List<LockClientProcess> all, List<LockCase> cases, int rounds, long millis)
+      throws InterruptedException {
     List<LockResult> measured = new ArrayList<>();
     for (LockCase test : cases) {
-      systems.forEach(it -> measured.add(new LockResult(it.name(), test, Figure.in("per second"))));
-    }
-    for (int run = 0; run < runs; run++) {
-      for (int i = 0; i < measured.size(); i++) {
-        systems
-            .get(i % systems.size())
-            .measure(measured.get(i).test(), RUN_MILLIS, measured.get(i).rate());
+      List<LockClientProcess> systems = supporting(all, test);
+      List<Figure> rates = systems.stream().map(it -> Figure.in("per second")).toList();
+      AlternatingSlices slices =
+          AlternatingSlices.measure(
+              systems.size(), rounds, i -> systems.get(i).measure(test, millis, rates.get(i)));
+      for (int i = 0; i < systems.size(); i++) {
+        measured.add(
+            new LockResult(
+                systems.get(i).name(),
+                test,
+                rates.get(i),
+                i > 0 ? slices.ratio(0, i) : Optional.empty(),
+                i > 1 ? slices.ratio(i - 1, i) : Optional.empty()));
       }
     }
     return measured;

@@ -3,60 +3,36 @@ package dev.incumbent.lab.bench.locks;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.incumbent.lab.Figure;
-import dev.incumbent.lab.bench.locks.LocksBenchmark.LockCase;
+import dev.incumbent.lab.bench.driver.AlternatingSlices.PairedRatio;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalDouble;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The result of {@code bench locks}, as a table or as JSON. */
 public final class LocksReport {
+  static final String NAME = "locks";
   static final String COLD = "cold";
 
-  private static final String ROW = "%-20s %-6s %7s %5s %7s %7s %13s %5s %6s";
+  private static final String ROW = "%-20s %-8s %7s %5s %7s %7s %13s %19s %6s";
   private static final String CELL = " %9s";
-
-  /** A cost of one acquisition. */
-  enum Cost {
-    ROUND_TRIPS("round trips", "round trips", "trips", 1),
-    FLUSHES("commits", "commits", "flushes", 1),
-    WAL("WAL", "KiB", "WAL KiB", 1),
-    ALLOCATED("allocated", "KiB", "heap KiB", 0),
-    THREAD_STARTS("thread starts", "threads", "starts", 3),
-    CLIENT_CPU("client CPU", "µs", "client µs", 0),
-    SERVER_CPU("server CPU", "µs", "server µs", 0),
-    TIMEOUTS("timeouts", "timeouts", "timeouts", 1);
-
-    private final String field;
-    private final String unit;
-    private final String heading;
-    private final int decimals;
-
-    Cost(String field, String unit, String heading, int decimals) {
-      this.field = field;
-      this.unit = unit;
-      this.heading = heading;
-      this.decimals = decimals;
-    }
-
-    Figure of(Figure rate) {
-      return rate.beside(field, unit);
-    }
-  }
 
   /**
    * One system's result in one case.
    *
    * @param rate acquisitions per second, with the costs of one acquisition beside it
+   * @param ratio Incumbent's rate divided by this one; empty for Incumbent, or after one round
+   * @param step the same for the preceding system, if that is another version
    */
-  record LockResult(String system, LockCase test, Figure rate) {
-    boolean isIncumbent() {
-      return system.startsWith("incumbent");
-    }
-  }
+  record LockResult(
+      String system,
+      LockCase test,
+      Figure rate,
+      Optional<PairedRatio> ratio,
+      Optional<PairedRatio> step) {}
 
   private final List<LockResult> results;
   private final List<LockRecovery> recoveries;
@@ -77,6 +53,9 @@ public final class LocksReport {
   }
 
   public String text(String machine) {
+    if (recoveries.isEmpty()) {
+      return rates(machine);
+    }
     return (results.isEmpty() ? machine : rates(machine))
         + "\n\n"
         + LockRecovery.HEADING
@@ -88,7 +67,9 @@ public final class LocksReport {
     lines.add(
         "locks: acquisitions per second in one process, and the costs of one. Figures are medians.");
     lines.add(
-        "A ratio is Incumbent's rate divided by the peer's. Cold is the rate early in the warm-up.");
+        "A ratio is Incumbent's rate divided by the peer's, slice by slice, with its 95 % interval.");
+    lines.add(
+        "Cold is the rate early in the warm-up. used-key and new-key make the calls of a Spring request.");
     lines.add(
         "PostgreSQL's costs: round trips, commits that wait for a flush, WAL and the server's CPU time.");
     lines.add(
@@ -97,9 +78,7 @@ public final class LocksReport {
     lines.add(
         ROW.formatted("", "body", "threads", "keys", "latency", "per s", "range", "ratio", COLD)
             + cells(it -> it.heading));
-    for (int i = 0; i < results.size(); i++) {
-      lines.add(row(results.get(i), ratio(i)));
-    }
+    results.forEach(it -> lines.add(row(it)));
     lines.add(
         violations.isEmpty()
             ? "\nNo update was lost"
@@ -107,44 +86,37 @@ public final class LocksReport {
     return String.join("\n", lines);
   }
 
-  private static String row(LockResult result, OptionalDouble ratio) {
+  private static String row(LockResult result) {
     Figure rate = result.rate();
     Figure cold = rate.beside().get(COLD);
     return ROW.formatted(
             result.system(),
             result.test().body(),
             result.test().threads(),
-            result.test().keys(),
+            result.test().work() == LockCase.LockWork.NEW_KEY ? "" : result.test().keys(),
             result.test().latency().toMillis() + " ms",
             number(rate.median(), 0),
             number(rate.min(), 0) + "–" + number(rate.max(), 0),
-            ratio.isPresent() ? number(ratio.getAsDouble(), 2) : "",
+            result.ratio().map(PairedRatio::toString).orElse(""),
             cold == null ? "" : number(cold.median(), 0))
-        + cells(it -> number(it.of(rate).median(), it.decimals));
+        + cells(it -> number(it.of(rate).median(), it.decimals))
+        + result.step().map(it -> "  ratio of the row above: " + it).orElse("");
   }
 
-  private static String cells(Function<Cost, String> text) {
-    return Stream.of(Cost.values()).map(text).map(CELL::formatted).collect(Collectors.joining());
+  private static String cells(Function<LockCost, String> text) {
+    return Stream.of(LockCost.values())
+        .map(text)
+        .map(CELL::formatted)
+        .collect(Collectors.joining());
   }
 
   private static String number(double value, int decimals) {
     return String.format(Locale.ROOT, "%,." + decimals + "f", value);
   }
 
-  private OptionalDouble ratio(int index) {
-    int own = index;
-    while (!results.get(own).isIncumbent()) {
-      own--;
-    }
-    return own == index
-        ? OptionalDouble.empty()
-        : OptionalDouble.of(results.get(own).rate().median() / results.get(index).rate().median());
-  }
-
   public JsonObject json() {
     JsonArray all = new JsonArray();
-    for (int i = 0; i < results.size(); i++) {
-      LockResult result = results.get(i);
+    for (LockResult result : results) {
       JsonObject row = new JsonObject();
       row.addProperty("system", result.system());
       row.addProperty("body", result.test().body());
@@ -153,13 +125,15 @@ public final class LocksReport {
       row.addProperty("latencyMillis", result.test().latency().toMillis());
       row.addProperty("waiters", result.test().waiters());
       row.add("rate", result.rate().toJson());
-      ratio(i).ifPresent(it -> row.addProperty("ratio", it));
+      result.ratio().ifPresent(it -> row.addProperty("ratio", it.value()));
+      result.ratio().ifPresent(it -> row.add("interval", it.toJson()));
+      result.step().ifPresent(it -> row.add("step", it.toJson()));
       all.add(row);
     }
     JsonArray lost = new JsonArray();
     violations.forEach(lost::add);
     JsonObject object = new JsonObject();
-    object.addProperty("benchmark", LocksBenchmark.NAME);
+    object.addProperty("benchmark", NAME);
     object.add("results", all);
     JsonArray recovery = new JsonArray();
     recoveries.forEach(it -> recovery.add(it.json()));

@@ -7,10 +7,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.lab.Figure;
-import dev.incumbent.lab.bench.locks.LocksBenchmark.LockCase;
+import dev.incumbent.lab.bench.driver.AlternatingSlices.PairedRatio;
 import dev.incumbent.lab.bench.locks.LocksReport.LockResult;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class LocksBenchmarkTest {
             "bench",
             "locks",
             "--runs=1",
-            "--warm-up=12s",
+            "--warm-up=20s",
             "--latency=20ms",
             "--against=none",
             "--json");
@@ -36,7 +36,7 @@ class LocksBenchmarkTest {
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
     List<JsonElement> results =
         JsonParser.parseString(run.out()).getAsJsonObject().getAsJsonArray("results").asList();
-    assertThat(results).hasSize(14);
+    assertThat(results).hasSize(18);
     JsonObject recovery =
         JsonParser.parseString(run.out())
             .getAsJsonObject()
@@ -46,19 +46,47 @@ class LocksBenchmarkTest {
     assertThat(recovery.has("recoveryMillis")).as(run.out()).isTrue();
     assertThat(recovery.get("overloadedRate").getAsDouble()).isPositive();
     JsonElement oneThread = results.get(0);
-    assertThat(median(oneThread, "round trips")).as(run.out()).isBetween(5.5, 8.5);
-    assertThat(median(oneThread, "commits")).as(run.out()).isBetween(3.5, 5.5);
     assertThat(median(oneThread, "WAL")).as(run.out()).isBetween(1.0, 10.0);
     assertThat(median(oneThread, "allocated")).as(run.out()).isBetween(10.0, 600.0);
     assertThat(median(oneThread, "thread starts")).as(run.out()).isLessThan(0.5);
     assertThat(median(oneThread, "server CPU")).isPositive();
     assertThat(median(oneThread, "cold")).isPositive();
     assertThat(median(oneThread, "timeouts")).isZero();
-    assertThat(median(results.get(6), "timeouts")).isPositive();
-    assertThat(median(results.get(13), "timeouts")).isPositive();
-    assertThat(rate(results.get(3)).get("median").getAsDouble())
-        .as("the grant, the claim and the body each take at least 20 ms")
+    assertThat(median(results.get(10), "timeouts")).isPositive();
+    assertThat(median(results.get(17), "timeouts")).isPositive();
+    assertThat(rate(results.get(5)).get("median").getAsDouble())
+        .as("the grant, the update and its commit each take at least 20 ms")
         .isLessThan(1000 / 60.0);
+  }
+
+  /** The counts are rounded, because a slice also contains a few polls and renewals. */
+  @Test
+  @Tag("bench")
+  @Timeout(600)
+  void oneCallTakesExactlyTheseRoundTripsAndCommits() {
+    CommandLineRun run =
+        CommandLineRun.of(
+            "bench",
+            "locks",
+            "--one-thread",
+            "--runs=7",
+            "--warm-up=3s",
+            "--against=none",
+            "--json");
+
+    assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
+    assertThat(JsonParser.parseString(run.out()).getAsJsonObject().getAsJsonArray("results"))
+        .map(
+            it ->
+                "%s: %d round trips, %d commits"
+                    .formatted(
+                        it.getAsJsonObject().get("body").getAsString(),
+                        Math.round(median(it, "round trips")),
+                        Math.round(median(it, "commits"))))
+        .containsExactly(
+            "update: 6 round trips, 4 commits",
+            "used-key: 8 round trips, 4 commits",
+            "new-key: 12 round trips, 5 commits");
   }
 
   private static JsonObject rate(JsonElement result) {
@@ -74,21 +102,22 @@ class LocksBenchmarkTest {
     LocksReport report =
         new LocksReport(
             List.of(
-                result("incumbent-cluster", 300),
-                result("curator", 400),
-                result("other-version-1", 150)),
+                result("incumbent-cluster", Optional.empty()),
+                result("curator", Optional.of(new PairedRatio(0.75, 0.7, 0.8)))),
             List.of(new LockRecovery("slow", OptionalLong.empty(), 240, 200, 50)),
             List.of("curator: lost one"));
 
     assertThat(report.text("a machine"))
-        .contains(" 0.75 ", " 2.00 ", " none ", " 25%", "FAILED: curator: lost one");
+        .contains(" 0.75 (0.70 to 0.80) ", " none ", " 25%", "FAILED: curator: lost one");
     JsonObject peer = report.json().getAsJsonArray("results").get(1).getAsJsonObject();
     assertThat(peer.get("ratio").getAsDouble()).isEqualTo(0.75);
+    assertThat(peer.getAsJsonObject("interval").get("low").getAsDouble()).isEqualTo(0.7);
   }
 
-  private static LockResult result(String system, double perSecond) {
-    Figure rate = Figure.count("per second", perSecond);
-    List.of(LocksReport.Cost.values()).forEach(cost -> cost.of(rate).add(1));
-    return new LockResult(system, new LockCase(true, 1, 1, Duration.ZERO, 0), rate);
+  private static LockResult result(String system, Optional<PairedRatio> ratio) {
+    Figure rate = Figure.count("per second", 300);
+    List.of(LockCost.values()).forEach(cost -> cost.of(rate).add(1));
+    return new LockResult(
+        system, LockCase.request(LockCase.LockWork.NEW_KEY), rate, ratio, Optional.empty());
   }
 }
