@@ -169,7 +169,10 @@ public final class LocksBenchmark implements AutoCloseable {
       throws InterruptedException {
     LockCase used = LockCase.request(LockWork.USED_KEY);
     for (LockClientProcess system : supporting(systems, used)) {
-      var unused = system.ask("use-keys");
+      long keys = 0;
+      while (keys < LockWorkload.MAX_KEYS) {
+        keys = system.ask("use-keys")[0];
+      }
     }
     List<LockCase> cases =
         Stream.concat(loops(LockWork.UPDATE), Stream.of(used, LockCase.request(LockWork.NEW_KEY)))
