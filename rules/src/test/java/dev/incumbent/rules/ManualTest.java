@@ -126,6 +126,13 @@ final class ManualTest {
   }
 
   @Test
+  void detectsABrokenLinkDefinition() {
+    Map<String, String> pages = Map.of("a.md", "# A\n[1]: a.md#a\n[2]: gone.md\n");
+    assertThat(new PageLinks(pages.keySet(), pages).brokenLinks("a.md"))
+        .containsExactly("a.md has a broken link [2]: gone.md");
+  }
+
+  @Test
   void everyMessageOfTheTroubleshootingPageIsInTheSources() {
     String sources =
         FILES.stream()

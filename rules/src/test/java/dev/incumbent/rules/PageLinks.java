@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 final class PageLinks {
   private static final Pattern CODE = Pattern.compile("(?ms)^ *```.*?^ *```$");
   private static final Pattern LINK = Pattern.compile("]\\((?!\\w+:)([^)#\\s]*)(?:#([^)]*))?\\)");
+  private static final Pattern LINK_DEFINITION =
+      Pattern.compile("(?m)^\\[[^]\\n]+]: (?!\\w+:)([^#\\s]*)(?:#(\\S*))?");
   private static final Pattern MENTION =
       Pattern.compile("(?<![\\w/.])(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -34,8 +36,8 @@ final class PageLinks {
   }
 
   List<String> brokenLinks(String page) {
-    return LINK.matcher(prose(page))
-        .results()
+    return Stream.of(LINK, LINK_DEFINITION)
+        .flatMap(pattern -> pattern.matcher(prose(page)).results())
         .filter(link -> !exists(resolve(page, link.group(1)), link.group(2)))
         .map(link -> page + " has a broken link " + link.group())
         .toList();
