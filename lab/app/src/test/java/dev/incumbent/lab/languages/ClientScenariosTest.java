@@ -210,7 +210,7 @@ class ClientScenariosTest {
       List<App> apps =
           languages.stream().map(it -> new App(this, it, scenario, behaviour, 600, TOKEN)).toList();
       apps.forEach(App::request);
-      apps.forEach(it -> it.awaitLog("started"));
+      apps.forEach(it -> it.awaitLog("started\n"));
       return apps;
     }
 
