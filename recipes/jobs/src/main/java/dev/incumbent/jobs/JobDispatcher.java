@@ -73,8 +73,8 @@ final class JobDispatcher {
   interface Job {
     JobPlan plan();
 
-    /** The lease of its leaderships; empty if the coordinator does not report it. */
-    Optional<Duration> findLease();
+    /** The lease of a campaign at that instant; empty if unknown, or if one now gets another. */
+    Optional<Duration> findLease(Instant at);
 
     boolean isRetired();
 
@@ -399,7 +399,7 @@ final class JobDispatcher {
   /** Whether another replica would still start the run if this one died while elected for it. */
   private boolean mayLeadBriefly(Job job, JobRow row, Instant at) {
     Duration takeover = load.patience().multipliedBy(TAKEOVER_PATIENCES).plus(TAKEOVER_MARGIN);
-    return job.findLease()
+    return job.findLease(at)
         .filter(lease -> job.plan().mayLeadAhead(row, at, lease.plus(takeover)))
         .isPresent();
   }

@@ -132,8 +132,12 @@ final class JobRunner {
 
   /** Zero if the job needs the client's ordinary TTL. */
   Duration longerTtl() {
+    return longerTtl(Instant.now());
+  }
+
+  Duration longerTtl(Instant now) {
     Duration takeover = TTL.multipliedBy(worker.leasesToTakeOver());
-    return plan.needsShorterLease(Instant.now(), takeover) ? Duration.ZERO : TTL;
+    return plan.needsShorterLease(now, takeover) ? Duration.ZERO : TTL;
   }
 
   boolean hasTooManyHungThreads() {
@@ -173,7 +177,7 @@ final class JobRunner {
     Instant now = reading.now();
     reading
         .row(name())
-        .filter(it -> !it.isRunning())
+        .filter(it -> !it.isRunning() && !plan.dueAt(it, now).orElse(now).isAfter(now))
         .flatMap(it -> plan.nextInstant(it, now))
         .filter(it -> !it.isAfter(now) && plan.toleratesDelay(it, Duration.between(it, now)))
         .ifPresent(it -> instantWithoutSlot = it);

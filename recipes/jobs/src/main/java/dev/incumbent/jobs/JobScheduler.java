@@ -56,8 +56,11 @@ final class JobScheduler implements JobDispatcher.Host {
     }
 
     @Override
-    public Optional<Duration> findLease() {
-      return settings.coordinator().findTtl(runner.longerTtl());
+    public Optional<Duration> findLease(Instant at) {
+      Optional<Duration> lease = settings.coordinator().findTtl(runner.longerTtl());
+      return settings.coordinator().findTtl(runner.longerTtl(at)).equals(lease)
+          ? lease
+          : Optional.empty();
     }
 
     @Override

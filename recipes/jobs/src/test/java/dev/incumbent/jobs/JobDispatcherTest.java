@@ -279,7 +279,7 @@ class JobDispatcherTest implements JobDispatcher.Host {
     }
 
     @Override
-    public Optional<Duration> findLease() {
+    public Optional<Duration> findLease(Instant at) {
       return Optional.of(Duration.ofSeconds(5));
     }
 

@@ -121,6 +121,38 @@ class JobLoggingTest {
   }
 
   @Test
+  void doesNotNameFullSlotsForAnInstantThatWaitedForABackoff() {
+    JobDefinition failing =
+        JobDefinition.of("failing", "* * * * * *", ZoneId.of("UTC"))
+            .catchUp(3)
+            .backoff(Duration.ofHours(1));
+    Semaphore failures = new Semaphore(1);
+    Semaphore end = new Semaphore(0);
+    try (Jobs jobs = builder().maxConcurrentRuns(1).build()) {
+      jobs.schedule(JOB, run -> end.acquire());
+      jobs.schedule(
+          failing,
+          run -> {
+            if (failures.tryAcquire()) {
+              throw new IllegalStateException("planned failure");
+            }
+          });
+      Await.until(() -> failures.availablePermits() == 0);
+      jobs.runNow("cleanup");
+      Await.until(end::hasQueuedThreads);
+      lines.clear();
+      Instant missed = Instant.now().plusSeconds(4);
+      Await.until(() -> Instant.now().isAfter(missed));
+
+      end.release();
+      jobs.runNow("failing");
+
+      Await.until(() -> !lines("'failing': Missed").isEmpty());
+      assertThat(lines("'failing': Missed").get(0)).doesNotContain("slots");
+    }
+  }
+
+  @Test
   void storesTheRootCauseOfAnErrorWithALongMessage() {
     try (Jobs jobs = builder().build()) {
       jobs.schedule(

@@ -300,7 +300,7 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
   }
 
   @Override
-  public Optional<Duration> findLease() {
+  public Optional<Duration> findLease(Instant at) {
     return Optional.of(world.lease);
   }
 
