@@ -252,7 +252,8 @@ final class GroupCommit {
     /** Returns the outcomes of the calls that remain in the batch. */
     List<RowOutcome> send(Connection connection) throws SQLException {
       BatchContext context =
-          new BatchContext(connection, timeouts, store.clusterId(), store::requireSame);
+          new BatchContext(
+              connection, timeouts, store.clusterId(), store::requireSame, store.claims);
       if (!isNew) {
         screen(context);
       }

@@ -86,6 +86,11 @@ final class ChangeAttempt implements Callable<RowDecision> {
     try {
       FenceDialect dialect = database.dialects().of(connection);
       database.survey().runOnce(connection);
+      if (change instanceof ClaimChange it
+          && it.makesRow()
+          && database.receipts.isClaimed(connection, dialect.table(), it.claim())) {
+        return RowDecision.DONE;
+      }
       if (raiseIfFree(connection, dialect)) {
         return RowDecision.CHANGE;
       }

@@ -31,6 +31,7 @@ final class FenceDatabase {
   private final DialectSource dialects;
   private final FailoverWatch failover;
   private final ClaimSurvey survey;
+  final ClaimReceipts receipts;
 
   /** Reused by frequent claims. Idle threads exit, because a fence is never closed. */
   private final ExecutorService threads;
@@ -42,6 +43,7 @@ final class FenceDatabase {
     this.threads = Daemon.cachedPool("incumbent-claim-" + config.name());
     this.dialects = new DialectSource(config.schema());
     this.survey = new ClaimSurvey(config, dialects, threads);
+    this.receipts = new ClaimReceipts(config);
     this.failover = new FailoverWatch(config, dialects, threads);
   }
 
@@ -138,7 +140,7 @@ final class FenceDatabase {
     return open == null ? borrow(config.claims()) : borrow(open.eviction().borrow());
   }
 
-  private @Nullable ClaimReservation openReservation() {
+  @Nullable ClaimReservation openReservation() {
     ClaimReservation current = reservation;
     return current == null || current.change().isClosed() ? null : current;
   }

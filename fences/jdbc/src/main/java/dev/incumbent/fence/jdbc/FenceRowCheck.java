@@ -25,6 +25,7 @@ final class FenceRowCheck {
   private final Failure missing;
   private final JdbcFenceConfig config;
   private final ClaimSurvey survey;
+  private final ClaimReceipts receipts;
   private final DialectSource dialects;
 
   /**
@@ -34,6 +35,7 @@ final class FenceRowCheck {
     this.missing = missing;
     this.config = config;
     this.survey = database.survey();
+    this.receipts = database.receipts;
     this.dialects = database.dialects();
   }
 
@@ -69,6 +71,7 @@ final class FenceRowCheck {
     }
     watched.confirm(held.server());
     if (held.row().isEmpty()) {
+      receipts.forgetTables();
       survey.requireClaimedTable(connection);
     }
     Optional<Failure> lost = held.row().flatMap(row -> findLostClaim(row.state(), writer));
@@ -103,6 +106,7 @@ final class FenceRowCheck {
     Optional<Failure> refusal =
         row.isEmpty() ? Optional.of(missing) : row.get().state().findRejection(writer.identity());
     if (refusal.isPresent()) {
+      receipts.forgetTables();
       if (refusal.get().code() == FailureCode.STALE_TOKEN) {
         config.counters().add(REFUSED_WRITES, 1);
       } else {

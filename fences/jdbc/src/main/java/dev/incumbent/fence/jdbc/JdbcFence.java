@@ -259,7 +259,12 @@ public final class JdbcFence implements Fence {
   }
 
   private void claim(JdbcFenceConfig scoped, ClaimChange change) throws InterruptedException {
-    new ChangeRun(scoped, database, change).run();
+    change.requireTime(change.remaining());
+    // Does not borrow the reserved connection, whose validation would cost a round trip.
+    ClaimReservation open = change.makesRow() ? database.openReservation() : null;
+    if (open == null || !database.receipts.isKnownClaimed(open.change().lastKept, change.claim())) {
+      new ChangeRun(scoped, database, change).run();
+    }
     config.counters().add(CLAIMS, 1);
   }
 

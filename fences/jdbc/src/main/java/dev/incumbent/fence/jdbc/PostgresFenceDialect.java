@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * {@code src/backend/access/heap/README.tuplock} for who waits for whom.
  */
 final class PostgresFenceDialect implements FenceDialect {
-  private static final String START_TIME =
+  static final String START_TIME =
       "(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text";
 
   /**
@@ -133,7 +133,7 @@ final class PostgresFenceDialect implements FenceDialect {
    * Whatever the role's default, a claim counts only once its commit is on disk, and on the
    * synchronous standby if there is one. The setting is local to the statement's transaction.
    */
-  private static final String SYNCHRONOUS =
+  static final String SYNCHRONOUS =
       "set_config('synchronous_commit', CASE current_setting('synchronous_commit')"
           + " WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true), "
           + HEAR_WARNINGS;

@@ -41,6 +41,9 @@ final class ReservedConnection {
 
   private @Nullable Connection idle;
 
+  /** The driver connection that was last reserved. Others may only compare it. */
+  volatile @Nullable Connection lastKept;
+
   private ReservedConnection(ConnectionSupplier pool, Executor threads) {
     this.pool = pool;
     this.threads = threads;
@@ -109,7 +112,9 @@ final class ReservedConnection {
   /** Borrows from the pool. The oldest waiter gets the connection; {@code waiter} gets an error. */
   private void fetch(@Nullable CompletableFuture<Connection> waiter) {
     try {
-      offer(takeLive());
+      Connection live = takeLive();
+      lastKept = DriverConnections.physical(live);
+      offer(live);
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       LOG.log(Level.DEBUG, "The pool did not provide a connection for claims", e);
       if (waiter != null && dequeue(waiter)) {
@@ -170,6 +175,7 @@ final class ReservedConnection {
 
   private void takeBack(Connection connection, boolean isUsable) throws SQLException {
     if (isUsable && !DriverConnections.physical(connection).isClosed()) {
+      lastKept = DriverConnections.physical(connection);
       offer(connection);
       return;
     }

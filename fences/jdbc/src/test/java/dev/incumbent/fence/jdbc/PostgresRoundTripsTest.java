@@ -5,18 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.CurrentLeadership;
-import java.io.FilterOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.Socket;
+import dev.incumbent.testing.CountingSockets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.SocketFactory;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 @Tag("postgresql")
 final class PostgresRoundTripsTest {
-  private static final AtomicInteger REQUESTS = new AtomicInteger();
 
   @ParameterizedTest
   @ValueSource(strings = {"SELECT 1", "SET LOCAL lock_timeout = 0"})
@@ -67,7 +60,7 @@ final class PostgresRoundTripsTest {
 
   private static int count(DataSource source, FencedScene scene, String first) throws SQLException {
     try (Connection connection = source.getConnection()) {
-      REQUESTS.set(0);
+      CountingSockets.REQUESTS.set(0);
       connection.setAutoCommit(false);
       execute(connection, first);
       for (int i = 1; i < 10; i++) {
@@ -76,45 +69,6 @@ final class PostgresRoundTripsTest {
       connection.commit();
       connection.setAutoCommit(true);
     }
-    return REQUESTS.get();
-  }
-
-  /** The driver writes its buffer once for each small request, and connects its socket itself. */
-  public static final class CountingSockets extends SocketFactory {
-    @Override
-    public Socket createSocket() {
-      return new Socket() {
-        @Override
-        public OutputStream getOutputStream() throws IOException {
-          return new FilterOutputStream(super.getOutputStream()) {
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-              REQUESTS.incrementAndGet();
-              out.write(bytes, offset, length);
-            }
-          };
-        }
-      };
-    }
-
-    @Override
-    public Socket createSocket(String host, int port) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Socket createSocket(String host, int port, InetAddress local, int localPort) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
-      throw new UnsupportedOperationException();
-    }
+    return CountingSockets.REQUESTS.get();
   }
 }

@@ -59,7 +59,12 @@ final class CounterProgram {
     pool.setConnectionTimeout(TTL.toMillis());
     this.name = name;
     this.database = FencedDataSource.of(pool);
-    Incumbent incumbent = Incumbent.connect(coordinator, ClientConfig.of(name).withTtl(TTL));
+    ClientConfig config = ClientConfig.of(name).withTtl(TTL);
+    // On one data source, a grant also claims the fence.
+    Incumbent incumbent =
+        coordinator.equals(url)
+            ? Incumbent.connect(pool, config)
+            : Incumbent.connect(coordinator, config);
     Locks.Builder builder = Locks.builder(incumbent, "counters").fencedBy(database.fence());
     this.locks = (wide ? builder.wide() : builder).build();
   }

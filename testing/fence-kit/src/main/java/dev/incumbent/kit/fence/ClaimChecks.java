@@ -96,6 +96,21 @@ abstract class ClaimChecks extends WriteChecks {
     assertEffects();
   }
 
+  /** If the grant has made the claim, it can still succeed after a successor's, to no effect. */
+  @Test
+  public final void s4_claimThatWasOvertakenSinceItsGrantAdmitsNoWrite() throws Exception {
+    Claim overtaken = granted();
+    Claim current = claimed();
+    assertRejected(
+        "the claim or the write of an overtaken grant",
+        () -> {
+          claim(overtaken);
+          write(overtaken, "late");
+        });
+    write(current, "still mine");
+    assertEffects("still mine");
+  }
+
   /** A claim whose lease has expired is rejected, and does not raise the fence. */
   @Test
   public final void s4_expiredLeadershipClaimsNothing() throws Exception {

@@ -4,9 +4,12 @@ import static dev.incumbent.kit.fence.FaultyFence.that;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Fences that mishandle a claim. */
@@ -36,6 +39,7 @@ final class ClaimFaults {
         that(
                 "is lowered by an older token",
                 IsLowered::new,
+                "s4_claimThatWasOvertakenSinceItsGrantAdmitsNoWrite",
                 "s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
                 "s4_releaseNeitherLowersTheFenceNorDisturbsTheSuccessor",
                 "s3_refusesTheClaimOfAnOlderToken",
@@ -66,6 +70,13 @@ final class ClaimFaults {
   /** Faults in what a claim stores or creates. */
   private static List<FaultyFence> ofCommits() {
     return List.of(
+        that(
+                "trusts a grant to have made its claim",
+                TrustsGrants::new,
+                "s3_lateClaimDisturbsNobody",
+                "s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
+                "s4_claimThatWasOvertakenSinceItsGrantAdmitsNoWrite")
+            .andSometimesDetectedBy("s3_largestOfRacingClaimsStands"),
         that(
             "recreates a lost record",
             RecreatesItsRecord::new,
@@ -189,6 +200,23 @@ final class ClaimFaults {
     boolean admits(Claim writer) {
       pending.filter(claim -> claim.grant().equals(writer.grant())).ifPresent(super::raise);
       return super.admits(writer);
+    }
+  }
+
+  /** Takes the first claim of an overtaken grant as already made, and then skips its checks. */
+  private static final class TrustsGrants extends MemoryFence {
+    private final Set<GrantId> seen = new HashSet<>();
+    private final Set<GrantId> trusted = new HashSet<>();
+
+    @Override
+    boolean isHeldBy(Claim claim) {
+      boolean isOvertaken = seen.add(claim.grant()) && claim.token().value() < storage.token;
+      return (isOvertaken && trusted.add(claim.grant())) || super.isHeldBy(claim);
+    }
+
+    @Override
+    boolean admits(Claim writer) {
+      return trusted.contains(writer.grant()) || super.admits(writer);
     }
   }
 

@@ -1,0 +1,116 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.coordinators.jdbc.internal.JointClaims;
+import dev.incumbent.coordinators.jdbc.internal.JointClaims.Offer;
+import dev.incumbent.fencing.Claim;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fence's side of {@link JointClaims}, on PostgreSQL. One data source can lead to several
+ * tables, so a receipt counts only on a connection whose own claim would change the same table.
+ *
+ * <p>Threads: thread-safe.
+ */
+final class ClaimReceipts {
+  /** The server, database and table. NULL where a claim could stall or roll back its batch. */
+  private static final String TABLE_ID =
+      """
+      (SELECT concat_ws('/', %s, d.oid, c.oid) FROM pg_class c, pg_database d
+        WHERE c.oid = '{table}'::regclass AND datname = current_database() AND relkind = 'r'
+          AND NOT relhastriggers AND has_table_privilege(c.oid, 'INSERT')
+          AND current_setting('transaction_isolation') = 'read committed')"""
+          .formatted(PostgresFenceDialect.START_TIME);
+
+  private static final String IDENTIFY =
+      "SELECT COALESCE(%s, ''), count(*) = 1 FROM pg_class WHERE relname = '%s'"
+          .formatted(TABLE_ID, FenceTable.NAME);
+
+  /** {@link FenceDialect#raiseIfFree} for several rows. */
+  private static final String RAISE =
+      """
+      UPDATE {table} SET token = g.token, grant_id = g.grant_id, claimed_at = CURRENT_TIMESTAMP
+        FROM grants g, LATERAL (
+          SELECT CASE WHEN pg_try_advisory_xact_lock(%s) THEN scope END AS free FROM {table} f
+           WHERE scope = g.name AND cluster_id = g.cluster AND election = g.name
+             AND f.token < g.token FOR NO KEY UPDATE SKIP LOCKED) l
+       WHERE %s = '{id}' AND scope = ANY (ARRAY[l.free]) RETURNING scope, %s"""
+          .formatted(FenceQueue.KEY, TABLE_ID, PostgresFenceDialect.SYNCHRONOUS);
+
+  /** {@link FenceTable#insertIfAllowed} for several rows, which start out claimed. */
+  private static final String INSERT =
+      """
+      INSERT INTO {table} (%s) SELECT name, cluster, name, token, grant_id, CURRENT_TIMESTAMP
+        FROM grants WHERE %s = '{id}' AND EXISTS (SELECT FROM {table} WHERE scope = '%s')
+          ON CONFLICT DO NOTHING RETURNING scope, %s"""
+          .formatted(
+              FenceTable.COLUMNS, TABLE_ID, FenceTable.ANY_SCOPE, PostgresFenceDialect.SYNCHRONOUS);
+
+  private final JdbcFenceConfig config;
+  private final JointClaims joint;
+
+  /** The table of each driver connection on which no {@code search_path} can select another. */
+  private final Map<Connection, String> tables = Collections.synchronizedMap(new WeakHashMap<>());
+
+  private volatile Offer offer = new Offer("", "", "", "");
+  private volatile long refreshNanos = System.nanoTime();
+
+  ClaimReceipts(JdbcFenceConfig config) {
+    this.config = config;
+    this.joint = JointClaims.of(config.claims());
+  }
+
+  /** Whether the grant has claimed the known table of this driver connection. Does not block. */
+  boolean isKnownClaimed(@Nullable Connection physical, Claim claim) {
+    return joint.take(claim, id -> !id.isEmpty() && id.equals(tables.get(physical))).isPresent();
+  }
+
+  /** Whether the grant has claimed this connection's table. Offers that table to later grants. */
+  boolean isClaimed(Connection connection, FenceTable table, Claim claim) throws SQLException {
+    Connection physical = DriverConnections.physical(connection);
+    if (isKnownClaimed(physical, claim)) {
+      return true;
+    }
+    String claimed = joint.take(claim, any -> true).orElse(null);
+    if (claimed == null) {
+      return false;
+    }
+    String id = "";
+    if (!claimed.isEmpty() || System.nanoTime() - refreshNanos >= 0) {
+      id = identify(connection, physical, table);
+      String raise = table.sql(RAISE).replace("{id}", id);
+      offer = new Offer(config.name(), id, raise, table.sql(INSERT).replace("{id}", id));
+      refreshNanos = System.nanoTime() + JointClaims.RETRY_NANOS;
+    }
+    joint.offer(claim.space(), offer);
+    return !id.isEmpty() && id.equals(claimed);
+  }
+
+  /** Called after a rejected write, whose cause may be a table that was created since. */
+  void forgetTables() {
+    tables.clear();
+  }
+
+  private String identify(Connection connection, Connection physical, FenceTable table)
+      throws SQLException {
+    tables.remove(physical);
+    try (var statement = UnnamedStatements.create(connection);
+        var row = statement.executeQuery(table.sql(IDENTIFY))) {
+      row.next();
+      if (row.getBoolean(2) || config.schema().isPresent()) {
+        tables.put(physical, row.getString(1));
+      }
+      return row.getString(1);
+    } catch (SQLException e) {
+      if (SqlStates.isConnectionLost(e)) {
+        throw e;
+      }
+      return ""; // The ordinary claim follows, and reports any error that affects it.
+    }
+  }
+}
