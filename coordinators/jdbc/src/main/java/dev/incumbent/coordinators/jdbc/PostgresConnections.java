@@ -7,6 +7,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.postgresql.PGConnection;
 import org.postgresql.jdbc.AutoSave;
+import org.postgresql.jdbc.PgConnection;
+import org.postgresql.jdbc.PreferQueryMode;
 
 /**
  * Driver-specific calls, kept separate so that other databases do not need the driver's classes.
@@ -51,6 +53,13 @@ final class PostgresConnections {
         ResultSet direct = statement.executeQuery(KEEP_PLANS + postgres.getBackendPID())) {
       postgres.setPrepareThreshold(direct.next() ? 2 : 0);
     }
+  }
+
+  /** Whether the driver runs the parts of a prepared statement in one transaction. */
+  static boolean sharesTransaction(Connection connection) throws SQLException {
+    return connection.unwrap(PGConnection.class) instanceof PgConnection it
+        && it.getPreferQueryMode() != PreferQueryMode.SIMPLE
+        && !it.getForceBinary();
   }
 
   /** Whether a pooler, and not the server, handled the connection's startup. */

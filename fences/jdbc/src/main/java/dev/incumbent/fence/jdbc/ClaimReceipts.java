@@ -23,7 +23,7 @@ final class ClaimReceipts {
       """
       (SELECT concat_ws('/', %s, d.oid, c.oid) FROM pg_class c, pg_database d
         WHERE c.oid = '{table}'::regclass AND datname = current_database() AND relkind = 'r'
-          AND NOT relhastriggers AND has_table_privilege(c.oid, 'INSERT')
+          AND NOT relhastriggers AND NOT relhasrules AND has_table_privilege(c.oid, 'INSERT')
           AND current_setting('transaction_isolation') = 'read committed')"""
           .formatted(PostgresFenceDialect.START_TIME);
 

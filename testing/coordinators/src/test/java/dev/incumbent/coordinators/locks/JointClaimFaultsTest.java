@@ -95,12 +95,18 @@ final class JointClaimFaultsTest extends JointClaimFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "&stringtype=unspecified", "&preferQueryMode=simple"})
+  @ValueSource(
+      strings = {"", "&stringtype=unspecified", "&preferQueryMode=simple", "&prepareThreshold=-1"})
   void s4_aLockedFenceTableStopsNeitherGrantsNorRenewals(String setting) throws Exception {
     Replica a = new Replica(pool(server.url() + setting), Duration.ofSeconds(6));
     for (int i = 0; i < 4; i++) {
-      a.awaitJoint();
+      if (setting.endsWith("=simple") || setting.endsWith("=-1")) {
+        a.write(0); // The timeout would not apply, so these claim separately.
+      } else {
+        a.awaitJoint();
+      }
     }
+    Await.until(() -> !sql(HELD));
     FutureTask<Long> blocked =
         a.locks.call(
             1,
@@ -118,7 +124,7 @@ final class JointClaimFaultsTest extends JointClaimFixture {
                 // Without its timeout, the abandoned statement would still be waiting.
                 assertThat(
                         sql(
-                            "SELECT FROM pg_stat_activity WHERE wait_event = 'relation' AND query LIKE '%unnest(%ORDINALITY%'"))
+                            "SELECT FROM pg_stat_activity WHERE wait_event = 'relation' AND query LIKE '%WITH w AS%'"))
                     .isFalse();
                 assertThat(call).isNotDone();
                 migration.commit();

@@ -179,6 +179,7 @@ final class JointClaimTest extends JointClaimFixture {
   @ValueSource(
       strings = {
         "ALTER ROLE postgres SET default_transaction_isolation = serializable",
+        "CREATE RULE audit AS ON INSERT TO incumbent_fence DO ALSO NOTIFY audit",
         "CREATE TRIGGER audit BEFORE UPDATE ON incumbent_fence FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()"
       })
   void claimsSeparatelyWhereItCouldHarmTheBatch(String setup) throws Exception {
