@@ -136,6 +136,7 @@
     <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <jacoco.version>0.8.13</jacoco.version>
     <jedis.version>8.0.2</jedis.version>
+    <jetbrains-annotations.version>26.0.2</jetbrains-annotations.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -574,6 +575,13 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <optional>true</optional>
+    </dependency>
+    <!-- For @ApiStatus.Internal. Not managed, so that an application keeps its own version, such as Kotlin's. -->
+    <dependency>
+      <groupId>org.jetbrains</groupId>
+      <artifactId>annotations</artifactId>
+      <version>${jetbrains-annotations.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

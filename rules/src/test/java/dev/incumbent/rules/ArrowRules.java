@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus;
 
 /** Who may depend on whom. */
 final class ArrowRules {
@@ -256,7 +257,8 @@ final class ArrowRules {
     return target.isPrimitive()
         || layout.owns(target)
         || JAVA_BASE.contains(target.getPackageName())
-        || target.getPackageName().equals("org.jspecify.annotations");
+        || target.getPackageName().equals("org.jspecify.annotations")
+        || target.isEquivalentTo(ApiStatus.Internal.class);
   }
 
   private static Module targetModule(Layout layout, Dependency dependency) {
