@@ -3,18 +3,13 @@ package dev.incumbent.fence.jdbc;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
-import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
 import dev.incumbent.fencing.internal.SqlCommands;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Wrapper;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,33 +17,30 @@ import org.jspecify.annotations.Nullable;
  * statement that belongs to a leadership, and again at the commit (S-3). A transaction that was
  * already open at that statement is <em>adopted</em>: it is fenced from there to its end.
  *
- * <p>A transaction takes the lock once, and fails if it ends without the caller's knowledge, as in
- * a deadlock. An adopted one can have savepoints that are older than its lock. Releasing or rolling
- * back to one of those can remove the lock or its marker, so the fence is then checked again.
+ * <pre>
+ * state     event                                     next
+ * unlocked  a leader's statement, or commit of work   locked, if the check passes
+ * locked    a savepoint older than the lock ends      doubtful
+ * doubtful  a statement or a commit                   locked, if the check passes
+ * locked    a commit passes its check                 unlocked
+ * any       a check fails, or an error ends the work  refused, and rolled back immediately
+ * refused   a statement or a commit                   refused; the call repeats the refusal
+ * any       the caller rolls back                     unlocked
+ * </pre>
  *
- * <p>A transaction that fails or that the fence refuses is rolled back immediately. Until the
- * caller has rolled back too, every use repeats the refusal, so that a commit after an ignored
- * refusal cannot look like a success. That rollback always succeeds, because frameworks would
- * otherwise hide the refusal behind its error. JTA forbids a rollback through the connection and
- * bypasses this class when it commits, so a JTA transaction's session is ended instead.
+ * <p>The end of a lease changes no state, but every later check fails. So in an unlocked or
+ * doubtful transaction, the leader's next statement or commit of work is refused. A locked one
+ * still runs statements, but its commit is refused; a JTA commit bypasses this class, and only the
+ * lock protects it. A successor's claim waits for the lock or ends the session, as {@link
+ * FailoverWatch} can too. A refused transaction keeps its refusal.
+ *
+ * <p>Repeating a refusal keeps a later commit from looking like a success. The caller's rollback
+ * then always succeeds, because frameworks would hide the refusal behind its error. JTA forbids a
+ * rollback through the connection, so a refusal ends a JTA transaction's session instead.
  *
  * <p>Threads: not thread-safe.
  */
 final class ConnectionTransaction {
-  /** The transaction's state with respect to the fence. */
-  private enum State {
-    /** No transaction is open, or it has not locked the fence rows yet. */
-    UNLOCKED,
-    /** The transaction holds the lock. */
-    LOCKED,
-    /** A savepoint older than the lock may have ended, so the fence must be checked again. */
-    MUST_RECHECK,
-    /** The transaction was rolled back, and the caller has not rolled back yet. */
-    REFUSED,
-    /** Like {@link #REFUSED}, but work was undone, and no failed commit has reported that yet. */
-    REFUSED_WITH_LOST_WORK
-  }
-
   /** What starts and ends the transaction. */
   private enum Demarcation {
     /** Calls of the JDBC API. */
@@ -69,37 +61,29 @@ final class ConnectionTransaction {
   private final ElectionRows rows;
   private final AuditedStatements audit;
   private final DriverSession session;
-  private final TransactionPrelude prelude;
   private final JtaEnlistment enlistment;
 
-  private State state = State.UNLOCKED;
-  private Demarcation demarcation = Demarcation.JDBC;
+  /** Held exactly while locked or doubtful. */
+  final TransactionLock lock;
 
-  /** Stays set for the life of the connection. */
-  private boolean mayBeReadOnly;
-
-  /** The open transaction has run statements without the fence. */
-  private boolean hasUnfencedWork;
-
-  /** The leadership that the open transaction belongs to; kept while there is a refusal. */
+  /** The transaction's leadership, from its first fenced call until {@link #reset}. */
   private @Nullable NestedWriters writer;
 
-  /** The rows that the open transaction has locked or is trying to lock, outermost first. */
-  private final List<ElectionRow> taken = new ArrayList<>();
-
-  /** Present in the states {@code LOCKED} and {@code MUST_RECHECK}. */
-  private @Nullable LockedFence held;
-
-  /** The savepoints set after the lock: {@link Savepoint} objects, and names from SQL text. */
-  private final Set<Object> newerSavepoints = new HashSet<>();
-
-  /** Why the transaction was rolled back; present in the two {@code REFUSED} states. */
+  /** Why the transaction was rolled back; present exactly while refused. */
   private @Nullable Exception refusal;
 
-  /** SQL text has turned autocommit off, and the driver, as MySQL's, has not noticed. */
+  /** Only while refused: work was undone, and no failed commit has reported that yet. */
+  private boolean hasUnreportedLoss;
+
+  /** Work or a savepoint precedes the lock. Stays set when the transaction is adopted. */
+  private boolean hasUnfencedWork;
+
+  private Demarcation demarcation = Demarcation.JDBC;
+
+  /** SQL text has turned autocommit off, unnoticed by MySQL's driver. Outlasts transactions. */
   private boolean isManualByCommand;
 
-  private volatile boolean closed;
+  private volatile boolean closed; // Never cleared; ThreadTransactions reads it on another thread.
   private final ThreadTransactions.End end = new ThreadTransactions.End();
 
   ConnectionTransaction(
@@ -112,7 +96,7 @@ final class ConnectionTransaction {
     this.rows = rows;
     this.audit = audit;
     this.session = new DriverSession(target, rows);
-    this.prelude = new TransactionPrelude(target);
+    this.lock = new TransactionLock(watched, rows, audit);
     this.enlistment = enlistment;
   }
 
@@ -123,8 +107,8 @@ final class ConnectionTransaction {
   /** Starts over if the JTA transaction has changed. A refusal outlasts that. */
   void followManager() throws SQLException {
     if (writer != null && refusal == null && enlistment.hasChanged()) {
-      audit.committed(held != null);
-      forget();
+      audit.committed(lock.isHeld());
+      reset();
       watched.forgetDriver();
     }
   }
@@ -134,11 +118,6 @@ final class ConnectionTransaction {
     return writer;
   }
 
-  /** Records a command that may have made the transaction read-only, unknown to the driver. */
-  void mayBeReadOnly() {
-    mayBeReadOnly = true;
-  }
-
   /** Records a statement that is about to run without the fence. */
   void noteUnfenced(String sql) throws SQLException {
     end.noteStatement(sql);
@@ -146,6 +125,7 @@ final class ConnectionTransaction {
       if (SqlCommands.commits(sql)) {
         audit.committed(false);
       }
+      audit.rolledBack();
       reset();
     } else if (!target.getAutoCommit()) {
       hasUnfencedWork = true;
@@ -166,13 +146,13 @@ final class ConnectionTransaction {
   }
 
   void auditEndOnDriver(boolean commits) {
-    audit.endedOnDriver(commits, held != null);
+    audit.endedOnDriver(commits, lock.isHeld());
   }
 
   /** Reports executed statements to the open audits, if there are any. */
   void audit(List<String> commands) {
     if (audit.isOn()) {
-      commands.forEach(sql -> audit.add(sql, held != null));
+      commands.forEach(sql -> audit.add(sql, lock.isHeld()));
       if (session.hasCommitted(commands, isBegunByCommand())) {
         audit.committed(false);
       }
@@ -190,15 +170,15 @@ final class ConnectionTransaction {
       return;
     }
     NestedWriters owner = admit(worker);
-    if (state == State.LOCKED && !PostgresDriver.findIsInTransaction(target).orElse(true)) {
+    if (lock.isCertain() && !PostgresDriver.findIsInTransaction(target).orElse(true)) {
       // Whatever has ended the transaction may commit the next one too. Our commit still fails.
       try {
-        LockedFence unused = holdAll(false);
+        var unused = lock.checkRows(false, demarcation == Demarcation.ONE_STATEMENT);
       } catch (SQLException | IncumbentException e) {
-        throw checked(failed(e));
+        throw checked(refuse(e));
       }
     }
-    LockedFence unused = lock(owner);
+    ensureLocked(owner);
   }
 
   /**
@@ -207,11 +187,11 @@ final class ConnectionTransaction {
    * @param mayDefer false for a batch, and in autocommit mode
    */
   void enter(NestedWriters worker, List<String> commands, boolean mayDefer) throws SQLException {
-    List<String> leading =
-        rows.dialect(target) instanceof PostgresFenceDialect ? prelude.add(commands) : List.of();
+    boolean isPostgres = rows.dialect(target) instanceof PostgresFenceDialect;
+    List<String> leading = isPostgres ? lock.prelude.add(commands) : List.of();
     if (leading.isEmpty()) {
       enter(worker);
-    } else if (held == null && mayDefer && SqlCommands.mayPrecedeCheck(commands.get(0))) {
+    } else if (!lock.isHeld() && mayDefer && SqlCommands.mayPrecedeCheck(commands.get(0))) {
       if (!defersCheck(admit(worker), commands.get(0))) {
         enter(worker);
       }
@@ -219,7 +199,7 @@ final class ConnectionTransaction {
       enter(worker);
       try {
         if (leading.stream().anyMatch(SqlCommands::isLock)) {
-          prelude.warnOfLateLock(rows.hasWarnedOfLateLock());
+          lock.prelude.warnOfLateLock(rows.hasWarnedOfLateLock());
         }
       } catch (SQLException e) {
         throw checked(afterError(e, true));
@@ -230,25 +210,15 @@ final class ConnectionTransaction {
   private boolean defersCheck(NestedWriters worker, String sql) throws SQLException {
     try {
       begin(worker);
-      long leaseMillis = worker.combined().identity().requireMillisLeft("nothing was written");
-      // A driver object can take locks too, without a statement.
-      if (SqlCommands.isLock(sql) || session.mayBeExposed()) {
-        if (!prelude.keepsSnapshot()) {
-          return false;
-        }
-        prelude.limitIdling(leaseMillis);
-      }
-      watched.identifyBefore(sql);
-      mayBeReadOnly |= sql.toLowerCase(Locale.ROOT).contains("transaction_read_only");
-      return true;
+      return lock.tryDefer(worker, sql, session);
     } catch (SQLException | IncumbentException e) {
-      throw checked(failed(e));
+      throw checked(refuse(e));
     }
   }
 
   /** Returns the leadership that the transaction belongs to, if {@code worker} may use it. */
   private NestedWriters admit(NestedWriters worker) throws SQLException {
-    requireWhole();
+    requireNotRefused();
     if (writer != null) {
       writer.requireCovers(worker);
     }
@@ -259,28 +229,19 @@ final class ConnectionTransaction {
     writer = worker;
     watched.beginTransaction(worker.combined());
     enlistment.remember();
-    while (taken.size() < worker.all().size()) {
-      taken.add(rows.take(target, worker.all().get(taken.size())));
-    }
+    lock.selectRows(worker);
   }
 
-  private LockedFence lock(NestedWriters worker) throws SQLException {
-    if (held != null && state == State.LOCKED) {
-      return held;
+  private void ensureLocked(NestedWriters worker) throws SQLException {
+    if (lock.isCertain()) {
+      return;
     }
-    boolean adopts = held == null && hasUnfencedWork;
+    boolean adopts = !lock.isHeld() && hasUnfencedWork;
     try {
       begin(worker);
-      LockedFence lock = holdAll(adopts);
-      if (held != null && !held.transaction().equals(lock.transaction())) {
-        throw innermost().endedEarly();
-      }
-      held = lock;
-      state = State.LOCKED;
-      newerSavepoints.clear();
-      return lock;
+      lock.acquire(adopts, demarcation == Demarcation.ONE_STATEMENT);
     } catch (SQLException | IncumbentException e) {
-      Exception reason = failed(e);
+      Exception reason = refuse(e);
       if (adopts && isRowBehindOnlyInSnapshot(e, reason, worker.combined())) {
         reason = FenceRefusals.snapshotBeforeClaim(worker.innermost()).toException();
         refusal = reason;
@@ -289,33 +250,11 @@ final class ConnectionTransaction {
     }
   }
 
-  private LockedFence holdAll(boolean adopts) throws SQLException {
-    for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
-      LockedFence unused = hold(outer.fence(), adopts);
-    }
-    LockedFence lock = hold(innermost(), adopts);
-    prelude.restoreIdling(innermost());
-    audit.locked();
-    return lock;
-  }
-
   /** Driver objects, such as a {@code Blob}, can start a transaction without any statement. */
   private void findUnseenWork(@Nullable NestedWriters worker) throws SQLException {
     if (worker != null && writer == null && !hasUnfencedWork) {
       hasUnfencedWork = session.hasOpenTransaction();
     }
-  }
-
-  private LockedFence hold(FencedTransaction fence, boolean adopts) throws SQLException {
-    LockedFence lock = fence.hold(watched, mayBeReadOnly, demarcation == Demarcation.ONE_STATEMENT);
-    if (adopts) {
-      fence.requireClaimVisible(target);
-    }
-    return lock;
-  }
-
-  private FencedTransaction innermost() {
-    return taken.get(taken.size() - 1).fence();
   }
 
   /**
@@ -329,28 +268,18 @@ final class ConnectionTransaction {
         && writer.remaining().get().toMillis() > 0;
   }
 
-  void noteSavepoint(Object savepoint) {
-    if (held != null) {
-      newerSavepoints.add(savepoint);
-    }
-  }
-
   /** Records a successful release of the savepoint, or a successful rollback to it. */
   void noteSavepointEnd(Object savepoint, boolean isReleased) {
-    boolean isNewer =
-        isReleased ? newerSavepoints.remove(savepoint) : newerSavepoints.contains(savepoint);
     // An unknown Savepoint shows that the transaction was started without this proxy.
-    if (held != null && !isNewer && (hasUnfencedWork || savepoint instanceof Savepoint)) {
-      hasUnfencedWork = true;
-      state = State.MUST_RECHECK;
-    }
+    boolean mayBeOlder = hasUnfencedWork || savepoint instanceof Savepoint;
+    hasUnfencedWork |= lock.noteSavepointEnd(savepoint, isReleased, mayBeOlder);
   }
 
   /** Records a fenced statement that has succeeded. */
   void noteExecuted(String sql) {
-    audit.add(sql, held != null);
+    audit.add(sql, lock.isHeld());
     if (hasUnfencedWork) {
-      SqlCommands.findSavepointSet(sql).ifPresent(this::noteSavepoint);
+      SqlCommands.findSavepointSet(sql).ifPresent(lock::noteSavepoint);
       SqlCommands.findSavepointReleased(sql).ifPresent(name -> noteSavepointEnd(name, true));
       SqlCommands.findSavepointRolledBackTo(sql).ifPresent(name -> noteSavepointEnd(name, false));
     }
@@ -360,11 +289,11 @@ final class ConnectionTransaction {
   /** On some databases this change commits, which must not release the lock or skip the check. */
   void beforeIsolationChange(@Nullable NestedWriters worker) throws SQLException {
     boolean mayBeOpen =
-        session.mayBeExposed() || (refusal == null && (held != null || hasUnfencedWork));
+        session.mayBeExposed() || (refusal == null && (lock.isHeld() || hasUnfencedWork));
     if (worker == null || !mayBeOpen || !rows.dialect(target).commitsAtIsolationChange()) {
       return;
     }
-    if (held != null) {
+    if (lock.isHeld()) {
       throw FenceRefusals.isolationChange().toException();
     }
     beforeImplicitCommit(worker);
@@ -386,34 +315,24 @@ final class ConnectionTransaction {
    * @param ranSql whether the call may have reached the database
    */
   Exception afterError(SQLException error, boolean ranSql) {
-    if (taken.isEmpty()) {
+    if (!lock.hasRows()) {
       return error;
     }
-    FencedTransaction fence = innermost();
+    FencedTransaction fence = lock.innermost();
     if (SqlStates.isConnectionLost(error)) {
-      return failed(error);
+      return refuse(error);
     }
     boolean isConflict = SqlStates.isRetryable(error);
-    if (!(ranSql || isConflict) || survives(error)) {
+    if (!(ranSql || isConflict) || lock.survives(error)) {
       return error;
     }
     if (isConflict) {
-      return failed(error);
+      return refuse(error);
     }
     // The statement may have committed before it failed.
-    Exception ended = failed(fence.endedEarly());
+    Exception ended = refuse(fence.endedEarly());
     ended.addSuppressed(error);
     return error;
-  }
-
-  /** Whether the transaction is still open. If that is unknown, the commit checks the marker. */
-  private boolean survives(SQLException error) {
-    try {
-      return held == null || rows.dialect(target).survives(target, held, error);
-    } catch (SQLException e) {
-      error.addSuppressed(e);
-      return true;
-    }
   }
 
   /**
@@ -447,13 +366,14 @@ final class ConnectionTransaction {
         throw e;
       }
       // On SQLite, survives() also repairs the driver's state, so that the rollback works.
-      boolean unused = SqlStates.isConnectionLost(e) || survives(e);
-      throw checked(failed(e));
+      boolean unused = SqlStates.isConnectionLost(e) || lock.survives(e);
+      throw checked(refuse(e));
     } finally {
       // Returning to autocommit mode commits whatever is open.
-      if (!taken.isEmpty()) {
+      if (lock.hasRows()) {
         session.rollBack();
       }
+      audit.rolledBack();
       reset();
       session.restore(statement, fetchSize);
     }
@@ -464,7 +384,7 @@ final class ConnectionTransaction {
    */
   void commit(@Nullable NestedWriters committer) throws SQLException {
     try {
-      requireWhole();
+      requireNotRefused();
       findUnseenWork(committer);
       NestedWriters worker = writer == null && hasUnfencedWork ? committer : writer;
       if (worker == null) {
@@ -472,38 +392,33 @@ final class ConnectionTransaction {
           target.commit();
           audit.committed(false);
         } finally {
+          audit.rolledBack();
           reset();
         }
       } else {
         commitFenced(worker, target);
       }
     } finally {
-      if (state == State.REFUSED_WITH_LOST_WORK) {
-        state = State.REFUSED;
-      }
+      hasUnreportedLoss = false;
     }
   }
 
   private void commitFenced(NestedWriters worker, Wrapper caller) throws SQLException {
-    if (hasUnfencedWork && held != null && state == State.LOCKED) {
+    if (hasUnfencedWork && lock.isCertain()) {
       try {
-        innermost().requireStillHeld(target, held);
+        // A script may have ended an older savepoint, which the transaction id does not reveal.
+        lock.prepareRecheck();
       } catch (SQLException | IncumbentException e) {
-        throw checked(failed(e));
+        throw checked(refuse(e));
       }
-      // A script may have ended an older savepoint, which the transaction id does not reveal.
-      state = State.MUST_RECHECK;
     }
-    LockedFence lock = lock(worker);
+    ensureLocked(worker);
     try {
-      for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
-        outer.fence().requireTimeLeft("the transaction was rolled back");
-      }
-      innermost().commit(watched, lock, caller);
+      lock.commit(caller);
       audit.committed(true);
       reset();
     } catch (SQLException | IncumbentException e) {
-      throw checked(failed(e));
+      throw checked(refuse(e));
     }
   }
 
@@ -511,9 +426,10 @@ final class ConnectionTransaction {
    * @param isFenced whether the rollback belongs to a leadership; other callers see every error
    */
   void rollback(boolean isFenced) throws SQLException {
-    boolean done = refusal != null;
+    boolean isRolledBack = refusal != null;
+    audit.rolledBack();
     reset();
-    if (done) {
+    if (isRolledBack) {
       boolean unused = session.rollBackUnseenWork();
       return;
     }
@@ -528,9 +444,9 @@ final class ConnectionTransaction {
     }
   }
 
-  /** As JDBC specifies, enabling autocommit commits the open transaction. */
+  /** Enabling autocommit commits (JDBC). It also ends a refusal, unless that would hide a loss. */
   void setAutoCommit(boolean wanted, @Nullable NestedWriters committer) throws SQLException {
-    if (wanted && state == State.REFUSED_WITH_LOST_WORK) {
+    if (wanted && hasUnreportedLoss) {
       commit(committer);
     }
     if (session.isGone()) {
@@ -555,7 +471,7 @@ final class ConnectionTransaction {
       FenceDialect unused = rows.dialect(target);
     }
     boolean staysOpen = isBegunByCommand();
-    forget();
+    reset();
     hasUnfencedWork = staysOpen;
     target.setAutoCommit(wanted);
     if (wanted) {
@@ -567,9 +483,9 @@ final class ConnectionTransaction {
   void beforeClose(@Nullable NestedWriters closer) throws SQLException {
     if (refusal != null) {
       boolean unused = session.rollBackUnseenWork();
-    } else if (closer != null && held == null && session.hasOpenTransaction()) {
+    } else if (closer != null && !lock.isHeld() && session.hasOpenTransaction()) {
       hasUnfencedWork = true;
-      LockedFence unused = lock(writer == null ? closer : writer);
+      ensureLocked(writer == null ? closer : writer);
     }
   }
 
@@ -577,8 +493,8 @@ final class ConnectionTransaction {
   boolean close() {
     closed = true;
     // A transaction manager can still commit what is open.
-    audit.committed(held != null);
-    release();
+    audit.committed(lock.isHeld());
+    lock.clear();
     return !session.isGone();
   }
 
@@ -601,7 +517,7 @@ final class ConnectionTransaction {
   }
 
   /** Repeats the refusal of a transaction that the caller has not rolled back yet. */
-  void requireWhole() throws SQLException {
+  void requireNotRefused() throws SQLException {
     if (refusal instanceof IncumbentException e) {
       RuntimeException again = e.failure().toException();
       again.initCause(e);
@@ -617,39 +533,22 @@ final class ConnectionTransaction {
     return demarcation == Demarcation.BEGIN_COMMAND || isManualByCommand;
   }
 
-  private void release() {
-    taken.forEach(rows::giveBack);
-    taken.clear();
-    watched.endTransaction();
-    prelude.reset();
-    if (held != null) {
-      held = null;
-      state = State.UNLOCKED;
-    }
-    newerSavepoints.clear();
-  }
-
+  /** Returns to the unlocked state. Tells neither the database nor the audit. */
   private void reset() {
-    audit.rolledBack();
-    forget();
-  }
-
-  private void forget() {
-    release();
+    lock.clear();
     writer = null;
     refusal = null;
-    state = State.UNLOCKED;
+    hasUnreportedLoss = false;
     demarcation = Demarcation.JDBC;
     hasUnfencedWork = false;
   }
 
   /** Rolls back, records the refusal, and returns the exception to throw. */
-  private Exception failed(Exception reason) {
-    List<ElectionRow> checked = List.copyOf(taken);
+  private Exception refuse(Exception reason) {
+    List<ElectionRow> taken = lock.rows();
     audit.rolledBack();
-    boolean losesWork = held != null || hasUnfencedWork;
-    release();
-    state = losesWork ? State.REFUSED_WITH_LOST_WORK : State.REFUSED;
+    hasUnreportedLoss = lock.isHeld() || hasUnfencedWork;
+    lock.clear();
     refusal = reason;
     enlistment.forbidCommit(reason);
     if (reason instanceof SQLException e && SqlStates.isConnectionLost(e)) {
@@ -658,7 +557,7 @@ final class ConnectionTransaction {
       session.rollBack(reason);
     }
     Exception told = reason;
-    for (ElectionRow row : checked) {
+    for (ElectionRow row : taken) {
       told = session.explained(row.fence(), told);
     }
     refusal = told;

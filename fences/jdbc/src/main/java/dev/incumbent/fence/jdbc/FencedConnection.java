@@ -197,12 +197,12 @@ final class FencedConnection {
     // A rollback to a savepoint that is older than the lock would release the lock.
     transaction.enter(writer);
     Object savepoint = Objects.requireNonNull(pass(target, method, args));
-    transaction.noteSavepoint(savepoint);
+    transaction.lock.noteSavepoint(savepoint);
     return savepoint;
   }
 
   private void endSavepoint(Method method, @Nullable Object[] args) throws Throwable {
-    transaction.requireWhole();
+    transaction.requireNotRefused();
     Object unused = pass(target, method, args);
     if (args[0] != null) {
       transaction.noteSavepointEnd(args[0], method.getName().equals("releaseSavepoint"));
@@ -212,7 +212,7 @@ final class FencedConnection {
   private Statement statement(String sql, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
     if (writer() != null) {
-      transaction.requireWhole();
+      transaction.requireNotRefused();
       requireNoBoundary(sql);
     }
     return fence((Statement) Objects.requireNonNull(pass(target, method, args)), sql);
@@ -497,7 +497,7 @@ final class FencedConnection {
         throws Throwable {
       NestedWriters writer = writer();
       if (writer != null) {
-        transaction.requireWhole();
+        transaction.requireNotRefused();
         requireFenceable(sql);
         batch.writer = writer;
       }
@@ -539,14 +539,14 @@ final class FencedConnection {
         @Nullable Object @Nullable [] args)
         throws Throwable {
       if (writer != null) {
-        transaction.requireWhole();
+        transaction.requireNotRefused();
       }
       warnings.clear();
       int settings = 0;
       for (String sql : commands) {
         if (SqlCommands.isTransactionSetting(sql)) {
           transaction.beforeIsolationChange(writer);
-          transaction.mayBeReadOnly();
+          transaction.lock.mayBeReadOnly = true;
           settings++;
         } else if (writer == null) {
           transaction.noteUnfenced(sql);

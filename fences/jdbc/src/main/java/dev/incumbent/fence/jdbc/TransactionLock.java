@@ -1,0 +1,167 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
+import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
+import dev.incumbent.fencing.internal.SqlCommands;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Wrapper;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction's lock on its fence rows. Locking a row checks its token and the lease. Failures
+ * are only thrown here; {@link ConnectionTransaction} rolls back. Not thread-safe.
+ */
+final class TransactionLock {
+  final TransactionPrelude prelude;
+  private final WatchedConnection watched;
+  private final Connection target;
+  private final ElectionRows rows;
+  private final AuditedStatements audit;
+
+  /** The rows that are locked or about to be: one per leadership, outermost first. */
+  private final List<ElectionRow> taken = new ArrayList<>();
+
+  /** The innermost row's lock; present once all rows have passed the check. */
+  private @Nullable LockedFence held;
+
+  /** Only while held: the end of an older savepoint may have removed the lock or its marker. */
+  private boolean isDoubtful;
+
+  /** The savepoints set since {@link #held}: JDBC objects, and names from SQL text. */
+  private final Set<Object> newerSavepoints = new HashSet<>();
+
+  /** SQL text may have made a transaction read-only, unknown to the driver. Never cleared. */
+  boolean mayBeReadOnly;
+
+  TransactionLock(WatchedConnection watched, ElectionRows rows, AuditedStatements audit) {
+    this.watched = watched;
+    this.target = watched.connection();
+    this.rows = rows;
+    this.audit = audit;
+    this.prelude = new TransactionPrelude(target);
+  }
+
+  boolean isHeld() {
+    return held != null;
+  }
+
+  boolean isCertain() {
+    return held != null && !isDoubtful;
+  }
+
+  boolean hasRows() {
+    return !taken.isEmpty();
+  }
+
+  List<ElectionRow> rows() {
+    return List.copyOf(taken);
+  }
+
+  FencedTransaction innermost() {
+    return taken.get(taken.size() - 1).fence();
+  }
+
+  void selectRows(NestedWriters worker) throws SQLException {
+    while (taken.size() < worker.all().size()) {
+      taken.add(rows.take(target, worker.all().get(taken.size())));
+    }
+  }
+
+  /** Returns whether this statement of the prelude runs before the lock. It needs the lease too. */
+  boolean tryDefer(NestedWriters worker, String sql, DriverSession session) throws SQLException {
+    long leaseMillis = worker.combined().identity().requireMillisLeft("nothing was written");
+    // A driver object can take locks too, without a statement.
+    if (SqlCommands.isLock(sql) || session.mayBeExposed()) {
+      if (!prelude.keepsSnapshot()) {
+        return false;
+      }
+      prelude.limitIdling(leaseMillis);
+    }
+    watched.identifyBefore(sql);
+    mayBeReadOnly |= sql.toLowerCase(Locale.ROOT).contains("transaction_read_only");
+    return true;
+  }
+
+  /** Makes the lock certain. Fails if the transaction that first took it has ended unseen. */
+  void acquire(boolean adopts, boolean isOneStatement) throws SQLException {
+    LockedFence lock = checkRows(adopts, isOneStatement);
+    if (held != null && !held.transaction().equals(lock.transaction())) {
+      throw innermost().endedEarly();
+    }
+    held = lock;
+    isDoubtful = false;
+    newerSavepoints.clear();
+  }
+
+  /** Locks the rows in whichever transaction is open, without replacing {@link #held}. */
+  LockedFence checkRows(boolean adopts, boolean isOneStatement) throws SQLException {
+    LockedFence last = null;
+    for (ElectionRow row : taken) {
+      last = row.fence().hold(watched, mayBeReadOnly, isOneStatement);
+      if (adopts) {
+        row.fence().requireClaimVisible(target);
+      }
+    }
+    prelude.restoreIdling(innermost());
+    audit.locked();
+    return Objects.requireNonNull(last);
+  }
+
+  void noteSavepoint(Object savepoint) {
+    if (held != null) {
+      newerSavepoints.add(savepoint);
+    }
+  }
+
+  /** Returns whether the savepoint counts as older than the lock, which is then doubtful. */
+  boolean noteSavepointEnd(Object savepoint, boolean isReleased, boolean mayBeOlder) {
+    boolean isNewer =
+        isReleased ? newerSavepoints.remove(savepoint) : newerSavepoints.contains(savepoint);
+    boolean isOlder = held != null && !isNewer && mayBeOlder;
+    isDoubtful |= isOlder;
+    return isOlder;
+  }
+
+  /** Whether the transaction is still open. If that is unknown, the commit checks the marker. */
+  boolean survives(SQLException error) {
+    try {
+      return held == null || rows.dialect(target).survives(target, held, error);
+    } catch (SQLException e) {
+      error.addSuppressed(e);
+      return true;
+    }
+  }
+
+  /** Verifies and consumes the lock's marker, which leaves the lock doubtful. */
+  void prepareRecheck() throws SQLException {
+    innermost().requireStillHeld(target, Objects.requireNonNull(held));
+    isDoubtful = true;
+  }
+
+  /** Commits if every lease has time left, and the transaction that took the lock is still open. */
+  void commit(Wrapper caller) throws SQLException {
+    LockedFence lock = Objects.requireNonNull(held);
+    for (ElectionRow outer : taken.subList(0, taken.size() - 1)) {
+      outer.fence().requireTimeLeft("the transaction was rolled back");
+    }
+    innermost().commit(watched, lock, caller);
+  }
+
+  /** Sends nothing: the database releases the lock when the transaction ends. */
+  void clear() {
+    taken.forEach(rows::giveBack);
+    taken.clear();
+    watched.endTransaction();
+    prelude.reset();
+    held = null;
+    isDoubtful = false;
+    newerSavepoints.clear();
+  }
+}
