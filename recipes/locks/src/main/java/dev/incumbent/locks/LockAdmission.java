@@ -2,9 +2,13 @@ package dev.incumbent.locks;
 
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -29,6 +33,9 @@ final class LockAdmission {
 
   /** If a faster grant finds no caller, the wait was too short, which is no sign of overload. */
   private static final long PROMPT_NANOS = 50_000_000;
+
+  /** A claim that takes this long after an unclean end probably waits for the former holder. */
+  private static final long BLOCKED_CLAIM_MILLIS = 2_000;
 
   private static final ConcurrentHashMap<ClientGroup, LockAdmission> IN_USE =
       new ConcurrentHashMap<>();
@@ -56,6 +63,7 @@ final class LockAdmission {
     private final long waitNanos;
     private final CountDownLatch turn = new CountDownLatch(1);
     volatile boolean isWaiting;
+    volatile long startNanos = System.nanoTime(); // Of the wait, and then of the campaign.
 
     LockTicket(Coordinator coordinator, String name, LockAttempt attempt, long deadlineNanos) {
       group = new ClientGroup(coordinator, name);
@@ -74,6 +82,29 @@ final class LockAdmission {
 
     void granted(boolean isWanted) {
       update(group, it -> it.granted(this, isWanted));
+    }
+
+    /** Finds out whether the attempt waits for its own election, and not for the store. */
+    private void checkBlocked(Consumer<Boolean> done) {
+      var read = attempt.config.find(attempt.campaign.election(), Freshness.STALE);
+      var found =
+          read.thenApply(it -> it.value().filter(e -> isBlocked(e, it.ageMillis().orElse(0))));
+      var unused = found.thenApply(Optional::isPresent).exceptionally(e -> false).thenAccept(done);
+    }
+
+    private boolean isBlocked(Elections.Listed election, long ageMillis) {
+      ElectionView view = election.view();
+      long millis = (System.nanoTime() - startNanos) / 1_000_000;
+      var candidate = attempt.campaign.candidate();
+      int place = view.queue().stream().map(it -> it.candidate()).toList().indexOf(candidate);
+      boolean wasLost = !view.history().isEmpty() && !view.history().get(0).reason().clean();
+      // What the client knew before this campaign says nothing about the store.
+      return (place >= 0 || ageMillis <= millis)
+          && (attempt.findRival(election).isPresent()
+              || (place != 0 && !view.queue().isEmpty() && view.holder().isEmpty())
+              || view.conditions().paused()
+              || view.conditions().lockDelay().isPresent()
+              || (wasLost && millis > BLOCKED_CLAIM_MILLIS));
     }
 
     void release() {
@@ -130,7 +161,7 @@ final class LockAdmission {
   /** On a slow store, the limit settles where about one grant in 17 comes too late. */
   private void granted(LockTicket ticket, boolean isWanted) {
     if (admitted.remove(ticket) && hasWaiters()) {
-      long nanos = System.nanoTime() - ticket.attempt.startNanos;
+      long nanos = System.nanoTime() - ticket.startNanos;
       typicalNanos += (nanos - typicalNanos) / 8;
       if (isWanted) {
         limit = Math.min(limit + (nanos < ticket.waitNanos / 4 ? 1 : 1 / 32.0), MAX_LIMIT);
@@ -163,7 +194,7 @@ final class LockAdmission {
                     it.probes--;
                     it.probe(isBlocked && it.admitted.remove(ticket) ? 2 : 0);
                   });
-      LockAttempt.TIMER.execute(() -> ticket.attempt.checkBlocked(done));
+      LockAttempt.TIMER.execute(() -> ticket.checkBlocked(done));
     }
   }
 }

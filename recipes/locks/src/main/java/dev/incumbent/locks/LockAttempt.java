@@ -31,9 +31,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * One candidacy for a lock, which gives at most one grant to at most one caller (K-1).
  *
- * <p>On a store, only a candidate that watches a whole lease can end it. So the candidacy stays for
- * a while after its caller has given up, and the next caller adopts it (K-6). A grant that arrives
- * without a caller is released immediately.
+ * <pre>
+ * state     event                           next
+ * wanted    the grant arrives               held
+ * wanted    the caller gives up             watching
+ * watching  the next caller adopts it       wanted
+ * watching  a grant, or the watch's end     spent; a grant is released immediately
+ * held      the caller leaves               spent; the grant is released
+ * any       the candidacy ends              spent, or held until the caller leaves
+ * </pre>
+ *
+ * <p>It watches because on a store, only a candidate that sees a whole lease pass can end it (K-6).
+ * The end of a rival's lease can bring the grant. If its own lease ends while it is held, the body
+ * runs on, and excludes the client's next caller for up to a minute (K-11). In the other states no
+ * body runs; if the candidacy then ends, a waiting caller gets no grant, and retries or fails.
  *
  * <p>Threads: thread-safe. Nothing blocks under its lock.
  */
@@ -43,9 +54,6 @@ final class LockAttempt implements AsyncLeaderTask {
 
   /** How long a body that has lost its lease still excludes the client's other callers (K-11). */
   private static final long LOST_BODY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-  /** A claim that takes this long after an unclean end probably waits for the former holder. */
-  private static final long BLOCKED_CLAIM_MILLIS = 2_000;
 
   /** The interval of checks for what no event reports. */
   static final long POLL_MILLIS = 100;
@@ -57,34 +65,32 @@ final class LockAttempt implements AsyncLeaderTask {
   private static final Executor CLOSERS =
       Daemon.pool(8, work -> Daemon.thread("incumbent-lock-closer", work));
 
-  volatile long startNanos = System.nanoTime();
   final LockAdmission.LockTicket ticket;
-  private final LockConfig config;
-  private final CampaignConfig campaign;
+  final LockConfig config;
+  final CampaignConfig campaign;
+
+  /** For the caller: completes with the grant, or when the candidacy ends without one. */
   private final CompletableFuture<Optional<Leadership>> granted = new CompletableFuture<>();
+
+  /** For the coordinator, which then releases the grant: never completes while held. */
   private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
+
+  /** For the next attempt: completes, never exceptionally, once the candidate's name is free. */
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
+  /** For the next caller: opens when the body leaves or is revoked, but not at a lost lease. */
+  private final CountDownLatch vacated = new CountDownLatch(1);
+
+  // Each is set at most once: when the campaign starts, and when the grant's lease is lost.
   private volatile @Nullable Candidacy candidacy;
   private volatile OptionalLong lostNanos = OptionalLong.empty();
 
-  /** Opens when the next local caller need not wait for this attempt's body any longer. */
-  private final CountDownLatch vacated = new CountDownLatch(1);
-
-  // Changed under this lock.
-  private volatile State state = State.WANTED;
-  private @Nullable Leadership leadership;
-  private @Nullable Future<?> timer;
-  private long departures;
-  private @Nullable LockTarget caller;
-
-  private enum State {
-    /** A caller waits for the grant, or has it. */
-    WANTED,
-    /** It waits for a grant, but no caller does. */
-    WATCHING,
-    /** No caller will get a grant from it. */
-    SPENT
-  }
+  // The state follows from the first three. All are changed under this lock.
+  private @Nullable LockTarget caller; // Null after a caller has left, until the next adopts it.
+  private @Nullable Leadership leadership; // The only grant given to a caller; never cleared.
+  private boolean isSpent; // No further grant is accepted; never cleared.
+  private long departures; // Numbers the watches, so that a step of an earlier one does nothing.
+  private @Nullable Future<?> timer; // The next step of the latest watch.
 
   LockAttempt(
       LockConfig config, LockTarget target, boolean once, int generation, long deadlineNanos) {
@@ -101,7 +107,7 @@ final class LockAttempt implements AsyncLeaderTask {
       if (!ticket.await(holdsKey)) {
         throw new TimeoutException();
       }
-      startNanos = System.nanoTime();
+      ticket.startNanos = System.nanoTime();
     } catch (Throwable e) {
       finish(null);
       throw e;
@@ -121,7 +127,7 @@ final class LockAttempt implements AsyncLeaderTask {
   }
 
   private void finish(@Nullable Throwable failure) {
-    enter(State.SPENT);
+    spend();
     ticket.release();
     if (failure == null) {
       granted.complete(Optional.empty());
@@ -131,8 +137,16 @@ final class LockAttempt implements AsyncLeaderTask {
     ended.complete(null);
   }
 
-  private synchronized void enter(State next) {
-    state = next;
+  private synchronized boolean isWatching() {
+    return !isSpent && caller == null;
+  }
+
+  private synchronized void spend() {
+    isSpent = true;
+    cancelTimer();
+  }
+
+  private void cancelTimer() {
     if (timer != null) {
       timer.cancel(false);
     }
@@ -141,9 +155,10 @@ final class LockAttempt implements AsyncLeaderTask {
   @Override
   public synchronized CompletionStage<?> begin(Leadership grant) {
     grant.annotateEnd(LockNames.MARK);
-    ticket.granted(state == State.WANTED);
-    if (state != State.WANTED || leadership != null) {
-      enter(State.SPENT);
+    boolean isWanted = !isSpent && caller != null;
+    ticket.granted(isWanted);
+    if (!isWanted || leadership != null) {
+      spend();
       return CompletableFuture.completedStage(grant);
     }
     leadership = grant;
@@ -167,7 +182,7 @@ final class LockAttempt implements AsyncLeaderTask {
     var unused = signal.thenAccept(cause -> cause.filter(it -> it != ignored).ifPresent(action));
   }
 
-  /** A withdrawal after the loss is only the client's own abandonment, and not a revocation. */
+  /** Closing or a revocation vacates. A withdrawal after the loss is only an abandonment. */
   private void stopped(Leadership grant, Cause cause) {
     boolean isValid = !grant.remaining().isZero();
     if (cause == Cause.CLOSING || (cause == Cause.WITHDRAWN && isValid)) {
@@ -192,7 +207,7 @@ final class LockAttempt implements AsyncLeaderTask {
 
   /** What the present caller wants or holds. */
   synchronized Optional<LockTarget> caller() {
-    return Optional.ofNullable(caller).filter(it -> isHeld() || state == State.WANTED);
+    return Optional.ofNullable(caller).filter(it -> isHeld() || !isSpent);
   }
 
   /** Waits until no body of this attempt excludes the next caller (K-11). */
@@ -217,7 +232,7 @@ final class LockAttempt implements AsyncLeaderTask {
   boolean adopt(LockConfig wanted, LockTarget target, boolean once, long deadlineNanos)
       throws InterruptedException, TimeoutException {
     // A single attempt needs an answer, which a place in the queue does not give.
-    if (once && !campaign.onlyIfVacant() && state == State.WATCHING) {
+    if (once && !campaign.onlyIfVacant() && isWatching()) {
       var held =
           config
               .find(campaign.election(), Freshness.LINEARIZABLE)
@@ -227,19 +242,19 @@ final class LockAttempt implements AsyncLeaderTask {
                           .filter(it -> !it.stalled())
                           .flatMap(this::findRival)
                           .isPresent());
-      if (await(held.exceptionally(failure -> false), deadlineNanos) && state == State.WATCHING) {
+      if (await(held.exceptionally(failure -> false), deadlineNanos) && isWatching()) {
         throw new TimeoutException();
       }
       endWatch(departures);
     }
     synchronized (this) {
       boolean fits =
-          state == State.WATCHING
+          isWatching()
               && wanted.fences().equals(config.fences())
               && wanted.maxHold().equals(config.maxHold())
               && wanted.lease().equals(config.lease());
       if (fits) {
-        enter(State.WANTED);
+        cancelTimer();
         caller = target;
       }
       return fits;
@@ -252,35 +267,6 @@ final class LockAttempt implements AsyncLeaderTask {
         .view()
         .holder()
         .filter(it -> it.promoted() || !it.candidate().equals(campaign.candidate()));
-  }
-
-  /** Finds out whether it waits for its own election, and not for the store. */
-  void checkBlocked(Consumer<Boolean> result) {
-    var unused =
-        config
-            .find(campaign.election(), Freshness.STALE)
-            .thenApply(
-                read ->
-                    read.value()
-                        .filter(it -> isBlocked(it, read.ageMillis().orElse(0)))
-                        .isPresent())
-            .exceptionally(failure -> false)
-            .thenAccept(result);
-  }
-
-  private boolean isBlocked(Elections.Listed election, long ageMillis) {
-    ElectionView view = election.view();
-    long millis = (System.nanoTime() - startNanos) / 1_000_000;
-    int place =
-        view.queue().stream().map(it -> it.candidate()).toList().indexOf(campaign.candidate());
-    boolean wasLost = !view.history().isEmpty() && !view.history().get(0).reason().clean();
-    // What the client knew before this campaign says nothing about the store.
-    return (place >= 0 || ageMillis <= millis)
-        && (findRival(election).isPresent()
-            || (place != 0 && !view.queue().isEmpty() && view.holder().isEmpty())
-            || view.conditions().paused()
-            || view.conditions().lockDelay().isPresent()
-            || (wasLost && millis > BLOCKED_CLAIM_MILLIS));
   }
 
   /** Returns the grant, or empty if the candidacy has ended without one. */
@@ -325,14 +311,14 @@ final class LockAttempt implements AsyncLeaderTask {
     Leadership held;
     synchronized (this) {
       held = leadership;
+      boolean wasWanted = !isSpent && caller != null && held == null;
       caller = null;
-      if (held == null && state == State.WANTED) {
-        state = State.WATCHING;
+      if (wasWanted) {
         long departure = ++departures;
         after(WATCH_MILLIS, departure, () -> watchHolder(departure));
         return;
       }
-      state = State.SPENT;
+      isSpent = true;
     }
     boolean wouldRejoin = held != null && held.stopSignal().cause().isPresent();
     vacate();
@@ -353,14 +339,14 @@ final class LockAttempt implements AsyncLeaderTask {
   }
 
   private synchronized void after(long millis, long departure, Runnable step) {
-    if (state == State.WATCHING && departures == departure) {
+    if (isWatching() && departures == departure) {
       timer = TIMER.schedule(step, millis, TimeUnit.MILLISECONDS);
     }
   }
 
   private synchronized void endWatch(long departure) {
-    if (state == State.WATCHING && departures == departure) {
-      state = State.SPENT;
+    if (isWatching() && departures == departure) {
+      isSpent = true;
       close();
     }
   }

@@ -56,7 +56,7 @@ final class TimeoutDiagnosis {
     }
     if (attempt != null && !attempt.isHeld()) {
       Read<Optional<Elections.Listed>> read = read(config, target);
-      long campaignMillis = (System.nanoTime() - attempt.startNanos) / 1_000_000;
+      long campaignMillis = (System.nanoTime() - attempt.ticket.startNanos) / 1_000_000;
       if (campaignMillis > SILENT_MILLIS && read.ageMillis().orElse(0) > campaignMillis) {
         return unavailable(config);
       }
