@@ -17,7 +17,11 @@ import org.apache.ratis.server.protocol.TermIndex;
  */
 final class CatchUp {
   private final long maxLagNanos;
+
+  /** The report that the node works towards. Newer ones replace it only once it is applied. */
   private Optional<LeaderCommit> target = Optional.empty();
+
+  /** The last report found to be applied. Its age is the node's lag. */
   private Optional<LeaderCommit> reached = Optional.empty();
 
   CatchUp(EngineTimings timings) {
@@ -37,13 +41,12 @@ final class CatchUp {
 
   synchronized boolean isCaughtUp(LeaderCommit newest, TermIndex applied, long nowNanos) {
     boolean hasAll = applied.getIndex() >= newest.index();
-    if (hasAll || target.filter(it -> applied.getIndex() < it.index()).isEmpty()) {
+    if (hasAll || target.isEmpty() || applied.getIndex() >= target.get().index()) {
       reached = hasAll ? Optional.of(newest) : target;
       target = Optional.of(newest);
     }
+    boolean isNear = reached.isPresent() && nowNanos - reached.get().receivedNanos() <= maxLagNanos;
     // A new leader's commit index can be too low until an entry of its own term is committed.
-    return applied.getTerm() >= newest.term()
-        && (hasAll
-            || reached.filter(it -> nowNanos - it.receivedNanos() <= maxLagNanos).isPresent());
+    return applied.getTerm() >= newest.term() && (hasAll || isNear);
   }
 }
