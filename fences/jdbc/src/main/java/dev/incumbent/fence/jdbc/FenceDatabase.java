@@ -17,16 +17,19 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all scopes of one fence share: its knowledge of the database, and the threads and
- * connections of its claims.
+ * A fence's access to its database, shared by all its scopes. It lends the connections for the
+ * fence's own statements, and owns the helpers and threads that exist once per fence.
+ *
+ * <p>A claim needs up to two connections: one changes the fence row, and one evicts the sessions
+ * that block it. They come from the {@link ClaimReservation} if one is open, or else from the pool.
  *
  * <p>Threads: thread-safe.
  */
 final class FenceDatabase {
   private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
 
-  private final AtomicBoolean inspected = new AtomicBoolean();
-  private final Semaphore turns = new Semaphore(ClaimTurn.PER_FENCE, true);
+  private final AtomicBoolean hasCheckedTimeouts = new AtomicBoolean();
+  private final Semaphore claimTurns = new Semaphore(ClaimTurn.PER_FENCE, true);
   private final JdbcFenceConfig config;
   private final DialectSource dialects;
   private final FailoverWatch failover;
@@ -36,6 +39,7 @@ final class FenceDatabase {
   /** Reused by frequent claims. Idle threads exit, because a fence is never closed. */
   private final ExecutorService threads;
 
+  /** The latest reservation, which its owner may have closed since. */
   private volatile @Nullable ClaimReservation reservation;
 
   FenceDatabase(JdbcFenceConfig config) {
@@ -45,16 +49,6 @@ final class FenceDatabase {
     this.survey = new ClaimSurvey(config, dialects, threads);
     this.receipts = new ClaimReceipts(config);
     this.failover = new FailoverWatch(config, dialects, threads);
-  }
-
-  /** Returns false if no thread could be started; a later attempt may succeed. */
-  static boolean tryExecute(Executor threads, Runnable task) {
-    try {
-      threads.execute(task);
-      return true;
-    } catch (OutOfMemoryError | RejectedExecutionException e) {
-      return false;
-    }
   }
 
   DialectSource dialects() {
@@ -70,7 +64,7 @@ final class FenceDatabase {
   }
 
   ClaimTurn newTurn() {
-    return new ClaimTurn(turns);
+    return new ClaimTurn(claimTurns);
   }
 
   ExecutorService threads() {
@@ -87,21 +81,38 @@ final class FenceDatabase {
     return created;
   }
 
-  /** A watched connection in autocommit mode. */
-  BorrowedConnection borrow(DataSource source) throws SQLException {
-    return borrow(failover.connect(source));
+  @Nullable ClaimReservation openReservation() {
+    ClaimReservation current = reservation;
+    return current == null || current.change().isClosed() ? null : current;
   }
 
-  private BorrowedConnection borrow(Connection taken) throws SQLException {
+  /** A watched connection in autocommit mode. */
+  BorrowedConnection borrow(DataSource source) throws SQLException {
+    return prepare(failover.connect(source));
+  }
+
+  /** A connection on which to claim or move a fence row. */
+  BorrowedConnection borrowForChange() throws SQLException, InterruptedException {
+    ClaimReservation open = openReservation();
+    return open == null ? borrow(config.claims()) : prepare(open.change().borrow());
+  }
+
+  /** A connection on which to end the sessions that hold a row. */
+  BorrowedConnection borrowForEviction() throws SQLException, InterruptedException {
+    ClaimReservation open = openReservation();
+    return open == null ? borrow(config.claims()) : prepare(open.eviction().borrow());
+  }
+
+  private BorrowedConnection prepare(Connection taken) throws SQLException {
     BorrowedConnection borrowed = BorrowedConnection.of(failover.watch(taken), dialects, true);
-    if (dialects.of(taken).canFailOver() && !inspected.getAndSet(true)) {
-      warnOfStack(taken);
+    if (dialects.of(taken).canFailOver() && !hasCheckedTimeouts.getAndSet(true)) {
+      warnOfMissingTimeouts(taken);
     }
     return borrowed;
   }
 
   /** Warns of driver and pool settings that keep work waiting for a vanished primary (L-7). */
-  private void warnOfStack(Connection connection) {
+  private void warnOfMissingTimeouts(Connection connection) {
     try {
       if (connection.getNetworkTimeout() > 0) {
         return;
@@ -128,20 +139,13 @@ final class FenceDatabase {
         .forEach(cause -> LOG.log(Level.WARNING, effect + cause));
   }
 
-  /** A connection on which to raise a row. */
-  BorrowedConnection borrowForChange() throws SQLException, InterruptedException {
-    ClaimReservation open = openReservation();
-    return open == null ? borrow(config.claims()) : borrow(open.change().borrow());
-  }
-
-  /** A connection on which to end the sessions that hold a row. */
-  BorrowedConnection borrowForEviction() throws SQLException, InterruptedException {
-    ClaimReservation open = openReservation();
-    return open == null ? borrow(config.claims()) : borrow(open.eviction().borrow());
-  }
-
-  @Nullable ClaimReservation openReservation() {
-    ClaimReservation current = reservation;
-    return current == null || current.change().isClosed() ? null : current;
+  /** Returns false if no thread could be started; a later attempt may succeed. */
+  static boolean tryExecute(Executor threads, Runnable task) {
+    try {
+      threads.execute(task);
+      return true;
+    } catch (OutOfMemoryError | RejectedExecutionException e) {
+      return false;
+    }
   }
 }
