@@ -10,6 +10,7 @@ import dev.incumbent.lab.harness.LockRequests;
 import dev.incumbent.lab.harness.LockWorkload;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.spring.ClusterLock;
+import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,13 +22,15 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.annotation.Transactional;
 
 /** The request of {@code bench locks} costs the database as much as one through the starter. */
 @Tag("frameworks")
 final class SpringRequestTest {
   private static final int BATCH = 25;
+  private static final String HELD =
+      "SELECT 1 FROM incumbent_election WHERE holder <> '' AND election LIKE '%/lock/%'";
 
   private record Counts(long roundTrips, long commits) {}
 
@@ -42,7 +45,7 @@ final class SpringRequestTest {
   @BeforeEach
   void start() throws Exception {
     server = PostgresServer.begin();
-    admin = new JdbcTemplate(new DriverManagerDataSource(server.url()));
+    admin = new JdbcTemplate(new SingleConnectionDataSource(server.url(), true));
     admin.execute(LockWorkload.TABLE);
   }
 
@@ -62,9 +65,8 @@ final class SpringRequestTest {
             "--incumbent.coordinator=datasource")) {
       starter = onNewAndUsedKeys(context.getBean(Counters.class)::increment);
     }
-    System.out.println("A request on a new and on a used key: " + starter);
 
-    assertThat(starter).allMatch(it -> it.commits() > 1 && it.roundTrips() > it.commits());
+    assertThat(starter).containsOnly(new Counts(6, 3));
     assertThat(withoutSpring(url)).isEqualTo(starter);
   }
 
@@ -103,6 +105,8 @@ final class SpringRequestTest {
       Counts before = totals();
       for (int key : keys.subList(from, from + BATCH)) {
         request.send(key);
+        // Otherwise the release can share a statement with the next request's grant.
+        Await.until("the release", () -> admin.queryForList(HELD).isEmpty());
       }
       Counts after = totals();
       roundTrips = Math.min(roundTrips, after.roundTrips() - before.roundTrips());
