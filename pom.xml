@@ -963,6 +963,24 @@
               <!-- Comments explain what is not plain from a signature: a missing @param is no fault. -->
               <doclint>all,-missing</doclint>
               <failOnWarnings>false</failOnWarnings>
+              <!-- The packages with @ApiStatus.Internal, as InternalMarksTest checks. A name excludes no subpackage. -->
+              <excludePackageNames>
+                *.internal,
+                *.internal.*,
+                dev.incumbent.client,
+                dev.incumbent.cluster.engine.rpc,
+                dev.incumbent.cluster.front,
+                dev.incumbent.cluster.membership,
+                dev.incumbent.cluster.wire,
+                dev.incumbent.core.codec,
+                dev.incumbent.core.machine,
+                dev.incumbent.core.machine.persistent,
+                dev.incumbent.core.node,
+                dev.incumbent.core.protocol,
+                dev.incumbent.core.records,
+                dev.incumbent.core.session,
+                dev.incumbent.periodic
+              </excludePackageNames>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
               <!-- Uses the class path. As a module, a package that holds only a package-info.java is an error. -->

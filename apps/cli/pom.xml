@@ -180,6 +180,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Overrides the parent's `provided`, which the SBOM would list. The distribution does not contain it. -->
+    <dependency>
+      <groupId>org.jetbrains</groupId>
+      <artifactId>annotations</artifactId>
+      <version>${jetbrains-annotations.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -10,7 +10,9 @@
  * callbacks run on other threads. Each observer has its own thread. Continuations of futures run on
  * a few callback threads, or on the user's waiting thread.
  */
+@ApiStatus.Internal
 @NullMarked
 package dev.incumbent.client;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -5,11 +5,13 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Distinguishes an outage of an AWS credentials service from a host without credentials, which the
  * SDK's chain reports with the same exception. Not a supported API. Thread-safe.
  */
+@ApiStatus.Internal
 public final class AwsCredentialLookups {
   private volatile boolean expected;
 

@@ -14,11 +14,13 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Decodes unencrypted private keys. The JDK reads only PKCS #8 (RFC 5208), so OpenSSL's traditional
  * formats are wrapped in it first. Public only for the built-in cluster; not a supported API.
  */
+@ApiStatus.Internal
 public final class PrivateKeys {
   private static final int SEQUENCE = 0x30;
   private static final int OCTET_STRING = 0x04;

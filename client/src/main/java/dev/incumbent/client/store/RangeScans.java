@@ -4,8 +4,10 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.LeaseStore;
 import java.util.List;
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus;
 
 /** A store that must read the vacant records to find the held ones, and can do so in ranges. */
+@ApiStatus.Internal
 public interface RangeScans {
   /**
    * The names found in a range, and the position after which the next one starts, if any. In a scan

@@ -2,8 +2,10 @@ package dev.incumbent.client.store;
 
 import dev.incumbent.election.ElectionName;
 import java.util.function.Consumer;
+import org.jetbrains.annotations.ApiStatus;
 
 /** A store that can pass a request for a turn to all its clients without writing a record (K-4). */
+@ApiStatus.Internal
 public interface TurnChannel {
   /** Sends the text at most once. Blocks and fails like a read. */
   void requestTurn(String text);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * One node of a replicated log that drives a {@link ReplicatedMachine}.
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Errors: the stages never complete exceptionally, except that of {@link #snapshot()}.
  */
+@ApiStatus.Internal
 public interface Engine extends AutoCloseable {
 
   /**

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import dev.incumbent.cluster.tls.TransportSecurity;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * The configuration of an engine.
@@ -10,6 +11,7 @@ import java.util.Objects;
  * @param directory for this node's exclusive use; created if it is missing
  * @param bind the local address of the Raft port, which may differ from the one that peers use
  */
+@ApiStatus.Internal
 public record EngineConfig(
     EngineGroup group,
     Path directory,

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Identifies a node and its Raft group.
@@ -12,6 +13,7 @@ import java.util.UUID;
  * @param groupId the same on every node, and never reused for another group
  * @param peers committed voters, used until the snapshot or the log has a configuration
  */
+@ApiStatus.Internal
 public record EngineGroup(EnginePeer self, UUID groupId, List<EnginePeer> peers) {
 
   private static final int MAX_VOTERS = 7;

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine;
 
 import dev.incumbent.election.internal.Ranges;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * The bounds of the engine's queues and files.
@@ -13,6 +14,7 @@ import dev.incumbent.election.internal.Ranges;
  * @param snapshotEveryBytes a snapshot is also written after this many bytes of entries, or after
  *     the size of the last snapshot if that is larger
  */
+@ApiStatus.Internal
 public record EngineLimits(
     int maxEntryBytes, int maxOutstanding, long snapshotEveryEntries, long snapshotEveryBytes) {
 

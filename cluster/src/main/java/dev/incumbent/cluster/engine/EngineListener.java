@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine;
 
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Receives an engine's events.
@@ -8,6 +9,7 @@ import java.util.Optional;
  * <p>Threads: all calls are sequential, on a dedicated thread that Raft never waits for. A slow
  * listener delays only its own later calls. An exception is logged.
  */
+@ApiStatus.Internal
 public interface EngineListener {
 
   /**

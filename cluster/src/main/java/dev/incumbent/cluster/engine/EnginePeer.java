@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import dev.incumbent.election.internal.Ranges;
 import java.util.Objects;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * One voter of the group.
@@ -10,6 +11,7 @@ import java.util.Objects;
  * @param raftAddress the address for its peers
  * @param frontAddress the address for its clients, which is sent in redirects
  */
+@ApiStatus.Internal
 public record EnginePeer(String nodeId, HostPort raftAddress, HostPort frontAddress) {
 
   public EnginePeer {

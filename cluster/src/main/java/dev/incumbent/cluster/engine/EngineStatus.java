@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * One node's view of its group at one moment.
@@ -13,6 +14,7 @@ import java.util.OptionalLong;
  * @param log its log positions
  * @param contact its voters, and the time since the last contact
  */
+@ApiStatus.Internal
 public record EngineStatus(
     Role role, long term, Optional<String> leaderId, Log log, Contact contact) {
 

@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Runs elections among three throwaway engines in this process, so that a real election does not
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>Threads: the caller's, and those of the engines, which have ended when {@link #run} returns.
  */
+@ApiStatus.Internal
 public final class EngineWarmUp {
   private static final int ENGINES = 3;
   private static final int LEADERS = 8;

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A cumulative histogram of durations, which a node reports among its counters as {@code
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread-safe.
  */
+@ApiStatus.Internal
 public final class LatencyHistogram {
   /** The name of the time from submitting an entry to applying it, on the Raft leader. */
   public static final String COMMIT = "commit.latency";

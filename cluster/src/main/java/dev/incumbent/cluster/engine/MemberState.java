@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import java.util.List;
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * The group's members according to the committed log.
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param voters the voters as of {@code version}; empty if that is 0
  * @param pending an announced replacement that is not complete
  */
+@ApiStatus.Internal
 public record MemberState(
     int level, long version, List<EnginePeer> voters, Optional<Replacement> pending) {
   /** The level of a new cluster. Releases that cannot change members read everything at it. */

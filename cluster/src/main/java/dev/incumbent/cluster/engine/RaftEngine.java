@@ -30,6 +30,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * An {@link Engine} that replicates with Apache Ratis. See the interface for guarantees and
@@ -39,6 +40,7 @@ import org.apache.ratis.util.ExitUtils;
  * writable, cannot be synced, belongs to another group, or has a damaged log. For a damaged log,
  * the message names the file and the offset.
  */
+@ApiStatus.Internal
 public final class RaftEngine implements Engine {
 
   private static final System.Logger LOG = System.getLogger(RaftEngine.class.getName());

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * The deterministic state machine that the log drives.
@@ -11,6 +12,7 @@ import java.io.OutputStream;
  * apply thread, or before it runs by the thread that starts the engine. Another thread writes a
  * {@link View} concurrently with {@link #apply}.
  */
+@ApiStatus.Internal
 public interface ReplicatedMachine {
 
   /**

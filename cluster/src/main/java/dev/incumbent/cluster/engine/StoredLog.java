@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Reads the snapshot and the log of an engine that is not running. It changes no file.
@@ -20,6 +21,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
  *
  * <p>Threads: blocks on the disk. The caller keeps engines out of the directory.
  */
+@ApiStatus.Internal
 public final class StoredLog {
   private final Path group;
   private final Path log;

@@ -2,8 +2,10 @@ package dev.incumbent.cluster.engine;
 
 import java.util.Optional;
 import java.util.function.Function;
+import org.jetbrains.annotations.ApiStatus;
 
 /** The outcome of a submitted entry. */
+@ApiStatus.Internal
 public sealed interface SubmitOutcome {
 
   /**

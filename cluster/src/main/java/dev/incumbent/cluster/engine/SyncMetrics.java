@@ -15,6 +15,7 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Discards the Ratis metrics, except the time to sync the log. The default registry would read the
@@ -24,6 +25,7 @@ import org.apache.ratis.util.TimeDuration;
  *
  * <p>Threads: thread-safe.
  */
+@ApiStatus.Internal
 public final class SyncMetrics extends MetricRegistries {
   /** The histograms of the running engines, by their Ratis group member id. */
   static final Map<String, LatencyHistogram> BY_MEMBER = new ConcurrentHashMap<>();

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A node's data directory, which one process at a time can open. It holds the node's identity, its
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * <p>Errors: a {@link dev.incumbent.error.RejectedException} explains why the directory cannot be
  * used and what to do. An {@link IOException} is a disk error.
  */
+@ApiStatus.Internal
 public final class DataDirectory implements AutoCloseable {
   private static final String REFUSED = "refused";
   private static final String RAFT = "raft";

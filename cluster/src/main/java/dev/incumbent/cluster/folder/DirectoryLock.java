@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Locks a data directory against other processes and against other nodes in this process. The
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>Threads: thread-safe.
  */
+@ApiStatus.Internal
 public final class DirectoryLock implements AutoCloseable {
   /**
    * The directories that this process has locked. It is checked before the lock file is opened,

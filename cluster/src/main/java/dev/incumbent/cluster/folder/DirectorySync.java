@@ -5,12 +5,14 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Syncs directory entries, so that they survive a power loss. Tests implement it to observe syncs
  * and inject failures.
  */
 @FunctionalInterface
+@ApiStatus.Internal
 public interface DirectorySync {
 
   /** Returns once every entry that was created, renamed or deleted before the call is on disk. */

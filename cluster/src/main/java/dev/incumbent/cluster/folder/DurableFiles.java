@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * File operations whose contents and directory entries are durable when they return (S-8).
  *
  * <p>Threads: blocks on the disk. Callers must provide mutual exclusion.
  */
+@ApiStatus.Internal
 public final class DurableFiles {
   private final DirectorySync directories;
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A cluster's ids, settings and voters. The voters are sorted by front address.
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
  * @param members 1 to 7 voters; always the initial list or a committed one
  * @param revision the version of that list, and the format level
  */
+@ApiStatus.Internal
 public record FormedCluster(
     RandomId cluster,
     RandomId formation,

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.folder;
 
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A node's random id, generated with its data directory, and its cluster once it has one.
@@ -9,6 +10,7 @@ import java.util.Optional;
  *
  * @param admission present if the node joined a running cluster; the group may not list it yet
  */
+@ApiStatus.Internal
 public record NodeIdentity(
     RandomId node, Optional<FormedCluster> group, Optional<Admission> admission) {
   /**

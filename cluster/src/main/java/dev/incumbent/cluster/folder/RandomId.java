@@ -3,11 +3,13 @@ package dev.incumbent.cluster.folder;
 import dev.incumbent.time.RandomSource;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A random 128-bit id of a node, a cluster, or one start of a node. It is written as 32 hexadecimal
  * digits.
  */
+@ApiStatus.Internal
 public record RandomId(long high, long low) implements Comparable<RandomId> {
   /** The length of the text form. */
   public static final int TEXT_LENGTH = 32;

@@ -4,8 +4,10 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
 import java.nio.file.Path;
+import org.jetbrains.annotations.ApiStatus;
 
 /** Creates the errors for a node that must not start: a {@link RejectedException}, exit code 2. */
+@ApiStatus.Internal
 public final class StartRefusals {
   /** The remedy for a data directory that cannot be used again. */
   public static final String REJOIN =

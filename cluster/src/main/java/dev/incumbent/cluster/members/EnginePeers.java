@@ -5,8 +5,10 @@ import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.RandomId;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus;
 
 /** Converts members to and from the engine's peers. */
+@ApiStatus.Internal
 public final class EnginePeers {
   private EnginePeers() {}
 

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jetbrains.annotations.ApiStatus;
 
 /** What the {@link MemberService} needs from its node. Threads: any; no method blocks. */
+@ApiStatus.Internal
 public interface MemberHost {
   /** Returns the node's id and addresses. */
   FormedCluster.Member self();

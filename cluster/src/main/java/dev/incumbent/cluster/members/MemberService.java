@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A node's part in membership changes: it answers {@link MemberMessage}s, makes one change at a
@@ -39,6 +40,7 @@ import java.util.function.BiConsumer;
  *
  * <p>Threads: any. It has one thread for the watch, and one for each request in progress.
  */
+@ApiStatus.Internal
 public final class MemberService implements StreamListener, AutoCloseable {
   static final int MAX_REQUESTS = 32;
 

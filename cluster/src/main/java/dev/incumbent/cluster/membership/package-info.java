@@ -6,7 +6,9 @@
  * <p>In contrast, {@code dev.incumbent.cluster.members} changes the member list of a running
  * cluster, through the Raft log.
  */
+@ApiStatus.Internal
 @NullMarked
 package dev.incumbent.cluster.membership;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Bounds the connections of one port that have not authenticated yet: in number, in time and in
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread-safe.
  */
+@ApiStatus.Internal
 public final class HandshakeGate implements AutoCloseable {
   /** How long a connection may take to authenticate. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(5);

@@ -16,7 +16,9 @@
  * highest common version is used. If there is none, the connection is rejected, and both sides log
  * the reason.
  */
+@ApiStatus.Internal
 @NullMarked
 package dev.incumbent.cluster.wire;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -9,7 +9,9 @@
  * and {@code CandidacyProtocol} (one candidate in one election). Each type's Javadoc has its
  * transition table.
  */
+@ApiStatus.Internal
 @NullMarked
 package dev.incumbent.core.session;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

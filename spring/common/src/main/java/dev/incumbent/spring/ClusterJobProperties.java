@@ -1,6 +1,7 @@
 package dev.incumbent.spring;
 
 import java.time.Duration;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param application by default {@code spring.application.name}
  */
 @ConfigurationProperties("incumbent.jobs")
+@ApiStatus.Internal
 public record ClusterJobProperties(
     @DefaultValue("true") boolean cronEnabled,
     @DefaultValue("1s") Duration pollInterval,

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -31,6 +32,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * JSON does not depend on the application's Jackson version or modules.
  */
 @Endpoint(id = "clusterjobs", defaultAccess = Access.READ_ONLY)
+@ApiStatus.Internal
 public class ClusterJobsEndpoint {
   private static final int HISTORY = 20;
 

@@ -6,6 +6,7 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import java.time.Duration;
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -39,6 +40,7 @@ import org.springframework.core.env.Environment;
  *     MySQL and MariaDB
  */
 @ConfigurationProperties("incumbent")
+@ApiStatus.Internal
 public record IncumbentProperties(
     @Nullable String coordinator,
     @Nullable String dataSource,

@@ -4,6 +4,7 @@ import dev.incumbent.shards.Shards;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -12,6 +13,7 @@ import org.springframework.core.env.Environment;
 /**
  * What can be set under {@code incumbent.shards.NAME}: see the methods of {@link Shards.Builder}.
  */
+@ApiStatus.Internal
 public record ShardGroupProperties(
     int count,
     @Nullable Integer previousCount,

@@ -22,7 +22,9 @@
  * <p>Not guaranteed without TLS: that a peer is the node that it claims to be. Anyone who can reach
  * the address can act as a peer.
  */
+@ApiStatus.Internal
 @NullMarked
 package dev.incumbent.cluster.engine.rpc;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

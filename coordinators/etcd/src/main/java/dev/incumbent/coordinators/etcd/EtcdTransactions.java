@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Runs the etcd fence's transactions, using the coordinator's URI, login, TLS and classification of
@@ -30,6 +31,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Thread-safe. An interrupted call keeps the thread's interrupt status.
  */
+@ApiStatus.Internal
 public final class EtcdTransactions implements AutoCloseable {
   private final Function<UnaryOperator<Txn>, CompletableFuture<TxnResponse>> sender;
   private final Runnable closer;

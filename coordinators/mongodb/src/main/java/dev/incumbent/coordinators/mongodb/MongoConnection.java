@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
+@ApiStatus.Internal
 public final class MongoConnection implements AutoCloseable {
   /** Acknowledged once a majority has the write in its journal. */
   public static final WriteConcern DURABLE = WriteConcern.MAJORITY.withJournal(true);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A script and the digest by which a server caches it. Public only for the Redis fence; not a
@@ -16,6 +17,7 @@ import java.util.HexFormat;
  *
  * <p>Immutable and thread-safe.
  */
+@ApiStatus.Internal
 public final class LuaScript {
   /** One line, so that it does not shift the line numbers in the errors of a user's script. */
   private static final String FUNCTIONS =

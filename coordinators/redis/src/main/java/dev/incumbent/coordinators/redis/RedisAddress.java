@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A parsed {@code redis:} or {@code rediss:} URI. Public only for the Redis fence; not a stable
@@ -24,6 +25,7 @@ import javax.net.ssl.SSLContext;
  *
  * <p>Immutable and thread-safe. {@link #toString} contains no secret.
  */
+@ApiStatus.Internal
 public final class RedisAddress {
   static final String PASSWORD = "INCUMBENT_REDIS_PASSWORD";
   static final String SENTINEL_PASSWORD = "INCUMBENT_REDIS_SENTINEL_PASSWORD";

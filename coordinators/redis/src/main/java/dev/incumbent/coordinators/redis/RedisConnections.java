@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
@@ -31,6 +32,7 @@ import redis.clients.jedis.exceptions.JedisException;
  *
  * <p>Thread-safe.
  */
+@ApiStatus.Internal
 public final class RedisConnections implements AutoCloseable {
   private static final int MAX_IDLE = 16;
   private static final Duration CHECK_EVERY = Duration.ofSeconds(5);

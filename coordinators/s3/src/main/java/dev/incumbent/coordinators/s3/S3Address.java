@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -25,6 +26,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
  * @param endpoint empty for AWS
  * @param credentials follows rotated files; empty to use the SDK's default chain
  */
+@ApiStatus.Internal
 public record S3Address(
     String bucket,
     String path,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
@@ -45,6 +46,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  *
  * <p>Methods fail as those of {@link dev.incumbent.store.LeaseStore} do. Thread-safe.
  */
+@ApiStatus.Internal
 public final class S3Bucket implements AutoCloseable {
   /** The SDK's retry of an applied write would be rejected, and reported as a conflict. */
   private static final SdkPlugin NO_RETRIES =

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Makes conditional writes, checks that the server enforces their conditions, and finds the form of
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * <p>A probe is a PUT whose condition must fail. It succeeds on a server that ignores conditions,
  * so it targets a scratch object. Methods fail as those of {@link S3Bucket} do. Thread-safe.
  */
+@ApiStatus.Internal
 public final class S3Conditions {
   static final String SCRATCH = ".incumbent-probe";
 

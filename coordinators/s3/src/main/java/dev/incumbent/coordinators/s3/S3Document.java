@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * The format of every object that Incumbent writes: one header line, then the content. It is public
@@ -20,6 +21,7 @@ import java.util.UUID;
  * <p>An ETag is usually a hash of the body, so an old one would match again if the same bytes
  * recurred. The random {@code write} field prevents that, and identifies the write.
  */
+@ApiStatus.Internal
 public final class S3Document {
   /** Enough for the longest names, percent-encoded. */
   public static final int MAX_HEADER_BYTES = 4_096;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Provides the ZooKeeper fence with sessions, using the coordinator's URI, login and TLS. It is not
@@ -14,6 +15,7 @@ import org.apache.zookeeper.data.ACL;
  *
  * <p>Thread-safe. It connects when the first session is requested.
  */
+@ApiStatus.Internal
 public final class ZooKeeperSessions implements AutoCloseable {
   private final ZooKeeperAddress address;
   private final Duration timeout;

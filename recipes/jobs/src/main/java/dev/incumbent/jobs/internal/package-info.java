@@ -1,5 +1,7 @@
 /** What the agent, the command line and the starter need of jobs. Not a supported API. */
+@ApiStatus.Internal
 @NullMarked
 package dev.incumbent.jobs.internal;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,7 @@
 /** What the JDBC coordinator, the JDBC fence and the starter share. Not API. */
+@ApiStatus.Internal
 @NullMarked
 package dev.incumbent.coordinators.jdbc.internal;
 
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.NullMarked;
