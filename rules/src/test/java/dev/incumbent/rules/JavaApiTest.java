@@ -10,20 +10,22 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import seeded.api.Accident;
 import seeded.api.Chosen;
+import seeded.api.Marked;
 import seeded.api.internal.Exposed;
 import seeded.api.internal.Shared;
+import seeded.api.internal.below.Unmarked;
 
 class JavaApiTest {
   /** What changes, the type before and after, and what the gate says of it. */
@@ -85,48 +87,13 @@ class JavaApiTest {
       """
       These types are not listed as API:
       %s
-      Make each one package-private, or move it to a package named internal and out of the API's signatures.
+      Make each one package-private, or mark it or its package @ApiStatus.Internal and keep it out of the API's signatures.
       If users need it and it can stay forever, add its name to %s, with the indented line "unreleased" below it.""";
 
   private static final List<String> FILES = ProjectFiles.list();
 
-  /** Documented as internal in docs/reference/artifacts.md, apart from their listed types. */
-  private static final Set<String> INTERNAL_MODULES = Set.of("core", "client", "cluster");
-
-  /**
-   * Neither API nor in an internal package: Spring's infrastructure, and code that our modules
-   * share. Put a new shared type in an internal package instead.
-   */
-  private static final Set<String> NOT_STABLE =
-      Stream.of(
-              "coordinators.etcd.EtcdTransactions",
-              "coordinators.mongodb.MongoConnection",
-              "coordinators.redis.LuaScript",
-              "coordinators.redis.RedisAddress",
-              "coordinators.redis.RedisConnections",
-              "coordinators.s3.S3Address",
-              "coordinators.s3.S3Bucket",
-              "coordinators.s3.S3Conditions",
-              "coordinators.s3.S3Document",
-              "coordinators.zookeeper.ZooKeeperSessions",
-              "periodic.JobRecord",
-              "periodic.JobSchedule",
-              "periodic.JobStatus",
-              "periodic.OverdueWatch",
-              "periodic.PeriodicRun",
-              "spring.ClusterJobAutoConfiguration",
-              "spring.ClusterJobProperties",
-              "spring.ClusterJobsEndpoint",
-              "spring.IncumbentAutoConfiguration",
-              "spring.IncumbentInfoAutoConfiguration",
-              "spring.IncumbentMetricsAutoConfiguration",
-              "spring.IncumbentProperties",
-              "spring.IncumbentShardsAutoConfiguration",
-              "spring.ShardGroupProperties",
-              "spring.boot3.Boot3HealthAutoConfiguration",
-              "spring.boot4.Boot4HealthAutoConfiguration")
-          .map(name -> "dev.incumbent." + name)
-          .collect(Collectors.toSet());
+  private static final Set<String> SEEDED_MARKS =
+      InternalMarks.types(Classes.seeded(new Layout("seeded.api")));
 
   /** What users name in their builds; the types may move, if these bring them along. */
   private static final List<String> ARTIFACTS =
@@ -175,16 +142,18 @@ class JavaApiTest {
   @Test
   void everyPublicTypeIsChosenAndEveryReleasedOneKeepsWorking() {
     List<Class<?>> types = new ArrayList<>();
-    Set<String> internal = new HashSet<>(NOT_STABLE);
-    for (String module : ArtifactsTest.publishedModules()) {
-      List<Class<?>> own = publicTypes(module);
-      types.addAll(own);
-      if (INTERNAL_MODULES.contains(module)) {
-        own.forEach(type -> internal.add(type.getName()));
-      }
-    }
-    assertThat(types.stream().map(Class::getName)).containsAll(NOT_STABLE);
-    check(types, internal, ProjectFiles.ROOT.resolve(LIST), Boolean.getBoolean("api.write"));
+    ArtifactsTest.publishedModules().forEach(module -> types.addAll(publicTypes(module)));
+    Set<String> autoConfigurations =
+        FILES.stream()
+            .filter(file -> file.matches("spring/.*/src/main/.*AutoConfiguration\\.imports"))
+            .flatMap(file -> ProjectFiles.read(file).lines())
+            .collect(Collectors.toSet());
+    check(
+        types,
+        InternalMarks.types(Classes.PROJECT),
+        autoConfigurations,
+        ProjectFiles.ROOT.resolve(LIST),
+        Boolean.getBoolean("api.write"));
   }
 
   /** Fails if the module is not on the class path, where no gate would see it. */
@@ -206,11 +175,21 @@ class JavaApiTest {
   }
 
   /**
-   * Checks that each type is listed or internal, and then that the listed ones keep their promises.
-   * In this order, recording never adds a type to the list.
+   * Checks that each type is either listed or marked as internal, and then that the listed ones
+   * keep their promises. In this order, recording never adds a type to the list.
+   *
+   * @param autoConfigurations neither listed nor marked, because only their names are stable
    */
-  private static void check(List<Class<?>> types, Set<String> internal, Path list, boolean write) {
+  private static void check(
+      List<Class<?>> types,
+      Set<String> internal,
+      Set<String> autoConfigurations,
+      Path list,
+      boolean write) {
     Promises listed = Promises.parse(ProjectFiles.read(list.toString()));
+    assertThat(internal.stream().filter(it -> listed.has(it) || autoConfigurations.contains(it)))
+        .as("Applications use these types. Remove @ApiStatus.Internal from them and their packages")
+        .isEmpty();
     Promises api = JavaApi.of(types, type -> listed.has(type.getName()));
     List<String> faults = new ArrayList<>();
     for (Class<?> type : types) {
@@ -220,7 +199,7 @@ class JavaApiTest {
       }
       if (api.has(name) || listed.has(outermost(name))) {
         faults.add(name + " is exposed by a listed type");
-      } else if (!name.contains(".internal.") && !internal.contains(outermost(name))) {
+      } else if (!internal.contains(name) && !autoConfigurations.contains(outermost(name))) {
         faults.add(name + " is public");
       }
     }
@@ -238,15 +217,37 @@ class JavaApiTest {
   void rejectsAnUnlistedPublicTypeEvenWhileRecording(@TempDir Path directory) throws Exception {
     Path list = Files.writeString(directory.resolve("list"), unreleased(Chosen.class));
     List<Class<?>> types =
-        List.of(Chosen.class, Chosen.Nested.class, Accident.class, Exposed.class, Shared.class);
+        List.of(
+            Chosen.class,
+            Chosen.Nested.class,
+            Accident.class,
+            Exposed.class,
+            Shared.class,
+            Unmarked.class);
 
-    assertThatThrownBy(() -> check(types, Set.of(Exposed.class.getName()), list, true))
+    assertThatThrownBy(() -> check(types, SEEDED_MARKS, Set.of(), list, true))
         .hasMessageContaining("seeded.api.Accident is public")
         .hasMessageContaining("seeded.api.Chosen$Nested is exposed by a listed type")
         .hasMessageContaining("seeded.api.internal.Exposed is exposed by a listed type")
+        .hasMessageContaining("seeded.api.internal.below.Unmarked is public")
         .hasMessageNotContaining("Shared")
         .hasMessageContaining(LIST);
     assertThat(list).hasContent(unreleased(Chosen.class));
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Marked.class, Marked.Nested.class, Shared.class})
+  void acceptsAMarkExceptOnAListedTypeOrAnAutoConfiguration(Class<?> type, @TempDir Path directory)
+      throws Exception {
+    Path other = Files.writeString(directory.resolve("other"), unreleased(Accident.class));
+    Path listing = Files.writeString(directory.resolve("listing"), unreleased(type));
+    List<Class<?>> types = List.of(type, Accident.class);
+
+    check(types, SEEDED_MARKS, Set.of(), other, false);
+    assertThatThrownBy(() -> check(types, SEEDED_MARKS, Set.of(), listing, false))
+        .hasMessageContainingAll("Remove @ApiStatus.Internal", type.getName());
+    assertThatThrownBy(() -> check(types, SEEDED_MARKS, Set.of(type.getName()), other, false))
+        .hasMessageContainingAll("Remove @ApiStatus.Internal", type.getName());
   }
 
   @Test
@@ -256,6 +257,7 @@ class JavaApiTest {
 
     check(
         List.of(Chosen.class, Accident.class, Exposed.class, Shared.class),
+        Set.of(Shared.class.getName()),
         Set.of(Accident.class.getName()),
         list,
         true);
@@ -269,7 +271,7 @@ class JavaApiTest {
   void rejectsAListedTypeThatDoesNotExist(@TempDir Path directory) throws Exception {
     Path list = Files.writeString(directory.resolve("list"), unreleased(Accident.class));
 
-    assertThatThrownBy(() -> check(List.of(), Set.of(), list, false))
+    assertThatThrownBy(() -> check(List.of(), Set.of(), Set.of(), list, false))
         .hasMessageContaining("seeded.api.Accident is gone");
   }
 

@@ -89,7 +89,8 @@ final class ReleaseTest {
         .contains("incumbent-spring-boot-starter-VERSION.jar")
         .containsExactlyInAnyOrderElementsOf(expected);
     assertThat(workspace.run("jar -tf out/maven/dev/incumbent/incumbent/*/*-javadoc.jar"))
-        .contains("dev/incumbent/Incumbent.html", "guarantees.html");
+        .contains("dev/incumbent/Incumbent.html", "guarantees.html")
+        .doesNotContain("dev/incumbent/internal/", "dev/incumbent/periodic/");
     assertThat(workspace.run("jar -tf out/maven/dev/incumbent/incumbent/*/*-sources.jar"))
         .contains("dev/incumbent/Incumbent.java");
   }
@@ -132,7 +133,10 @@ final class ReleaseTest {
         .hasSize(3)
         .noneMatch(it -> it.contains("dirty"));
     assertThat(workspace.file("runtime/lib/runtime/bin/java")).isExecutable();
-    assertThat(workspace.file("plain/sbom.cdx.json")).content().contains("ratis-server");
+    assertThat(workspace.file("plain/sbom.cdx.json"))
+        .content()
+        .contains("ratis-server")
+        .doesNotContain("org.jetbrains");
     assertThat(workspace.file("plain/docs/SUMMARY.md")).exists();
     assertThat(workspace.file("plain/docs/untracked.md")).doesNotExist();
   }

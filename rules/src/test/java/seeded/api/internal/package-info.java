@@ -1,0 +1,5 @@
+/** Marks its types as internal. */
+@ApiStatus.Internal
+package seeded.api.internal;
+
+import org.jetbrains.annotations.ApiStatus;
