@@ -17,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus;
@@ -204,18 +205,34 @@ final class ArrowRules {
         Stream.of(corePackages)
             .map(it -> layout.base() + ".core." + it)
             .collect(Collectors.toSet());
+    return filesHaveNoCycle(packages.toString(), type -> packages.contains(type.getPackageName()));
+  }
+
+  /**
+   * No cycle among the source files of the lab. This leaves out the simulation, whose nodes,
+   * clients and workloads call each other.
+   */
+  static ArchRule labFilesHaveNoCycle(Layout layout) {
+    return filesHaveNoCycle(
+        "the lab",
+        type ->
+            (layout.isBelow(type, "lab") || layout.isBelow(type, "history"))
+                && layout.moduleOf(type) != Module.SIMULATION);
+  }
+
+  private static ArchRule filesHaveNoCycle(String name, Predicate<JavaClass> covered) {
     SliceAssignment byFile =
         new SliceAssignment() {
           @Override
           public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return packages.contains(type.getPackageName())
+            return covered.test(type)
                 ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
                 : SliceIdentifier.ignore();
           }
 
           @Override
           public String getDescription() {
-            return "the files of " + packages;
+            return "the files of " + name;
           }
         };
     return slices().assignedFrom(byFile).should().beFreeOfCycles();

@@ -82,6 +82,20 @@ class ArrowRulesTest {
   }
 
   @Test
+  void theFilesOfTheLabHaveNoCycle() {
+    ArrowRules.labFilesHaveNoCycle(Layout.PROJECT).check(Classes.PROJECT);
+  }
+
+  @Test
+  void detectsACycleBetweenFilesOfTheLab() {
+    assertThat(
+            ArrowRules.labFilesHaveNoCycle(SEEDED).evaluate(SEEDS).getFailureReport().getDetails())
+        .singleElement()
+        .asString()
+        .contains("BenchmarkUsesReport", "ReportUsesBenchmark");
+  }
+
+  @Test
   void commandsUsePorts() {
     ArrowRules.commandsUsePorts(Layout.PROJECT).check(Classes.PROJECT);
   }

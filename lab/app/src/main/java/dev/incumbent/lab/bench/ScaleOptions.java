@@ -4,7 +4,7 @@ import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.lab.bench.database.BenchSchema;
 import dev.incumbent.lab.bench.driver.RateWorkload;
-import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
+import dev.incumbent.lab.bench.jobs.Burst;
 import dev.incumbent.lab.bench.locks.LocksBenchmark.LockCases;
 import dev.incumbent.lab.bench.locks.LocksBenchmark.LockPlan;
 import dev.incumbent.lab.bench.shards.ShardsBenchmark;

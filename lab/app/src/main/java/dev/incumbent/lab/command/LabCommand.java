@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.lab.report.Cell;
 import dev.incumbent.lab.report.LabReport;
 import dev.incumbent.lab.simulation.election.Findings;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class LabCommand implements Callable<Integer> {
 
   private JsonObject json(LabReport report, Path file) {
     JsonArray runs = new JsonArray();
-    for (LabReport.Cell cell : report.cells()) {
+    for (Cell cell : report.cells()) {
       Findings findings = cell.run().findings();
       JsonObject run = new JsonObject();
       run.addProperty("id", cell.id());

@@ -2,7 +2,6 @@ package dev.incumbent.lab.report;
 
 import static dev.incumbent.lab.report.Wording.duration;
 
-import dev.incumbent.lab.report.LabReport.Cell;
 import dev.incumbent.lab.simulation.election.Algorithm;
 import dev.incumbent.lab.simulation.election.FailureMode;
 import dev.incumbent.lab.simulation.election.Findings;

@@ -22,13 +22,6 @@ import java.util.stream.Stream;
  * text is the lab's own, so nothing is escaped.
  */
 public final class LabReport {
-  /**
-   * One run in the report.
-   *
-   * @param id the fragment of the report's URL that opens its timeline
-   */
-  public record Cell(String id, String title, String setup, LabRun run) {}
-
   private final long seed;
   private final List<Cell> cells = new ArrayList<>();
   private final Map<Position, Cell> matrix = new HashMap<>();
@@ -145,17 +138,17 @@ public final class LabReport {
             conclusion.text(),
             link(conclusion.shown()),
             link(conclusion.contrast()),
-            conclusion.shown().title,
-            TimelineSvg.html(conclusion.shown().run));
+            conclusion.shown().title(),
+            TimelineSvg.html(conclusion.shown().run()));
   }
 
   private static String link(Cell cell) {
-    return "<a href=\"#%s\" aria-haspopup=\"dialog\">%s</a>".formatted(cell.id, cell.title);
+    return "<a href=\"#%s\" aria-haspopup=\"dialog\">%s</a>".formatted(cell.id(), cell.title());
   }
 
   private static String card(String heading, Cell cell) {
     return "<div><h3>%s</h3>%s<p>%s</p></div>\n"
-        .formatted(heading, button(cell), Explanation.of(cell.run));
+        .formatted(heading, button(cell), Explanation.of(cell.run()));
   }
 
   private Cell add(Cell cell) {
@@ -164,7 +157,7 @@ public final class LabReport {
   }
 
   private static String button(Cell cell) {
-    Findings findings = cell.run.findings();
+    Findings findings = cell.run().findings();
     boolean overlap = findings.twoLeadersMillis() > 0;
     boolean stuck = findings.endsWithoutLeader();
     String noLeader = (stuck ? "≥ " : "") + Wording.duration(findings.noLeaderMillis());
@@ -174,7 +167,7 @@ public final class LabReport {
     return "<button class=\"%s\" data-opens=\"%s\" aria-haspopup=\"dialog\">%s%s%s%s%s</button>"
         .formatted(
             findings.staleAccepted() > 0 ? "harm" : severity,
-            cell.id,
+            cell.id(),
             result(
                 "Two leaders",
                 overlap ? Wording.duration(findings.twoLeadersMillis()) : "no",
@@ -209,13 +202,13 @@ public final class LabReport {
         </dialog>
         """
         .formatted(
-            cell.id,
-            cell.title,
-            Explanation.of(cell.run),
-            TimelineSvg.html(cell.run),
-            new RunSteps(cell.run).html(),
-            new VoteTable(cell.run).html(),
-            cell.setup);
+            cell.id(),
+            cell.title(),
+            Explanation.of(cell.run()),
+            TimelineSvg.html(cell.run()),
+            new RunSteps(cell.run()).html(),
+            new VoteTable(cell.run()).html(),
+            cell.setup());
   }
 
   private static String definition(String term, String text) {

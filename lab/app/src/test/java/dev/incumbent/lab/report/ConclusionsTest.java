@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.lab.report.Conclusions.Conclusion;
 import dev.incumbent.lab.report.Conclusions.Position;
-import dev.incumbent.lab.report.LabReport.Cell;
 import dev.incumbent.lab.simulation.election.Algorithm;
 import dev.incumbent.lab.simulation.election.FailureMode;
 import java.util.HashMap;

@@ -24,13 +24,15 @@ final class LockArrivals {
   private static final int MEASURED_SECONDS = 8;
 
   private final DataSource database;
-  private final LockWorkload.KeyLock lock;
+  private final KeyLock lock;
   private final LockRequests requests;
+  private final int rows;
 
-  LockArrivals(DataSource database, LockWorkload.KeyLock lock, LockRequests requests) {
+  LockArrivals(DataSource database, KeyLock lock, LockRequests requests, int rows) {
     this.requests = requests;
     this.database = database;
     this.lock = lock;
+    this.rows = rows;
   }
 
   /**
@@ -131,7 +133,7 @@ final class LockArrivals {
     try (Connection connection = database.getConnection();
         PreparedStatement update =
             connection.prepareStatement("UPDATE counter SET n = n WHERE id = ?")) {
-      update.setInt(1, key % LockWorkload.MAX_KEYS);
+      update.setInt(1, key % rows);
       update.executeUpdate();
     }
   }

@@ -38,17 +38,6 @@ public final class LockWorkload {
           + " INSERT INTO counter SELECT id, 0 FROM generate_series(0, %d) id"
               .formatted(MAX_KEYS - 1);
 
-  /** A compared lock. */
-  public interface KeyLock {
-    /**
-     * Runs the body while it holds the key.
-     *
-     * @param updates whether the body writes to the database
-     * @throws TimeoutException if the key was not acquired within {@code wait}
-     */
-    void hold(int key, boolean updates, Duration wait, BusyClients.Work body) throws Exception;
-  }
-
   private final DataSource database;
   private final KeyLock lock;
   private final AtomicLongArray counters = new AtomicLongArray(MAX_KEYS);
@@ -65,7 +54,7 @@ public final class LockWorkload {
 
   /** Executes the commands from stdin. */
   public void serve() throws Exception {
-    LockArrivals arrivals = new LockArrivals(database, lock, requests);
+    LockArrivals arrivals = new LockArrivals(database, lock, requests, MAX_KEYS);
     StdinCommands.read(
         command -> {
           switch (command[0]) {

@@ -5,8 +5,8 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.checks.LeadershipRecord;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Benchmark;
 import dev.incumbent.lab.bench.driver.BenchmarkProcedure;
 import dev.incumbent.lab.bench.driver.BenchmarkRun;
@@ -106,8 +106,7 @@ public final class DatabaseCrashBenchmark implements BenchmarkProcedure {
             schema.name(),
             Integer.toString(number));
     candidate.started(
-        children.java(
-            name, IncumbentSystem.CANDIDATE_JVM_OPTIONS, mainAndArgs, candidate::addLine));
+        children.java(name, BenchProcesses.CANDIDATE_JVM_OPTIONS, mainAndArgs, candidate::addLine));
     candidate.child().say(url);
     if (candidate.await(CandidateProcess.event("started"), TIMEOUT).isEmpty()) {
       throw new IllegalStateException("a candidate did not start: " + children.lastWords(name));

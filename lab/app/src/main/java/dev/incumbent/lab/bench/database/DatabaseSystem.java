@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.database;
 
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
@@ -31,7 +32,7 @@ enum DatabaseSystem {
     public SortedMap<String, String> settings() {
       SortedMap<String, String> settings = new TreeMap<>();
       settings.put(
-          "candidates", "2 JVMs, " + String.join(" ", IncumbentSystem.CANDIDATE_JVM_OPTIONS));
+          "candidates", "2 JVMs, " + String.join(" ", BenchProcesses.CANDIDATE_JVM_OPTIONS));
       if (system == ADVISORY_LOCK) {
         String function = isMysql ? "GET_LOCK" : "pg_try_advisory_lock";
         settings.put("session", function + " every " + DatabaseCandidate.LOCK_POLL_MILLIS + " ms");

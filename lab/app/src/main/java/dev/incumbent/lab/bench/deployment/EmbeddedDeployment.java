@@ -7,9 +7,14 @@ import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.bench.candidate.BenchReplica;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Incumbent candidates with embedded nodes: server n is the process in slot n. */
 final class EmbeddedDeployment extends RecordingDeployment {
+  static final List<String> JVM_OPTIONS =
+      Stream.concat(BenchProcesses.SERVER_JVM_OPTIONS.stream(), Stream.of(BenchProcesses.QUIET))
+          .toList();
+
   private final Path directory;
   private final List<String> addresses;
   private final List<Integer> raftPorts;
@@ -22,10 +27,10 @@ final class EmbeddedDeployment extends RecordingDeployment {
   }
 
   static EmbeddedDeployment open(Path directory) throws InterruptedException {
-    List<Integer> ports = Ports.free(2 * IncumbentSystem.SERVERS);
+    List<Integer> ports = Ports.free(2 * BenchProcesses.SERVERS);
     List<String> addresses =
-        ports.stream().limit(IncumbentSystem.SERVERS).map(port -> "127.0.0.1:" + port).toList();
-    List<Integer> raftPorts = ports.subList(IncumbentSystem.SERVERS, ports.size());
+        ports.stream().limit(BenchProcesses.SERVERS).map(port -> "127.0.0.1:" + port).toList();
+    List<Integer> raftPorts = ports.subList(BenchProcesses.SERVERS, ports.size());
     EmbeddedDeployment deployment = new EmbeddedDeployment(directory, addresses, raftPorts);
     try {
       deployment.start();
@@ -50,7 +55,7 @@ final class EmbeddedDeployment extends RecordingDeployment {
             raftPorts.get(slot).toString(),
             directory.resolve(name).toString(),
             String.join(",", addresses));
-    return children().java(name, EmbeddedSystem.JVM_OPTIONS, mainAndArgs, candidate::addLine);
+    return children().java(name, JVM_OPTIONS, mainAndArgs, candidate::addLine);
   }
 
   @Override

@@ -3,17 +3,11 @@ package dev.incumbent.lab.bench.deployment;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.election.Revocation;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Three processes, each with an embedded node and a fenced candidate. */
 public record EmbeddedSystem() implements ComparedSystem {
-  static final List<String> JVM_OPTIONS =
-      Stream.concat(IncumbentSystem.SERVER_JVM_OPTIONS.stream(), Stream.of(IncumbentSystem.QUIET))
-          .toList();
-
   @Override
   public String name() {
     return "incumbent-embedded";
@@ -24,9 +18,9 @@ public record EmbeddedSystem() implements ComparedSystem {
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put(
         "replicas",
-        IncumbentSystem.CANDIDATES
+        BenchProcesses.CANDIDATES
             + " JVMs, "
-            + String.join(" ", JVM_OPTIONS)
+            + String.join(" ", EmbeddedDeployment.JVM_OPTIONS)
             + ", a node and a candidate in each");
     settings.put("session", IncumbentSystem.session(Revocation.ON_SUSPICION));
     settings.put("fence", IncumbentSystem.FENCE);

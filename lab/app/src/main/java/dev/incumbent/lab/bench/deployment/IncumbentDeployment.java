@@ -41,7 +41,7 @@ public final class IncumbentDeployment extends RecordingDeployment {
       throws InterruptedException {
     return open(
         directory,
-        IncumbentSystem.serverJvmOptions(IncumbentSystem.SERVER_JVM_OPTIONS),
+        BenchProcesses.serverJvmOptions(BenchProcesses.SERVER_JVM_OPTIONS),
         candidateJvmOptions,
         revocation,
         (children, coordinator) -> List.of());
@@ -71,7 +71,7 @@ public final class IncumbentDeployment extends RecordingDeployment {
         children,
         servers,
         new CandidateSetup(
-            IncumbentSystem.CANDIDATE_JVM_OPTIONS,
+            BenchProcesses.CANDIDATE_JVM_OPTIONS,
             Revocation.ON_SUSPICION,
             (processes, coordinator) -> List.of()));
   }

@@ -13,13 +13,13 @@ final class IncumbentServers implements SystemServers {
   private String query = "";
 
   IncumbentServers(ChildProcesses children, Path directory, List<String> jvmOptions) {
-    List<Integer> ports = Ports.free(2 * IncumbentSystem.SERVERS);
+    List<Integer> ports = Ports.free(2 * BenchProcesses.SERVERS);
     this.cluster =
         new LocalCluster(
             children,
             jvmOptions,
-            ports.subList(0, IncumbentSystem.SERVERS),
-            ports.subList(IncumbentSystem.SERVERS, 2 * IncumbentSystem.SERVERS),
+            ports.subList(0, BenchProcesses.SERVERS),
+            ports.subList(BenchProcesses.SERVERS, 2 * BenchProcesses.SERVERS),
             directory);
   }
 

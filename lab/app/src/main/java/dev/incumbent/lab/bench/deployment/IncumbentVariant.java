@@ -28,7 +28,7 @@ public record IncumbentVariant(
         tls ? "incumbent-tls" : "incumbent",
         Optional.empty(),
         tls,
-        IncumbentSystem.launcherOptions());
+        BenchProcesses.launcherOptions());
   }
 
   /** Whether a value of {@code --against} is meant as a variant, rather than as a peer. */
@@ -66,7 +66,7 @@ public record IncumbentVariant(
       }
     }
     return new IncumbentVariant(
-        name, jar, tls, options.isEmpty() ? IncumbentSystem.launcherOptions() : options);
+        name, jar, tls, options.isEmpty() ? BenchProcesses.launcherOptions() : options);
   }
 
   /** With any other file first on the class path, this build would be measured under its name. */
@@ -96,7 +96,7 @@ public record IncumbentVariant(
   }
 
   private List<String> serverJvmOptions() {
-    return Stream.of(IncumbentSystem.SERVER_JVM_OPTIONS, List.of(IncumbentSystem.QUIET), jvmOptions)
+    return Stream.of(BenchProcesses.SERVER_JVM_OPTIONS, List.of(BenchProcesses.QUIET), jvmOptions)
         .flatMap(List::stream)
         .toList();
   }
@@ -105,7 +105,7 @@ public record IncumbentVariant(
   public SortedMap<String, String> settings() {
     SortedMap<String, String> settings = new IncumbentSystem().settings();
     settings.put(
-        "servers", IncumbentSystem.SERVERS + " JVMs, " + String.join(" ", serverJvmOptions()));
+        "servers", BenchProcesses.SERVERS + " JVMs, " + String.join(" ", serverJvmOptions()));
     jar.ifPresent(it -> settings.put("build", it.toString()));
     if (tls) {
       settings.put("transport", "mutual TLS 1.3 on both ports, P-256 certificates");

@@ -77,7 +77,7 @@ abstract class RecordingDeployment implements Deployment {
     coordinator
         .elections()
         .observe(List.of(BenchCandidate.ELECTION), CoordinatorEventRecorder.to(history));
-    for (int slot = 0; slot < IncumbentSystem.CANDIDATES; slot++) {
+    for (int slot = 0; slot < BenchProcesses.CANDIDATES; slot++) {
       candidates.add(startCandidate(slot, 1));
     }
     var unused = candidates.awaitLeader(0);
@@ -93,7 +93,7 @@ abstract class RecordingDeployment implements Deployment {
 
   private ChildProcess startWorker(WorkerProgram program, String name, Consumer<String> lines) {
     return children.java(
-        name, IncumbentSystem.WORKER_JVM_OPTIONS, List.of(program.mainClass(), uri, name), lines);
+        name, BenchProcesses.WORKER_JVM_OPTIONS, List.of(program.mainClass(), uri, name), lines);
   }
 
   static String name(int slot) {

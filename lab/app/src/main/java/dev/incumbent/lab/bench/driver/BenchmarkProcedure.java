@@ -1,5 +1,6 @@
 package dev.incumbent.lab.bench.driver;
 
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import java.util.List;
@@ -18,12 +19,15 @@ public interface BenchmarkProcedure {
 
   /** The JVM options of the servers, including those of a peer that runs on the JVM. */
   default List<String> serverJvmOptions() {
-    return IncumbentSystem.SERVER_JVM_OPTIONS;
+    return BenchProcesses.SERVER_JVM_OPTIONS;
   }
 
-  /** The number of rounds per system, if there are at least that many runs. */
+  /**
+   * The number of rounds per system, if there are at least that many runs. A benchmark that needs
+   * long-lived processes has one.
+   */
   default int rounds() {
-    return Comparison.ROUNDS;
+    return 2;
   }
 
   /**

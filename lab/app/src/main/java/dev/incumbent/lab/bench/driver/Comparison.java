@@ -1,10 +1,6 @@
 package dev.incumbent.lab.bench.driver;
 
-import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.dev.TemporaryDirectory;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import java.io.IOException;
@@ -25,11 +21,6 @@ import java.util.function.Consumer;
  * <p>Not thread-safe, except for {@link #close}.
  */
 public final class Comparison implements AutoCloseable {
-  /**
-   * The default number of rounds per system. A benchmark that needs long-lived processes has one.
-   */
-  static final int ROUNDS = 2;
-
   private final TemporaryDirectory directory = new TemporaryDirectory("incumbent-bench-");
   private final Consumer<String> progress;
   private final Duration rateWarmUp;
@@ -105,23 +96,10 @@ public final class Comparison implements AutoCloseable {
     try {
       result.violations().addAll(benchmark.procedure().measureRound(run));
     } catch (IllegalStateException e) {
-      throw unfinished(result.system(), e);
+      throw BenchmarkErrors.unfinished(result.system(), e);
     } finally {
       roundCleanup = Optional.empty();
     }
-  }
-
-  /**
-   * The error for an awaited event that did not happen, for example because a leader was starved of
-   * CPU and replaced.
-   */
-  public static CommandFailedException unfinished(
-      ComparedSystem system, IllegalStateException cause) {
-    String message =
-        "%s could not be measured: %s. If the machine had other work, try again without it"
-            .formatted(system.name(), cause.getMessage());
-    return new CommandFailedException(
-        ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, message));
   }
 
   private void registerCleanup(Runnable cleanup) {

@@ -2,8 +2,8 @@ package dev.incumbent.lab.bench.driver;
 
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.CandidateProcess;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +72,7 @@ final class RateComparison implements AutoCloseable {
     try {
       return step.run();
     } catch (IllegalStateException e) {
-      throw Comparison.unfinished(result.system(), e);
+      throw BenchmarkErrors.unfinished(result.system(), e);
     }
   }
 
@@ -98,7 +98,7 @@ final class RateComparison implements AutoCloseable {
       this.result = result;
       this.deployment = deployment;
       this.servers =
-          IntStream.range(0, IncumbentSystem.SERVERS).mapToObj(deployment::server).toList();
+          IntStream.range(0, BenchProcesses.SERVERS).mapToObj(deployment::server).toList();
     }
 
     RateWorkload.Completed work(long millis) throws InterruptedException {

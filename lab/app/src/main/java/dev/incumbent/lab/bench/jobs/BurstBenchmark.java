@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * take turns on one server, each with new processes and a new database, for several rounds.
  */
 public final class BurstBenchmark implements AutoCloseable {
-  public static final String NAME = "jobs-burst";
+  public static final String NAME = BurstReport.BENCHMARK;
 
   private static final String PEER_MAIN = "dev.incumbent.lab.peers.DbSchedulerBurstReplica";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -57,20 +57,6 @@ public final class BurstBenchmark implements AutoCloseable {
    * @param classes the first entry of its replicas' class path
    */
   private record BurstSystem(String label, ComparedScheduler scheduler, Path classes) {}
-
-  /**
-   * One test case.
-   *
-   * @param latency added to each round trip to the database
-   * @param spread whether one job is due per second, instead of all together
-   */
-  public record Burst(int count, Duration latency, boolean spread) {
-    @Override
-    public String toString() {
-      return "%d jobs %s, %d ms of added latency"
-          .formatted(count, spread ? "due one per second" : "due together", latency.toMillis());
-    }
-  }
 
   private final List<BurstSystem> systems = new ArrayList<>();
   private final Duration limit;

@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.lab.Figure;
-import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +11,8 @@ import java.util.function.ToDoubleFunction;
 
 /** The result of {@code bench jobs-burst}, as a table or as JSON. */
 public final class BurstReport {
+  static final String BENCHMARK = "jobs-burst";
+
   private static final String ROW = "%-14s %5s %8s %8s %8s %7s %8s %12s %11s %8s %8s %14s";
 
   /**
@@ -113,7 +114,7 @@ public final class BurstReport {
 
   public JsonObject json() {
     JsonObject object = new JsonObject();
-    object.addProperty("benchmark", BurstBenchmark.NAME);
+    object.addProperty("benchmark", BENCHMARK);
     object.addProperty("database", database.name().toLowerCase(Locale.ROOT));
     JsonArray all = new JsonArray();
     results.forEach(it -> all.add(json(it)));

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * one PostgreSQL server. Afterwards it measures the load of idle jobs.
  */
 public final class JobsBenchmark implements AutoCloseable {
-  public static final String NAME = "jobs";
+  public static final String NAME = JobsReport.BENCHMARK;
   public static final Duration DEFAULT_DURATION = Duration.ofMinutes(5);
 
   /** Each cycle has a pause, a crash, a SIGTERM and, except in the first, a second crash. */

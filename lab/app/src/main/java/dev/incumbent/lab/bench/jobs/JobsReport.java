@@ -16,6 +16,8 @@ import java.util.function.Function;
 
 /** The result of {@code bench jobs}, as a table or as JSON. */
 public final class JobsReport {
+  static final String BENCHMARK = "jobs";
+
   /**
    * One scheduler's result under the faults.
    *
@@ -153,7 +155,7 @@ public final class JobsReport {
 
   public JsonObject json() {
     JsonObject object = new JsonObject();
-    object.addProperty("benchmark", JobsBenchmark.NAME);
+    object.addProperty("benchmark", BENCHMARK);
     object.addProperty("durationMillis", duration.toMillis());
     JsonObject schedulers = new JsonObject();
     results.keySet().forEach(it -> schedulers.add(it.label, json(it)));

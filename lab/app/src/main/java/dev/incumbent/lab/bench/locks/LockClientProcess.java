@@ -3,7 +3,7 @@ package dev.incumbent.lab.bench.locks;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.Figure;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.jobs.BenchDatabase;
 import dev.incumbent.lab.bench.jobs.DatabaseLoad;
 import dev.incumbent.lab.harness.CountingSockets;
@@ -127,7 +127,7 @@ final class LockClientProcess {
       this.logName = logName;
       child =
           children.javaOn(
-              classes, logName, IncumbentSystem.CANDIDATE_JVM_OPTIONS, call, answers::add);
+              classes, logName, BenchProcesses.CANDIDATE_JVM_OPTIONS, call, answers::add);
     }
 
     String ask(String command) throws InterruptedException {

@@ -6,7 +6,7 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.hosts.Ports;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ServerStart;
 import dev.incumbent.lab.servers.EtcdMember;
 import java.io.IOException;
@@ -30,7 +30,7 @@ public final class EtcdServers implements PeerServers {
   private final Path directory;
   private final List<String> options;
   private final List<Host> hosts;
-  private final List<Integer> ports = Ports.free(2 * IncumbentSystem.SERVERS);
+  private final List<Integer> ports = Ports.free(2 * BenchProcesses.SERVERS);
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
 
   EtcdServers(ChildProcesses children, Path directory, List<String> options) {
@@ -47,10 +47,10 @@ public final class EtcdServers implements PeerServers {
 
   @Override
   public void start() throws InterruptedException {
-    for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
+    for (int i = 0; i < BenchProcesses.SERVERS; i++) {
       start(i);
     }
-    for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
+    for (int i = 0; i < BenchProcesses.SERVERS; i++) {
       int server = i;
       ServerStart.await(children, process(i), () -> isHealthy(server));
     }
@@ -80,7 +80,7 @@ public final class EtcdServers implements PeerServers {
 
   @Override
   public int awaitLeader() throws InterruptedException {
-    return ServerStart.awaitLeader(IncumbentSystem.SERVERS, this::isLeader);
+    return ServerStart.awaitLeader(BenchProcesses.SERVERS, this::isLeader);
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class EtcdServers implements PeerServers {
 
   private List<String> command(int server) {
     String cluster =
-        IntStream.range(0, IncumbentSystem.SERVERS)
+        IntStream.range(0, BenchProcesses.SERVERS)
             .mapToObj(i -> name(i) + "=" + peerUrl(i))
             .collect(Collectors.joining(","));
     EtcdMember member =
@@ -111,7 +111,7 @@ public final class EtcdServers implements PeerServers {
 
   @Override
   public String endpoints() {
-    return IntStream.range(0, IncumbentSystem.SERVERS)
+    return IntStream.range(0, BenchProcesses.SERVERS)
         .mapToObj(this::clientUrl)
         .collect(Collectors.joining(","));
   }
@@ -125,7 +125,7 @@ public final class EtcdServers implements PeerServers {
   }
 
   private String peerUrl(int server) {
-    return url(server) + ports.get(IncumbentSystem.SERVERS + server);
+    return url(server) + ports.get(BenchProcesses.SERVERS + server);
   }
 
   private String url(int server) {

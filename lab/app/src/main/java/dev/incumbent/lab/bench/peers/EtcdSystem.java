@@ -1,9 +1,9 @@
 package dev.incumbent.lab.bench.peers;
 
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,12 +24,12 @@ public record EtcdSystem(Path jar, String name, int leaseSeconds, List<String> s
     SortedMap<String, String> settings = new TreeMap<>();
     String options = serverOptions.isEmpty() ? "its defaults" : String.join(" ", serverOptions);
     settings.put(
-        "servers", IncumbentSystem.SERVERS + " processes of this machine's etcd, " + options);
+        "servers", BenchProcesses.SERVERS + " processes of this machine's etcd, " + options);
     settings.put(
         "candidates",
-        IncumbentSystem.CANDIDATES
+        BenchProcesses.CANDIDATES
             + " JVMs, "
-            + String.join(" ", IncumbentSystem.CANDIDATE_JVM_OPTIONS)
+            + String.join(" ", BenchProcesses.CANDIDATE_JVM_OPTIONS)
             + ", jetcd");
     settings.put("session", "lease of " + leaseSeconds + " s, kept alive");
     settings.put("fence", "none");

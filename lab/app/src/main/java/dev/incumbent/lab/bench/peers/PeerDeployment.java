@@ -5,8 +5,8 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.checks.LeadershipRecord;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.ServerCrash;
 import dev.incumbent.lab.bench.deployment.WorkerProcesses;
 import dev.incumbent.lab.bench.deployment.WorkerProgram;
@@ -64,7 +64,7 @@ final class PeerDeployment implements Deployment {
   private void start(boolean atLeader) throws InterruptedException {
     servers.start();
     endpoints = atLeader ? servers.leaderEndpoints() : servers.endpoints();
-    for (int slot = 0; slot < IncumbentSystem.CANDIDATES; slot++) {
+    for (int slot = 0; slot < BenchProcesses.CANDIDATES; slot++) {
       candidates.add(startCandidate(slot, 1));
     }
     var unused = candidates.awaitLeader(0);
@@ -78,7 +78,7 @@ final class PeerDeployment implements Deployment {
         children.javaOn(
             program.jar(),
             name,
-            IncumbentSystem.CANDIDATE_JVM_OPTIONS,
+            BenchProcesses.CANDIDATE_JVM_OPTIONS,
             mainAndArgs,
             candidate::addLine));
     return candidate;
@@ -87,7 +87,7 @@ final class PeerDeployment implements Deployment {
   private ChildProcess startWorker(WorkerProgram role, String name, Consumer<String> lines) {
     List<String> mainAndArgs = mainAndArgs(role.peerSuffix(), name);
     return children.javaOn(
-        program.jar(), name, IncumbentSystem.WORKER_JVM_OPTIONS, mainAndArgs, lines);
+        program.jar(), name, BenchProcesses.WORKER_JVM_OPTIONS, mainAndArgs, lines);
   }
 
   private List<String> mainAndArgs(String suffix, String name) {

@@ -1,8 +1,8 @@
 package dev.incumbent.lab.bench.peers;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Benchmark;
 import dev.incumbent.lab.servers.ServerBinaries;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ public final class PeerSystems {
 
   /** ZooKeeper at its default settings. */
   public static ComparedSystem zooKeeper(Path jar) {
-    return withDefaults(ZOOKEEPER, jar, IncumbentSystem.SERVER_JVM_OPTIONS);
+    return withDefaults(ZOOKEEPER, jar, BenchProcesses.SERVER_JVM_OPTIONS);
   }
 
   private static void requireAllowed(Benchmark benchmark, String name) {

@@ -3,7 +3,7 @@ package dev.incumbent.lab.bench.peers;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ServerStart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +31,7 @@ final class ZooKeeperServers implements PeerServers {
   private final Path jar;
   private final List<String> settings;
   private final List<String> jvmOptions;
-  private final List<Integer> ports = Ports.free(3 * IncumbentSystem.SERVERS);
+  private final List<Integer> ports = Ports.free(3 * BenchProcesses.SERVERS);
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
 
   ZooKeeperServers(
@@ -49,11 +49,11 @@ final class ZooKeeperServers implements PeerServers {
 
   @Override
   public void start() throws InterruptedException {
-    for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
+    for (int i = 0; i < BenchProcesses.SERVERS; i++) {
       configure(i);
       start(i);
     }
-    for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
+    for (int i = 0; i < BenchProcesses.SERVERS; i++) {
       int server = i;
       ServerStart.await(children, process(i), () -> isReady(server));
     }
@@ -85,7 +85,7 @@ final class ZooKeeperServers implements PeerServers {
   @Override
   public int awaitLeader() throws InterruptedException {
     return ServerStart.awaitLeader(
-        IncumbentSystem.SERVERS, server -> statusField(server, MODE).equals(Optional.of("leader")));
+        BenchProcesses.SERVERS, server -> statusField(server, MODE).equals(Optional.of("leader")));
   }
 
   @Override
@@ -104,9 +104,9 @@ final class ZooKeeperServers implements PeerServers {
       lines.add("clientPort=" + ports.get(server));
       lines.add("clientPortAddress=127.0.0.1");
       lines.add("admin.enableServer=false");
-      for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
-        int quorum = ports.get(IncumbentSystem.SERVERS + i);
-        int election = ports.get(2 * IncumbentSystem.SERVERS + i);
+      for (int i = 0; i < BenchProcesses.SERVERS; i++) {
+        int quorum = ports.get(BenchProcesses.SERVERS + i);
+        int election = ports.get(2 * BenchProcesses.SERVERS + i);
         lines.add("server." + (i + 1) + "=127.0.0.1:" + quorum + ":" + election);
       }
       Files.write(file(server), lines);
@@ -117,7 +117,7 @@ final class ZooKeeperServers implements PeerServers {
 
   @Override
   public String endpoints() {
-    return IntStream.range(0, IncumbentSystem.SERVERS)
+    return IntStream.range(0, BenchProcesses.SERVERS)
         .mapToObj(i -> "127.0.0.1:" + ports.get(i))
         .collect(Collectors.joining(","));
   }

@@ -1,9 +1,9 @@
 package dev.incumbent.lab.bench.peers;
 
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -30,16 +30,16 @@ record ZooKeeperSystem(
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put(
         "servers",
-        IncumbentSystem.SERVERS
+        BenchProcesses.SERVERS
             + " JVMs, "
             + String.join(" ", serverJvmOptions)
             + ", "
             + String.join(" ", serverSettings));
     settings.put(
         "candidates",
-        IncumbentSystem.CANDIDATES
+        BenchProcesses.CANDIDATES
             + " JVMs, "
-            + String.join(" ", IncumbentSystem.CANDIDATE_JVM_OPTIONS)
+            + String.join(" ", BenchProcesses.CANDIDATE_JVM_OPTIONS)
             + ", Curator's LeaderLatch");
     settings.put("session", sessionMillis + " ms asked for");
     settings.put("fence", "none");

@@ -11,6 +11,7 @@ import dev.incumbent.lab.NodeViews;
 import dev.incumbent.lab.bench.candidate.BenchCandidate;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.checks.LeadershipRecord;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.BenchmarkResult;
@@ -222,7 +223,7 @@ abstract class RegionalSystem {
     List<String> candidate(int region, String name, String election) {
       return ChildProcesses.javaCommand(
           System.getProperty("java.class.path"),
-          IncumbentSystem.CANDIDATE_JVM_OPTIONS,
+          BenchProcesses.CANDIDATE_JVM_OPTIONS,
           List.of(
               "-Dbench.election=" + election,
               BenchCandidate.class.getName(),
@@ -277,7 +278,7 @@ abstract class RegionalSystem {
     List<String> candidate(int region, String name, String election) {
       return ChildProcesses.javaCommand(
           PeerSystems.jar().toString(),
-          IncumbentSystem.CANDIDATE_JVM_OPTIONS,
+          BenchProcesses.CANDIDATE_JVM_OPTIONS,
           List.of(
               "dev.incumbent.lab.peers.EtcdCandidate",
               servers.clientUrl(region),

@@ -6,8 +6,8 @@ import dev.incumbent.hosts.Host;
 import dev.incumbent.hosts.Lab;
 import dev.incumbent.hosts.LabUnavailableException;
 import dev.incumbent.lab.bench.driver.Benchmark;
+import dev.incumbent.lab.bench.driver.BenchmarkErrors;
 import dev.incumbent.lab.bench.driver.BenchmarkResult;
-import dev.incumbent.lab.bench.driver.Comparison;
 import dev.incumbent.lab.bench.driver.MachineDescription;
 import dev.incumbent.lab.bench.driver.MeasuredUnit;
 import dev.incumbent.lab.bench.peers.PeerSystems;
@@ -145,7 +145,7 @@ public final class RegionsBenchmark {
         try {
           var unused = results.get(i).get();
         } catch (ExecutionException e) {
-          throw Comparison.unfinished(
+          throw BenchmarkErrors.unfinished(
               systems.get(i).result().system(), new IllegalStateException(e.getMessage(), e));
         }
       }

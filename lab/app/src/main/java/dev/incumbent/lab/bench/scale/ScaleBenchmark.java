@@ -3,6 +3,7 @@ package dev.incumbent.lab.bench.scale;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
@@ -149,7 +150,7 @@ public record ScaleBenchmark(int elections) implements Workload {
     Thread.sleep(SETTLE_MILLIS);
     CYCLE.run(deployment, CYCLES, measured.beside(cyclesLabel(held), "a second"));
     double maxMebibytes = 0;
-    for (int server = 0; server < IncumbentSystem.SERVERS; server++) {
+    for (int server = 0; server < BenchProcesses.SERVERS; server++) {
       maxMebibytes =
           Math.max(
               maxMebibytes, ServerFootprint.residentMebibytes(deployment.server(server).pid()));

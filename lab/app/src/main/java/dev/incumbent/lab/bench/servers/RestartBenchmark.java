@@ -1,8 +1,8 @@
 package dev.incumbent.lab.bench.servers;
 
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Workload;
 import dev.incumbent.lab.bench.throughput.OperationRate;
 
@@ -19,7 +19,7 @@ public final class RestartBenchmark implements Workload {
     new OperationRate("write", 64).run(deployment, 1, Figure.in("uncounted"));
     for (int i = 0; i < times; i++) {
       Thread.sleep(PAUSE_MILLIS);
-      measured.addNanos(deployment.timeRestartNanos(i % IncumbentSystem.SERVERS));
+      measured.addNanos(deployment.timeRestartNanos(i % BenchProcesses.SERVERS));
     }
   }
 }

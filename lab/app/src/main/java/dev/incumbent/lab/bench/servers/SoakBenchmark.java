@@ -3,8 +3,8 @@ package dev.incumbent.lab.bench.servers;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.BenchmarkRun;
 import dev.incumbent.lab.bench.driver.Workload;
 import dev.incumbent.lab.bench.throughput.OperationRate;
@@ -57,7 +57,7 @@ public final class SoakBenchmark implements Workload {
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     Candidates.Leader leader = deployment.candidates().awaitLeader(0);
     List<ChildProcess> servers =
-        IntStream.range(0, IncumbentSystem.SERVERS).mapToObj(deployment::server).toList();
+        IntStream.range(0, BenchProcesses.SERVERS).mapToObj(deployment::server).toList();
     for (int i = 0; i < times; i++) {
       for (String command : List.of("write", "cycle")) {
         var unused = OperationRate.runOnce(leader.candidate(), command, CLIENTS);

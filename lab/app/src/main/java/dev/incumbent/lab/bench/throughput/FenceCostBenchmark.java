@@ -54,11 +54,6 @@ public final class FenceCostBenchmark implements Workload {
   }
 
   private static double percentMore(CandidateProcess.Line result, long nanos) {
-    return (nanos - plainNanos(result)) * 100.0 / plainNanos(result);
-  }
-
-  /** The first number of a {@code did} line: the time of an unfenced transaction. */
-  static long plainNanos(CandidateProcess.Line result) {
-    return result.token();
+    return (nanos - FencedSystem.plainNanos(result)) * 100.0 / FencedSystem.plainNanos(result);
   }
 }

@@ -10,6 +10,7 @@ import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.candidate.BenchCandidate;
 import dev.incumbent.lab.bench.candidate.FencedCounter;
 import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.BenchProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.deployment.IncumbentDeployment;
@@ -46,6 +47,11 @@ final class FencedSystem implements ComparedSystem {
     return settings;
   }
 
+  /** The first number of a {@code did} line: the time of an unfenced transaction. */
+  static long plainNanos(CandidateProcess.Line result) {
+    return result.token();
+  }
+
   /** The times of the unfenced transactions that the leaders reported. */
   private Figure unfencedTimes() {
     Figure plain = Figure.in("us");
@@ -53,7 +59,7 @@ final class FencedSystem implements ComparedSystem {
       candidates.all().stream()
           .flatMap(candidate -> candidate.lines().stream())
           .filter(CandidateProcess.event("did"))
-          .forEach(result -> plain.add(FenceCostBenchmark.plainNanos(result) / 1e3));
+          .forEach(result -> plain.add(plainNanos(result) / 1e3));
     }
     return plain;
   }
@@ -63,8 +69,8 @@ final class FencedSystem implements ComparedSystem {
     Deployment deployment =
         IncumbentDeployment.open(
             directory,
-            IncumbentSystem.serverJvmOptions(IncumbentSystem.SERVER_JVM_OPTIONS),
-            IncumbentSystem.CANDIDATE_JVM_OPTIONS,
+            BenchProcesses.serverJvmOptions(BenchProcesses.SERVER_JVM_OPTIONS),
+            BenchProcesses.CANDIDATE_JVM_OPTIONS,
             Revocation.AFTER_LEASE,
             (children, coordinator) -> startDatabase(directory, children, coordinator));
     candidatesByRound.add(deployment.candidates());

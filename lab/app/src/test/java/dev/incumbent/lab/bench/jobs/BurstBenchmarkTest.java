@@ -7,7 +7,6 @@ import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.lab.Figure;
-import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import dev.incumbent.lab.bench.jobs.BurstReport.BurstResult;
 import java.time.Duration;
 import java.util.List;

@@ -1,0 +1,42 @@
+package dev.incumbent.lab.bench.deployment;
+
+import dev.incumbent.cli.dev.LocalCluster;
+import java.util.ArrayList;
+import java.util.List;
+
+/** How many processes each compared system has, and their JVM options. */
+public final class BenchProcesses {
+  public static final int SERVERS = 3;
+  public static final int CANDIDATES = 3;
+  public static final List<String> SERVER_JVM_OPTIONS = List.of("-Xmx512m");
+
+  /**
+   * Nodes warm up their leader code only on an idle machine, which this one is once all have
+   * started.
+   */
+  static final String QUIET = "-Dincumbent.quiet=true";
+
+  /** From this number of processors, the launcher gives a server the optimizing compiler. */
+  private static final int PROCESSORS_TO_OPTIMIZE = 3;
+
+  public static final List<String> CANDIDATE_JVM_OPTIONS = List.of("-Xmx256m");
+
+  /** For processes that hold thousands of elections or sessions. */
+  public static final List<String> WORKER_JVM_OPTIONS = List.of("-Xmx1g");
+
+  private BenchProcesses() {}
+
+  /** Adds the options with which the launcher starts a server on this machine. */
+  public static List<String> serverJvmOptions(List<String> jvmOptions) {
+    List<String> options = new ArrayList<>(jvmOptions);
+    options.add(QUIET);
+    options.addAll(launcherOptions());
+    return options;
+  }
+
+  static List<String> launcherOptions() {
+    return Runtime.getRuntime().availableProcessors() < PROCESSORS_TO_OPTIMIZE
+        ? LocalCluster.FEW_PROCESSORS
+        : List.of();
+  }
+}

@@ -1,0 +1,7 @@
+package seeded.arrows.lab.bench;
+
+interface BenchmarkUsesReport {
+  ReportUsesBenchmark run();
+
+  interface Case {}
+}

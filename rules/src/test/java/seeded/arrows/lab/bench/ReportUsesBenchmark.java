@@ -1,0 +1,5 @@
+package seeded.arrows.lab.bench;
+
+interface ReportUsesBenchmark {
+  BenchmarkUsesReport.Case measured();
+}
