@@ -252,12 +252,12 @@ final class ClientCandidacies {
     LeadershipRun run = new LeadershipRun(candidacy.resources(), action, leadership, clocks);
     run.jeopardy(inJeopardy);
     candidacy.promote(run);
-    obstacles.permitted(candidacy.place());
+    obstacles.clearDenial(candidacy.place());
     return true;
   }
 
   boolean cannotLead(ClientAction.CannotLead action) {
-    obstacles.met(action);
+    obstacles.report(action);
     ClientCandidacy candidacy = byId.get(action.candidacy());
     if (candidacy != null && candidacy.newestRun().isPresent()) {
       ElectionName election = candidacy.newestRun().get().leadership().election();
@@ -269,7 +269,7 @@ final class ClientCandidacies {
 
   /** Starts the work after a completed promotion. */
   boolean lead(ClientAction.Lead action) {
-    obstacles.over(action.candidacy());
+    obstacles.clear(action.candidacy());
     return with(action.candidacy(), action.token(), LeadershipRun::lead);
   }
 
@@ -305,9 +305,9 @@ final class ClientCandidacies {
       action
           .failure()
           .filter(Failure::isPermissionDenied)
-          .ifPresent(denial -> obstacles.denied(candidacy.place(), denial.message()));
+          .ifPresent(denial -> obstacles.reportDenial(candidacy.place(), denial.message()));
       candidacy.finish(action);
-      obstacles.over(action.candidacy());
+      obstacles.clear(action.candidacy());
     }
     return candidacy != null;
   }

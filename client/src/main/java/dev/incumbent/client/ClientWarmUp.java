@@ -140,9 +140,9 @@ final class ClientWarmUp {
     long id = candidacy.resources().id();
     Optional<String> why = config.fences().stream().flatMap(it -> check(it).stream()).findFirst();
     if (why.isEmpty()) {
-      obstacles.over(id);
+      obstacles.clear(id);
     } else if (candidacy.hasOnlyWaited()) {
-      obstacles.met(
+      obstacles.report(
           ClientAction.CannotLead.of(id, config.election(), config.candidate(), why.get()));
       var unused = after(AGAIN_MILLIS, config, candidacy);
     }
@@ -171,7 +171,7 @@ final class ClientWarmUp {
           }
           recovering.remove(candidacy);
           if (waits && hasFailed) {
-            obstacles.over(candidacy.resources().id());
+            obstacles.clear(candidacy.resources().id());
             onRecovery.run();
           }
         };

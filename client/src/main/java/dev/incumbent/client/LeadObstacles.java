@@ -6,6 +6,7 @@ import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,52 +17,48 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks problems that prevent candidates from leading although the coordinator is available, such
- * as a fence whose scope is missing. Each problem is logged once and stays in the client's health
- * until it is cleared.
+ * Reports to the client's health why a candidate cannot lead although the coordinator is available,
+ * for example because its fence's scope is missing. Health shows one obstacle, denials first.
  *
- * <p>A problem is cleared when the candidate leads or leaves. It is also cleared if the candidate
- * has not run into it for a while, which means that another candidate is leading.
- *
- * <p>A missing permission ends a candidacy, so it is kept by the candidate's place instead. It is
- * cleared when a later candidacy leads there, or none has been denied for a while.
+ * <p>An obstacle expires unless it is reported again within the retention time. A candidate stops
+ * trying while another one leads, so it might never learn that the cause has been fixed.
  *
  * <p>Thread-safe.
  */
 final class LeadObstacles {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");
 
-  private record Obstacle(String why, ScheduledFuture<?> end) {}
+  /** Its expiry is cancelled when it is replaced or removed. */
+  private record Obstacle(String cause, ScheduledFuture<?> expiry) {}
 
-  private final TreeMap<Long, Obstacle> byCandidacy = new TreeMap<>();
-  private final TreeMap<String, Obstacle> denials = new TreeMap<>();
-  private final Duration lasts;
+  /** Each candidacy's latest obstacle, until it leads, ends, or finds its fences working. */
+  private final Map<Long, Obstacle> byCandidacy = new TreeMap<>();
+
+  /**
+   * Missing permissions. A denial ends its candidacy, so the key is the place: the names of the
+   * election and the candidate. It is removed when a later candidacy is elected in that place.
+   */
+  private final Map<String, Obstacle> denials = new TreeMap<>();
+
+  private final Duration retention;
   private final Consumer<Optional<String>> health;
   private final ScheduledExecutorService timer =
       Daemon.timer(task -> Daemon.thread("incumbent-health-timer", task));
 
-  /**
-   * @param lasts how long a problem is reported after a waiting candidate last ran into it
-   * @param health receives the current problem of any candidate
-   */
-  LeadObstacles(Duration lasts, Consumer<Optional<String>> health) {
-    this.lasts = lasts;
+  LeadObstacles(Duration retention, Consumer<Optional<String>> health) {
+    this.retention = retention;
     this.health = health;
   }
 
-  synchronized void met(ClientAction.CannotLead obstacle) {
+  /** Also logs the obstacle, unless the candidacy already has the same one. */
+  synchronized void report(ClientAction.CannotLead obstacle) {
     long candidacy = obstacle.candidacy();
-    String why = Secrets.mask(obstacle.why());
-    ScheduledFuture<?> end =
-        timer.schedule(() -> over(candidacy), lasts.toNanos(), TimeUnit.NANOSECONDS);
-    Obstacle before = byCandidacy.put(candidacy, new Obstacle(why, end));
-    if (before != null) {
-      before.end().cancel(false);
+    String cause = Secrets.mask(obstacle.why());
+    Obstacle previous = put(byCandidacy, candidacy, cause);
+    if (previous == null || !isSame(previous.cause(), cause)) {
+      LOG.log(Level.WARNING, cause);
     }
-    if (before == null || !isSame(before.why(), why)) {
-      LOG.log(Level.WARNING, why);
-    }
-    tellHealth();
+    updateHealth();
   }
 
   /** Ignores numbers, because tokens and times differ on each attempt. */
@@ -69,36 +66,42 @@ final class LeadObstacles {
     return one.replaceAll("\\d+", "").equals(other.replaceAll("\\d+", ""));
   }
 
-  synchronized void over(long candidacy) {
-    clear(byCandidacy.remove(candidacy));
+  void clear(long candidacy) {
+    remove(byCandidacy, candidacy);
   }
 
   /** Not logged, because the candidacy fails with the same message. */
-  synchronized void denied(String place, String why) {
-    ScheduledFuture<?> end =
-        timer.schedule(() -> permitted(place), lasts.toNanos(), TimeUnit.NANOSECONDS);
-    Obstacle before = denials.put(place, new Obstacle(why, end));
-    if (before != null) {
-      before.end().cancel(false);
+  synchronized void reportDenial(String place, String cause) {
+    put(denials, place, cause);
+    updateHealth();
+  }
+
+  void clearDenial(String place) {
+    remove(denials, place);
+  }
+
+  private <K> @Nullable Obstacle put(Map<K, Obstacle> obstacles, K key, String cause) {
+    ScheduledFuture<?> expiry =
+        timer.schedule(() -> remove(obstacles, key), retention.toNanos(), TimeUnit.NANOSECONDS);
+    Obstacle previous = obstacles.put(key, new Obstacle(cause, expiry));
+    if (previous != null) {
+      previous.expiry().cancel(false);
     }
-    tellHealth();
+    return previous;
   }
 
-  synchronized void permitted(String place) {
-    clear(denials.remove(place));
-  }
-
-  private void clear(@Nullable Obstacle removed) {
+  private synchronized <K> void remove(Map<K, Obstacle> obstacles, K key) {
+    Obstacle removed = obstacles.remove(key);
     if (removed != null) {
-      removed.end().cancel(false);
-      tellHealth();
+      removed.expiry().cancel(false);
+      updateHealth();
     }
   }
 
-  private void tellHealth() {
+  private void updateHealth() {
     health.accept(
         Stream.concat(denials.values().stream(), byCandidacy.values().stream())
             .findFirst()
-            .map(Obstacle::why));
+            .map(Obstacle::cause));
   }
 }

@@ -17,11 +17,11 @@ final class LeadObstaclesTest {
   void reportsAnObstacleWhileAnyCandidacyHasOne() {
     LeadObstacles obstacles = new LeadObstacles(Duration.ofHours(1), told::add);
 
-    obstacles.met(new ClientAction.CannotLead(1, "no table"));
-    obstacles.met(new ClientAction.CannotLead(2, "no row"));
-    obstacles.over(1);
-    obstacles.over(2);
-    obstacles.over(3);
+    obstacles.report(new ClientAction.CannotLead(1, "no table"));
+    obstacles.report(new ClientAction.CannotLead(2, "no row"));
+    obstacles.clear(1);
+    obstacles.clear(2);
+    obstacles.clear(3);
 
     assertThat(told)
         .containsExactly(
@@ -35,7 +35,7 @@ final class LeadObstaclesTest {
   void masksAPasswordInADriversError() {
     LeadObstacles obstacles = new LeadObstacles(Duration.ofHours(1), told::add);
 
-    obstacles.met(new ClientAction.CannotLead(1, "No driver for jdbc:x://db?password=planted"));
+    obstacles.report(new ClientAction.CannotLead(1, "No driver for jdbc:x://db?password=planted"));
 
     assertThat(told).containsExactly(Optional.of("No driver for jdbc:x://db?password=***"));
   }
@@ -44,10 +44,10 @@ final class LeadObstaclesTest {
   void denialOutlastsItsCandidacyUntilALaterOneLeads() {
     LeadObstacles obstacles = new LeadObstacles(Duration.ofHours(1), told::add);
 
-    obstacles.denied("billing", "no permission");
-    obstacles.over(1);
-    obstacles.permitted("orders");
-    obstacles.permitted("billing");
+    obstacles.reportDenial("billing", "no permission");
+    obstacles.clear(1);
+    obstacles.clearDenial("orders");
+    obstacles.clearDenial("billing");
 
     assertThat(told).containsExactly(Optional.of("no permission"), Optional.empty());
   }
@@ -63,7 +63,7 @@ final class LeadObstaclesTest {
               }
             });
 
-    obstacles.met(new ClientAction.CannotLead(1, "no table"));
+    obstacles.report(new ClientAction.CannotLead(1, "no table"));
 
     Await.until(
         "it is over",
