@@ -52,7 +52,7 @@ class ArrowRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"agent", "monitor", "gameday"})
+  @ValueSource(strings = {"agent", "monitor", "gameday", "spring"})
   void thePackagesOfAnAppHaveNoCycle(String name) {
     ArrowRules.packagesHaveNoCycle(Layout.PROJECT, name).check(Classes.PROJECT);
   }

@@ -166,7 +166,7 @@ class MisuseTest {
     try (Replica a = start(beans, "spring.reactor.context-propagation=limited")) {
       IntStream.range(0, 300)
           .forEach(
-              i -> a.bean(LeaderElections.class).reportMisuse("many", "cause <" + i / 2 + ">"));
+              i -> a.bean(LeaderElections.class).misuses().report("many", "cause <" + i / 2 + ">"));
       assertThat(misuses(a, "many")).hasSize(100);
       assertThat(log.text()).containsOnlyOnce("cause <99>").doesNotContain("cause <100>");
     }
@@ -185,7 +185,7 @@ class MisuseTest {
 
   static class Early {
     Early(LeaderElections elections) {
-      elections.reportMisuse("early", "it's {0} password=secret");
+      elections.misuses().report("early", "it's {0} password=secret");
     }
   }
 

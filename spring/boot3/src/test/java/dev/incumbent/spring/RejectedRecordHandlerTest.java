@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.listener.CommonErrorHandler;
 import org.springframework.kafka.listener.ContainerProperties;
@@ -30,6 +31,16 @@ class RejectedRecordHandlerTest {
                 .filter(Method::isDefault)
                 .map(Method::getName))
         .containsExactlyInAnyOrder("logger", "setAckAfterHandle");
+  }
+
+  @Test
+  @SuppressWarnings("removal")
+  void leavesErrorsToTheRollbackProcessorWithTheDeprecatedTransactionManager() {
+    container.getContainerProperties().setTransactionManager(new DataSourceTransactionManager());
+
+    RejectedRecordHandler.install(container, new RejectedRecords());
+
+    assertThat(container.getCommonErrorHandler()).isNull();
   }
 
   @Test

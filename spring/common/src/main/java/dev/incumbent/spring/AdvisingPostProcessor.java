@@ -157,7 +157,7 @@ abstract class AdvisingPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
 
   private void report(String name, String problem) {
     String cause = "Bean '%s' %s. Inject it with @Lazy.".formatted(name, problem);
-    beans.getBean(LeaderElections.class).reportMisuse(name, cause);
+    beans.getBean(LeaderElections.class).misuses().report(name, cause);
   }
 
   private final class Unwrapper implements BeanPostProcessor {

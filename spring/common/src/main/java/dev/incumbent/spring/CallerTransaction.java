@@ -1,6 +1,7 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.spring.internal.jpa.OpenView;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;

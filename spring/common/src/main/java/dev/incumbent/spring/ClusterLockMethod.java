@@ -4,6 +4,7 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.locks.LockBody;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.locks.NamedLock;
+import dev.incumbent.spring.internal.Misuses;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
@@ -171,9 +172,9 @@ final class ClusterLockMethod {
       return (arguments, body) -> named.call(wait, body);
     }
     Locks group = builder.build();
-    LeaderElections elections = beans.getBean(LeaderElections.class);
+    Misuses misuses = beans.getBean(LeaderElections.class).misuses();
     return (arguments, body) ->
-        group.callAll(keys(key.get(), arguments, group, elections), wait, body);
+        group.callAll(keys(key.get(), arguments, group, misuses), wait, body);
   }
 
   @Nullable Object call(@Nullable Object[] arguments, LockBody<@Nullable Object, Exception> body)
@@ -182,10 +183,7 @@ final class ClusterLockMethod {
   }
 
   private Collection<?> keys(
-      SpelExpression expression,
-      @Nullable Object[] arguments,
-      Locks group,
-      LeaderElections elections) {
+      SpelExpression expression, @Nullable Object[] arguments, Locks group, Misuses misuses) {
     var context = new MethodBasedEvaluationContext(null, method, arguments, PARAMETERS);
     context.setBeanResolver(new BeanFactoryResolver(beans));
     var operands = new KeyOperands(context);
@@ -200,9 +198,7 @@ final class ClusterLockMethod {
       keys.forEach(group::electionOf);
       keys.stream()
           .flatMap(it -> operands.withoutToString(String.valueOf(it)))
-          .forEach(
-              it ->
-                  elections.reportMisuse(name, describe(NO_TO_STRING.formatted(it.getTypeName()))));
+          .forEach(it -> misuses.report(name, describe(NO_TO_STRING.formatted(it.getTypeName()))));
       return keys;
     } catch (ExpressionException | IllegalArgumentException e) {
       String problem =

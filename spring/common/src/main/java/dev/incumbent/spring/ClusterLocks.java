@@ -8,6 +8,8 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.internal.DsTransactions;
 import dev.incumbent.locks.LockListener;
 import dev.incumbent.locks.Locks;
+import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.spring.internal.jpa.OpenView;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,7 +44,7 @@ public final class ClusterLocks {
   private final LeadOptions options;
   private final IncumbentProperties properties;
   private final ObjectProvider<LockListener> listeners;
-  private final LeaderElections elections;
+  private final Misuses misuses;
   private final boolean sweep;
 
   ClusterLocks(
@@ -50,10 +52,10 @@ public final class ClusterLocks {
       LeadOptions options,
       IncumbentProperties properties,
       ObjectProvider<LockListener> listeners,
-      LeaderElections elections,
+      Misuses misuses,
       boolean sweep) {
     this.sweep = sweep;
-    this.elections = elections;
+    this.misuses = misuses;
     this.incumbent = incumbent;
     this.options = options;
     this.properties = properties;
@@ -94,7 +96,7 @@ public final class ClusterLocks {
   /** Throws in a transaction instead of returning true, to give the remedy in Spring's terms. */
   private boolean prepareToWait(String lock, boolean suspendsTransaction) {
     if (DsTransactions.isActive()) {
-      elections.reportMisuse(
+      misuses.report(
           lock,
           ("Lock '%s' was acquired inside a @DSTransactional method, whose writes can then commit"
                   + " in parts or after the release. Put @ClusterLock on the method that begins the"
@@ -109,7 +111,7 @@ public final class ClusterLocks {
                 + " Give the @ClusterLock method @Transactional(propagation = REQUIRES_NEW), or"
                 + " make the listener @Async.");
       }
-      new OpenView(elections).releaseFinishedConnection();
+      new OpenView(misuses).releaseFinishedConnection();
     } else if (TransactionSynchronizationManager.isActualTransactionActive()) {
       String owner = TransactionSynchronizationManager.getCurrentTransactionName();
       throw rejected(
@@ -119,14 +121,14 @@ public final class ClusterLocks {
                   + " transaction inside the lock.")
               .formatted(owner == null ? "a transaction" : "the transaction of " + owner));
     }
-    new OpenView(elections).releaseConnection();
+    new OpenView(misuses).releaseConnection();
     return false;
   }
 
   /** Also reports it, because Spring only logs the errors of listeners and background methods. */
   private RuntimeException rejected(String lock, String reason) {
     String message = "Cannot lock '" + lock + "' " + reason;
-    elections.reportMisuse(lock, message);
+    misuses.report(lock, message);
     return Failure.of(FailureCode.REJECTED, message).toException();
   }
 
@@ -137,7 +139,7 @@ public final class ClusterLocks {
 
     @Override
     public void rejected(String name) {
-      elections.reportMisuse(
+      misuses.report(
           name,
           ("A call of lock '%s' was rejected, because its thread has an unfinished transaction or"
                   + " holds another key of the group. Lock before those, or in an @Async method.")
@@ -146,7 +148,7 @@ public final class ClusterLocks {
 
     @Override
     public void acquired(String name, Duration waited) {
-      VIEWS.get().push(new OpenView(elections).suspend());
+      VIEWS.get().push(new OpenView(misuses).suspend());
     }
 
     @Override
@@ -174,7 +176,7 @@ public final class ClusterLocks {
 
     private void reportIfSwallowed(String lock, String why) {
       if (FinishedTransaction.swallowsErrors()) {
-        elections.reportMisuse(
+        misuses.report(
             lock,
             ("A transaction's listener did not do its work under lock '%s', because %s, and Spring"
                     + " only logs that. Make the listener @Async, so that it waits without a"

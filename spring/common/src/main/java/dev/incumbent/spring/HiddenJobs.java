@@ -42,7 +42,7 @@ final class HiddenJobs implements BeanPostProcessor {
     if (found != null && !found.contains(job)) {
       String cause =
           "Job '%s' is never scheduled, because the class of bean '%s' was unknown at startup. Declare that class as the type of its @Bean method or FactoryBean.";
-      beans.getBean(LeaderElections.class).reportMisuse(bean, cause.formatted(job, bean));
+      beans.getBean(LeaderElections.class).misuses().report(bean, cause.formatted(job, bean));
     }
   }
 }

@@ -265,7 +265,7 @@ public class IncumbentAutoConfiguration {
       LeaderElections elections,
       Environment environment) {
     boolean sweep = environment.getProperty("incumbent.locks.sweep", Boolean.class, true);
-    return new ClusterLocks(incumbent, options, properties, listeners, elections, sweep);
+    return new ClusterLocks(incumbent, options, properties, listeners, elections.misuses(), sweep);
   }
 
   /** Also for a {@link LeadOptions} bean that the application declares itself. */

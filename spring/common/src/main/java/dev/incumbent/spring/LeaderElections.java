@@ -6,15 +6,14 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.spring.ElectionCampaign.Environment;
+import dev.incumbent.spring.internal.Misuses;
 import dev.incumbent.threads.internal.Daemon;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
@@ -59,7 +58,7 @@ final class LeaderElections
   private final ScheduledExecutorService timer = newTimer("incumbent-elections-");
   private final List<BoundComponent> components = new CopyOnWriteArrayList<>();
   private final AtomicBoolean hasBound = new AtomicBoolean();
-  private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+  private final Misuses misuses = new Misuses(this::startWatch);
   private final WorkWatch watch;
   private volatile Optional<ScheduledTaskRegistrar> registrar = Optional.empty();
   private volatile boolean hasUnfenced;
@@ -79,7 +78,7 @@ final class LeaderElections
     this.options = options;
     this.events = events;
     this.properties = properties;
-    watch = new WorkWatch(this::findScheduler, campaign::wasSwitchedOff);
+    watch = new WorkWatch(this::findScheduler, campaign::wasSwitchedOff, misuses);
   }
 
   static ScheduledExecutorService newTimer(String prefix) {
@@ -116,7 +115,7 @@ final class LeaderElections
           method.name() + " has the same component as another one. Remove one of them.");
     }
     candidate(method.election()).add(bound);
-    bound.findMisuse().ifPresent(it -> reportMisuse(method.election(), it));
+    bound.findMisuse().ifPresent(it -> misuses.report(method.election(), it));
     register(List.of(method));
   }
 
@@ -124,18 +123,8 @@ final class LeaderElections
     return watch;
   }
 
-  /** Logs a warning once, and lists it in {@code problems()} until the application stops. */
-  void reportMisuse(String name, String cause) {
-    if (watch.addMisuse(name, cause)) {
-      startWatch();
-    }
-  }
-
-  /** Raises no alert, for what may be intended. The text is kept, so it must name only code. */
-  void warnOnce(String cause) {
-    if (warnings.add(cause)) {
-      System.getLogger(LeaderElections.class.getName()).log(System.Logger.Level.WARNING, cause);
-    }
+  Misuses misuses() {
+    return misuses;
   }
 
   /** Does nothing before the start, or with nothing to watch. */

@@ -6,6 +6,7 @@ import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.spring.internal.jpa.OpenView;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -139,7 +140,7 @@ final class LeaderOnlyInterceptor {
           "Job '%s' calls %s, but can run on a replica that does not lead '%s'. Call a method without @LeaderOnly."
               .formatted(job.get(), method.name(), method.election());
       // The caller may be a listener, whose errors Spring only logs.
-      elections.obtain().reportMisuse(method.election(), message);
+      elections.obtain().misuses().report(method.election(), message);
       throw new IllegalStateException(message);
     }
   }
@@ -181,7 +182,7 @@ final class LeaderOnlyInterceptor {
     if (!HAS_SPRING_JDBC) {
       return leadership.call(call);
     }
-    OpenView view = new OpenView(elections.obtain()).suspend();
+    OpenView view = new OpenView(elections.obtain().misuses()).suspend();
     try {
       if (call.invocation instanceof ProxyMethodInvocation invocation) {
         CallerTransaction.find()

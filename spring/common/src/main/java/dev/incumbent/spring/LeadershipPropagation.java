@@ -104,7 +104,7 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
       String cause =
           "SimpleAsyncTaskScheduler loses the leadership on this Spring or JDK version, so its"
               + " tasks are not fenced. Use a ThreadPoolTaskScheduler bean.";
-      beans.getBean(LeaderElections.class).reportMisuse("scheduler", cause);
+      beans.getBean(LeaderElections.class).misuses().report("scheduler", cause);
     }
   }
 

@@ -151,7 +151,7 @@ final class PropagationProbe implements ApplicationListener<ContextRefreshedEven
 
   private void check(String name, String cause, Callable<Boolean> probe) throws Exception {
     if (!await(probe)) {
-      beans.getBean(LeaderElections.class).reportMisuse(name, cause);
+      beans.getBean(LeaderElections.class).misuses().report(name, cause);
     }
   }
 

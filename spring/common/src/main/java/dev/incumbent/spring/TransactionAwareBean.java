@@ -58,7 +58,7 @@ record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) 
   void reportUnfenced(String target) {
     String cause =
         "Data source '%s' is a TransactionAwareDataSourceProxy whose target is not fenced, and MyBatis and transaction managers use that target. Set incumbent.data-source=%s.";
-    beans.getBean(LeaderElections.class).reportMisuse(name, cause.formatted(name, target));
+    beans.getBean(LeaderElections.class).misuses().report(name, cause.formatted(name, target));
   }
 
   /** Throws if the application still uses a target that the fence has replaced. */

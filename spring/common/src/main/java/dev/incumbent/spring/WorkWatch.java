@@ -5,6 +5,7 @@ import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
+import dev.incumbent.spring.internal.Misuses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -13,10 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +41,6 @@ final class WorkWatch {
   private static final int LATE_CHECKS = 5;
   private static final int SUSPEND_CHECKS = 10;
   private static final int REPORT_CHECKS = 60;
-  private static final int MAX_MISUSES = 100;
 
   /** An error's text can differ in every call, and publishing it is a write. */
   private static final int REPUBLISH_CHECKS = 30;
@@ -72,13 +70,15 @@ final class WorkWatch {
   private final BooleanSupplier isSwitchedOff;
   private final Map<Duty, DutyState> duties = new ConcurrentHashMap<>();
   private final Map<String, SchedulerHeartbeat> heartbeats = new ConcurrentHashMap<>();
-  private final Set<WorkProblem> misuses = new CopyOnWriteArraySet<>();
+  private final Misuses misuses;
   private final List<Runnable> onStop = new ArrayList<>();
   private @Nullable Coordinator coordinator;
 
-  WorkWatch(Supplier<Optional<TaskScheduler>> scheduler, BooleanSupplier isSwitchedOff) {
+  WorkWatch(
+      Supplier<Optional<TaskScheduler>> scheduler, BooleanSupplier isSwitchedOff, Misuses misuses) {
     this.isSwitchedOff = isSwitchedOff;
     this.scheduler = scheduler;
+    this.misuses = misuses;
   }
 
   /** Watches the method from the first call on. */
@@ -90,19 +90,7 @@ final class WorkWatch {
   }
 
   boolean isEmpty() {
-    return duties.isEmpty() && misuses.isEmpty();
-  }
-
-  /** Returns whether it is new. The cause must not differ from call to call. */
-  boolean addMisuse(String name, String cause) {
-    WorkProblem misuse = new WorkProblem(Kind.MISUSE, name, cause);
-    synchronized (misuses) {
-      if (misuses.size() == MAX_MISUSES || !misuses.add(misuse)) {
-        return false;
-      }
-    }
-    LOG.log(Level.WARNING, misuse.cause());
-    return true;
+    return duties.isEmpty() && misuses.problems().isEmpty();
   }
 
   synchronized void start(Coordinator coordinator, ScheduledExecutorService timer) {
@@ -124,7 +112,7 @@ final class WorkWatch {
   }
 
   List<WorkProblem> problems(long nowNanos) {
-    List<WorkProblem> problems = new ArrayList<>(misuses);
+    List<WorkProblem> problems = new ArrayList<>(misuses.problems());
     duties.values().forEach(it -> it.addProblems(problems, nowNanos));
     return problems;
   }

@@ -15,10 +15,8 @@
  *   <li><b>The database:</b> {@code ApplicationDatabase} chooses the data source, and {@code
  *       FencedDataSourcePostProcessor} fences it, except in {@link Unfenced} methods. {@code
  *       DatabaseSetup}, {@code PoolBudget} and {@code DefaultPool} check and size its pool. {@code
- *       CallerTransaction}, {@code FinishedTransaction}, {@code CallerScope} and {@code OpenView}
- *       handle what a caller already has open. {@code SuspendedSession} updates each {@code
- *       EntityAttribute} of a view after the {@code BodyActivity}. {@code FenceBeans} finds other
- *       fences.
+ *       CallerTransaction}, {@code FinishedTransaction} and the package {@code internal.jpa} handle
+ *       what a caller already has open. {@code FenceBeans} finds other fences.
  *   <li><b>Elections:</b> {@code LeaderElections} has one {@code ElectionCandidate} per election,
  *       whose {@code ElectionCampaign} holds each {@code StoppableLeadership}. {@link
  *       CampaignSwitch} takes the replica out of service. Changes are reported by {@link

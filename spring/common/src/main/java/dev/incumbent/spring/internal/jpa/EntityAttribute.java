@@ -1,4 +1,4 @@
-package dev.incumbent.spring;
+package dev.incumbent.spring.internal.jpa;
 
 import java.util.ArrayList;
 import java.util.Collection;

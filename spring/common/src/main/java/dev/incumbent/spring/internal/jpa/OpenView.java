@@ -1,5 +1,6 @@
-package dev.incumbent.spring;
+package dev.incumbent.spring.internal.jpa;
 
+import dev.incumbent.spring.internal.Misuses;
 import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,15 +18,16 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * The EntityManager that Spring Boot opens for each web request, or Spring for a {@link
+ * The EntityManager that Spring Boot opens for each web request, or Spring for a {@code
  * CallerScope}. This class needs only spring-tx.
  *
  * <p>Threads: an instance belongs to one call, on the request's thread.
  */
-final class OpenView {
+public final class OpenView {
   /** Of the holders of EntityManagers and Sessions, whose library may be absent. */
   private static final String ORM = "org.springframework.orm.";
 
+  private static final System.Logger LOG = System.getLogger("dev.incumbent.spring.OpenView");
   private static final Pattern TESTED_HIBERNATE = Pattern.compile("(6\\.6|7\\.[0-4])\\..*");
   private static final boolean HAS_HIBERNATE =
       ClassUtils.isPresent(
@@ -33,14 +35,14 @@ final class OpenView {
 
   private final Map<Object, Object> views = new HashMap<>();
   private final List<Runnable> updates = new ArrayList<>();
-  private final LeaderElections elections;
+  private final Misuses misuses;
   private final boolean isInScope = CallerScope.isCurrent();
   private List<TransactionSynchronization> callbacks = List.of();
   private boolean failed;
 
   /** Finds the calling thread's view. Without one, the other methods do nothing. */
-  OpenView(LeaderElections elections) {
-    this.elections = elections;
+  public OpenView(Misuses misuses) {
+    this.misuses = misuses;
     TransactionSynchronizationManager.getResourceMap()
         .forEach(
             (factory, holder) -> {
@@ -52,7 +54,7 @@ final class OpenView {
             });
   }
 
-  static boolean isOrm(Object holder) {
+  public static boolean isOrm(Object holder) {
     return holder.getClass().getName().startsWith(ORM);
   }
 
@@ -60,7 +62,7 @@ final class OpenView {
    * Unbinds the view. It would answer from what it has loaded earlier, and a later transaction of
    * the request would write the changes to its entities, outside the leadership or lock.
    */
-  OpenView suspend() {
+  public OpenView suspend() {
     releaseConnection();
     views.values().forEach(holder -> attempt(() -> watch(holder)));
     views.keySet().forEach(TransactionSynchronizationManager::unbindResource);
@@ -78,16 +80,16 @@ final class OpenView {
   }
 
   /** Notes that the body has thrown, or has outlived its leadership. */
-  void markFailed() {
+  public void markFailed() {
     failed = true;
   }
 
   /** Binds the view again, with what the body has committed. */
-  void resume() {
+  public void resume() {
     if (isInScope) {
       CallerScope.clearMyBatisCaches();
       var unused = CallerScope.replaceOrmCallbacks(callbacks);
-      for (Object factory : new OpenView(elections).views.keySet()) {
+      for (Object factory : new OpenView(misuses).views.keySet()) {
         Object ofBody = TransactionSynchronizationManager.unbindResource(factory);
         attempt(() -> retire(ofBody));
       }
@@ -109,7 +111,7 @@ final class OpenView {
    * Returns the view's connection to the pool until its next query. Hibernate would keep it for the
    * whole request, so concurrent requests could leave none for the method that they call.
    */
-  void releaseConnection() {
+  public void releaseConnection() {
     if (HAS_HIBERNATE) {
       views.values().forEach(holder -> attempt(() -> new HibernateView().release(holder)));
       if (isInScope) {
@@ -119,7 +121,7 @@ final class OpenView {
   }
 
   /** Does the same for a finished JPA transaction, unless Spring has settings to restore. */
-  void releaseFinishedConnection() {
+  public void releaseFinishedConnection() {
     var holders = TransactionSynchronizationManager.getResourceMap().values();
     if (HAS_HIBERNATE
         && holders.stream().anyMatch(OpenView::isOrm)
@@ -135,7 +137,7 @@ final class OpenView {
     try {
       step.run();
     } catch (RuntimeException | LinkageError e) {
-      System.getLogger(OpenView.class.getName()).log(System.Logger.Level.DEBUG, "In the view", e);
+      LOG.log(System.Logger.Level.DEBUG, "In the view", e);
       warnOfUnsupported("updating them failed with " + e.getClass().getName());
     }
   }
@@ -145,7 +147,7 @@ final class OpenView {
     try {
       step.run();
     } catch (RuntimeException | LinkageError e) {
-      System.getLogger(OpenView.class.getName()).log(System.Logger.Level.DEBUG, "Ignored", e);
+      LOG.log(System.Logger.Level.DEBUG, "Ignored", e);
     }
   }
 
@@ -157,7 +159,7 @@ final class OpenView {
   }
 
   private void warn(String cause) {
-    elections.reportMisuse("open-in-view", cause);
+    misuses.report("open-in-view", cause);
   }
 
   /** Loaded only if Hibernate is present. */
@@ -184,7 +186,7 @@ final class OpenView {
               session,
               view.isSynchronizedWithTransaction(),
               OpenView.this::warn,
-              elections::warnOnce);
+              misuses::warnOnce);
       updates.add(() -> suspended.resume(failed));
       return true;
     }

@@ -1,4 +1,4 @@
-package dev.incumbent.spring;
+package dev.incumbent.spring.internal.jpa;
 
 import java.lang.ref.SoftReference;
 import java.util.Arrays;

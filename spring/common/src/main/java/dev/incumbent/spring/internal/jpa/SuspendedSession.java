@@ -1,4 +1,4 @@
-package dev.incumbent.spring;
+package dev.incumbent.spring.internal.jpa;
 
 import jakarta.persistence.EntityManager;
 import java.util.Collection;
@@ -30,8 +30,28 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * A request's Hibernate session while a body runs without it. Afterwards, its copies of the rows
- * that the body used are updated, because its next flush would write the old values back (T-1).
+ * Merges what a body has stored into the request's Hibernate session (the view), which the body ran
+ * without. The view's next flush would otherwise write the old values back (T-1).
+ *
+ * <p>The merge is three-way. Each attribute has the value that the view loaded (<i>known</i>), the
+ * one in the request's entity (<i>current</i>), and the one in the row, which is read again after
+ * the body (<i>stored</i>). If stored differs from known, it replaces both others. For example, a
+ * request edits an order's note and total, and then calls a locked method that pays the order:
+ *
+ * <pre>
+ *          known   current   stored   result
+ * status   NEW     NEW       PAID     PAID, as if it had been loaded
+ * note     ""      "gift"    ""       "gift", which the request can still save
+ * total    10      12        9        9, with a warning that a change was discarded
+ * </pre>
+ *
+ * <p>A version advances only if the body was the sole writer. A collection is reloaded as a whole,
+ * unless it has changes that the body did not save. Where merging is impossible, as for a deleted
+ * row, {@link #rejectFlush} fails a later flush that would undo the body's write.
+ *
+ * <p>A body that throws or outlives its lease has <i>failed</i>. What it committed is still merged.
+ * But if it changed the request's own entities, the view is cleared instead, so that nothing writes
+ * those changes without the fence. A {@link CallerScope}'s view is merged, and cleared at its end.
  *
  * <p>This does not use {@code refresh}, which cascades, and discards the request's unsaved changes.
  *
@@ -60,14 +80,19 @@ final class SuspendedSession {
 
   private final SessionImplementor session;
   private final PersistenceContext context;
-  private final boolean isInScope;
   private final Consumer<String> misuses;
   private final Consumer<String> warnings;
-  private final Map<EntityAttribute, @Nullable Object> unsavedBefore;
-  private final Map<EntityAttribute, @Nullable Object> changedByBody = new HashMap<>();
   private final BodyActivity body;
 
-  /** While a {@link CallerScope} uses the session, no transaction flushes it. */
+  /** Whether a {@link CallerScope} uses the session. While it does, no transaction flushes it. */
+  private final boolean isInScope;
+
+  /** The current values that differed from the known ones when the body began. Never changes. */
+  private final Map<EntityAttribute, @Nullable Object> unsavedBefore;
+
+  /** The values that the body set on the request's own entities. Empty until {@link #resume}. */
+  private final Map<EntityAttribute, @Nullable Object> changedByBody = new HashMap<>();
+
   SuspendedSession(
       SessionImplementor session,
       boolean isInScope,
@@ -104,7 +129,7 @@ final class SuspendedSession {
       TransactionSynchronizationManager.registerSynchronization(new ClearAfterScope(session));
     }
     try {
-      findAffected().forEach(this::update);
+      findAffected().forEach(this::mergeStoredRow);
     } catch (RuntimeException e) {
       rejectFlush("an entity", this::wouldOverwrite);
       throw e;
@@ -212,7 +237,7 @@ final class SuspendedSession {
     return values;
   }
 
-  private void update(Object entity) {
+  private void mergeStoredRow(Object entity) {
     EntityEntry entry = context.getEntry(entity);
     List<EntityAttribute> attributes = EntityAttribute.of(entry);
     if (attributes.isEmpty()) {
