@@ -15,10 +15,8 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.threads.internal.Daemon;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -52,9 +50,6 @@ final class LockAttempt implements AsyncLeaderTask {
   /** A candidacy without a caller stays this long, and then for two of the holder's leases. */
   private static final long WATCH_MILLIS = 5_000;
 
-  /** How long a body that has lost its lease still excludes the client's other callers (K-11). */
-  private static final long LOST_BODY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
   /** The interval of checks for what no event reports. */
   static final long POLL_MILLIS = 100;
 
@@ -68,6 +63,7 @@ final class LockAttempt implements AsyncLeaderTask {
   final LockAdmission.LockTicket ticket;
   final LockConfig config;
   final CampaignConfig campaign;
+  final LocalExclusion exclusion = new LocalExclusion();
 
   /** For the caller: completes with the grant, or when the candidacy ends without one. */
   private final CompletableFuture<Optional<Leadership>> granted = new CompletableFuture<>();
@@ -78,17 +74,13 @@ final class LockAttempt implements AsyncLeaderTask {
   /** For the next attempt: completes, never exceptionally, once the candidate's name is free. */
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-  /** For the next caller: opens when the body leaves or is revoked, but not at a lost lease. */
-  private final CountDownLatch vacated = new CountDownLatch(1);
-
-  // Each is set at most once: when the campaign starts, and when the grant's lease is lost.
+  /** Set once, when the campaign starts. */
   private volatile @Nullable Candidacy candidacy;
-  private volatile OptionalLong lostNanos = OptionalLong.empty();
 
   // The state follows from the first three. All are changed under this lock.
   private @Nullable LockTarget caller; // Null after a caller has left, until the next adopts it.
   private @Nullable Leadership leadership; // The only grant given to a caller; never cleared.
-  private boolean isSpent; // No further grant is accepted; never cleared.
+  private boolean isSpent; // Accepts no further grant, but can still be held; never cleared.
   private long departures; // Numbers the watches, so that a step of an earlier one does nothing.
   private @Nullable Future<?> timer; // The next step of the latest watch.
 
@@ -163,10 +155,10 @@ final class LockAttempt implements AsyncLeaderTask {
     }
     leadership = grant;
     if (grant instanceof FencedLeadership own) {
-      own.onStop(cause -> stopped(grant, cause));
+      own.onStop(cause -> exclusion.stopped(grant, cause));
     } else {
       // Not for CLOSING, which may only mean that another key was lost.
-      onSignal(grant, Cause.CLOSING, cause -> stopped(grant, cause));
+      onSignal(grant, Cause.CLOSING, cause -> exclusion.stopped(grant, cause));
     }
     granted.complete(Optional.of(grant));
     return released;
@@ -182,24 +174,6 @@ final class LockAttempt implements AsyncLeaderTask {
     var unused = signal.thenAccept(cause -> cause.filter(it -> it != ignored).ifPresent(action));
   }
 
-  /** Closing or a revocation vacates. A withdrawal after the loss is only an abandonment. */
-  private void stopped(Leadership grant, Cause cause) {
-    boolean isValid = !grant.remaining().isZero();
-    if (cause == Cause.CLOSING || (cause == Cause.WITHDRAWN && isValid)) {
-      vacate();
-    } else if (!isValid && lostNanos.isEmpty()) {
-      lostNanos = OptionalLong.of(System.nanoTime());
-    }
-  }
-
-  void vacate() {
-    vacated.countDown();
-  }
-
-  boolean isVacated() {
-    return vacated.getCount() == 0;
-  }
-
   /** Whether a caller has the grant, valid or not, and has not returned. */
   synchronized boolean isHeld() {
     return leadership != null && caller != null;
@@ -212,17 +186,7 @@ final class LockAttempt implements AsyncLeaderTask {
 
   /** Waits until no body of this attempt excludes the next caller (K-11). */
   void awaitVacated(long deadlineNanos) throws InterruptedException, TimeoutException {
-    while (isHeld() && !isVacated() && !config.isClosed()) {
-      long now = System.nanoTime();
-      if (now - lostNanos.orElse(now) > LOST_BODY_NANOS) {
-        return;
-      } else if (deadlineNanos - now <= 0) {
-        throw new TimeoutException();
-      }
-      var unused =
-          vacated.await(
-              Math.min(deadlineNanos - now, POLL_MILLIS * 1_000_000), TimeUnit.NANOSECONDS);
-    }
+    exclusion.await(() -> isHeld() && !config.isClosed(), deadlineNanos);
   }
 
   /**
@@ -321,7 +285,7 @@ final class LockAttempt implements AsyncLeaderTask {
       isSpent = true;
     }
     boolean wouldRejoin = held != null && held.stopSignal().cause().isPresent();
-    vacate();
+    exclusion.vacate();
     released.complete(null);
     if (wouldRejoin) {
       close();

@@ -149,7 +149,7 @@ final class LockCall {
 
   /** After a maximum hold, the lease is still renewed. */
   private static boolean isEnding(LockQueue.Hold hold) {
-    return hold.attempt().isVacated()
+    return hold.attempt().exclusion.isVacated()
         || hold.leadership()
             .stopSignal()
             .cause()

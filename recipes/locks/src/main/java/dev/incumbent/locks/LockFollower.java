@@ -51,7 +51,7 @@ record LockFollower(List<Hold> holds, List<Leadership> outers) implements Runnab
       for (Hold hold : holds) {
         hold.leadership().giveUp(lost ? "another key has ended" : "its outer leadership has ended");
         if (vacates) {
-          hold.attempt().vacate();
+          hold.attempt().exclusion.vacate();
         }
       }
     }
@@ -59,7 +59,7 @@ record LockFollower(List<Hold> holds, List<Leadership> outers) implements Runnab
   }
 
   private boolean isRevoked() {
-    return holds.stream().anyMatch(it -> it.attempt().isVacated());
+    return holds.stream().anyMatch(it -> it.attempt().exclusion.isVacated());
   }
 
   /** The body sees only the last key's signal. */
