@@ -84,9 +84,9 @@ class LocksBenchmarkTest {
                         Math.round(median(it, "round trips")),
                         Math.round(median(it, "commits"))))
         .containsExactly(
-            "update: 6 round trips, 4 commits",
-            "used-key: 8 round trips, 4 commits",
-            "new-key: 12 round trips, 5 commits");
+            "update: 5 round trips, 3 commits",
+            "used-key: 6 round trips, 3 commits",
+            "new-key: 6 round trips, 3 commits");
   }
 
   private static JsonObject rate(JsonElement result) {
