@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Reports to the client's health why a candidate cannot lead although the coordinator is available,
  * for example because its fence's scope is missing. Health shows one obstacle, denials first.
  *
- * <p>An obstacle expires unless it is reported again within the retention time. A candidate stops
- * trying while another one leads, so it might never learn that the cause has been fixed.
+ * <p>An obstacle expires unless it is reported again within the retention time. A waiting candidate
+ * only checks its fences, which does not reveal every cause or its repair.
  *
  * <p>Thread-safe.
  */

@@ -23,16 +23,20 @@ import org.jspecify.annotations.Nullable;
  * locked    a savepoint older than the lock ends      doubtful
  * doubtful  a statement or a commit                   locked, if the check passes
  * locked    a commit passes its check                 unlocked
+ * locked    its JTA transaction ends                  unlocked
  * any       a check fails, or an error ends the work  refused, and rolled back immediately
  * refused   a statement or a commit                   refused; the call repeats the refusal
+ * refused   autocommit is enabled                     unlocked, unless that hides lost work
  * any       the caller rolls back                     unlocked
+ * any       a statement in autocommit mode ends       unlocked
  * </pre>
  *
  * <p>The end of a lease changes no state, but every later check fails. So in an unlocked or
  * doubtful transaction, the leader's next statement or commit of work is refused. A locked one
  * still runs statements, but its commit is refused; a JTA commit bypasses this class, and only the
- * lock protects it. A successor's claim waits for the lock or ends the session, as {@link
- * FailoverWatch} can too. A refused transaction keeps its refusal.
+ * lock protects it. A successor's claim waits for the lock or ends the session. PostgreSQL can also
+ * end a session that idles for longer than the lease that remained at the check. A refused
+ * transaction keeps its refusal.
  *
  * <p>Repeating a refusal keeps a later commit from looking like a success. The caller's rollback
  * then always succeeds, because frameworks would hide the refusal behind its error. JTA forbids a

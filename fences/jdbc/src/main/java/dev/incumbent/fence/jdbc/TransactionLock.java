@@ -15,8 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction's lock on its fence rows. Locking a row checks its token and the lease. Failures
- * are only thrown here; {@link ConnectionTransaction} rolls back. Not thread-safe.
+ * A transaction's lock on its fence rows. Locking a row checks its token and the lease. A read-only
+ * transaction only reads the rows, but counts as holding the lock. Failures are only thrown here;
+ * {@link ConnectionTransaction} rolls back. Not thread-safe.
  */
 final class TransactionLock {
   final TransactionPrelude prelude;

@@ -51,7 +51,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * <p>A body that throws or outlives its lease has <i>failed</i>. What it committed is still merged.
  * But if it changed the request's own entities, the view is cleared instead, so that nothing writes
- * those changes without the fence. A {@link CallerScope}'s view is merged, and cleared at its end.
+ * those changes without the fence. The same happens if the body rolled back a merge while the view
+ * has unsaved changes. In both cases, a {@link CallerScope}'s view is merged, and cleared only at
+ * the scope's end.
  *
  * <p>This does not use {@code refresh}, which cascades, and discards the request's unsaved changes.
  *
