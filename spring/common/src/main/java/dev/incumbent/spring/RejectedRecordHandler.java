@@ -12,6 +12,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.kafka.KafkaException;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.AfterRollbackProcessor;
@@ -53,14 +54,12 @@ final class RejectedRecordHandler implements CommonErrorHandler {
         new AfterRollback<>(container.getAfterRollbackProcessor(), rejected));
   }
 
-  @SuppressWarnings("removal")
   static boolean isTransactional(ContainerProperties properties) {
-    try {
-      return properties.getKafkaAwareTransactionManager() != null
-          || properties.getTransactionManager() != null;
-    } catch (NoSuchMethodError deprecatedGetterWasRemoved) {
-      return false;
-    }
+    // The getter of the second kind of transaction manager is deprecated for removal.
+    DirectFieldAccessor fields = new DirectFieldAccessor(properties);
+    return properties.getKafkaAwareTransactionManager() != null
+        || (fields.isReadableProperty("transactionManager")
+            && fields.getPropertyValue("transactionManager") != null);
   }
 
   /** The container commits the offsets if its handler returns normally. */
