@@ -3,6 +3,7 @@ package dev.incumbent.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.testing.Await;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,12 +33,12 @@ final class QuickStartTest {
   void theWriteOfAPausedLeaderIsRejected() throws Exception {
     Process first = start("first");
     awaitOutput("first", "paid with token 1");
-    signal("STOP", first);
+    ProcessSignals.send("STOP", first.pid());
     start("second");
     awaitOutput("second", "paid with token 2");
     String before = output("first");
 
-    signal("CONT", first);
+    ProcessSignals.send("CONT", first.pid());
 
     awaitOutput("first", "REJECTED: ");
     assertThat(output("first").substring(before.length())).doesNotContain("paid with token 1");
@@ -65,10 +66,5 @@ final class QuickStartTest {
 
   private String output(String name) throws IOException {
     return Files.readString(directory.resolve(name));
-  }
-
-  private static void signal(String signal, Process process) throws Exception {
-    String command = "kill -" + signal + " " + process.pid();
-    assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
   }
 }

@@ -122,7 +122,7 @@ public final class ChildProcess {
 
   /**
    * Sends a signal by name: {@code KILL}, {@code STOP}, {@code CONT} or {@code TERM}. Does nothing
-   * if the process has exited.
+   * if the process has exited. {@code STOP} waits until every thread has stopped.
    */
   public void signal(String signal) {
     if (signal.equals("KILL") || signal.equals("TERM")) {
@@ -130,6 +130,9 @@ public final class ChildProcess {
     }
     if (!watchdog.signal(signal, process.pid()) && !hasJustExited()) {
       throw new IllegalStateException("cannot send SIG" + signal + " to " + name);
+    }
+    if (signal.equals("STOP")) {
+      ProcessFile.awaitStopped(pid());
     }
   }
 

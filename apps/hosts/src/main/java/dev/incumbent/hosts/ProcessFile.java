@@ -1,5 +1,6 @@
 package dev.incumbent.hosts;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** Reads a process's state from {@code /proc/PID/stat}. */
-final class ProcessFile {
+public final class ProcessFile {
   /** Indexes into {@link #stat}, whose fields start after the command name. */
   static final int STATE = 0;
 
@@ -59,7 +62,27 @@ final class ProcessFile {
   }
 
   /** Returns the state, such as {@code T} for a stopped process; empty if it has exited. */
-  static String state(long pid) {
+  public static String state(long pid) {
     return stat(pid).map(s -> s.get(STATE)).orElse("");
+  }
+
+  /**
+   * Waits until SIGSTOP has stopped every thread. On a busy machine, they can still run, and
+   * commit, after {@code kill} has returned. Returns immediately without {@code /proc}.
+   */
+  public static void awaitStopped(long pid) {
+    long startNanos = System.nanoTime();
+    while (hasRunningThread(pid)) {
+      if (System.nanoTime() - startNanos > TimeUnit.MINUTES.toNanos(1)) {
+        throw new IllegalStateException("process " + pid + " still runs a minute after SIGSTOP");
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
+  }
+
+  private static boolean hasRunningThread(long pid) {
+    String[] threads = new File("/proc/" + pid + "/task").list();
+    return threads != null
+        && Stream.of(threads).anyMatch(id -> state(Long.parseLong(id)).matches("[RSD]"));
   }
 }

@@ -46,7 +46,7 @@ class ChildProcessTest {
     ChildProcess sleeping = start("sleep", "60");
 
     sleeping.signal("STOP");
-    await(sleeping::isStopped);
+    assertThat(sleeping.isStopped()).isTrue();
     sleeping.signal("CONT");
     await(() -> !sleeping.isStopped());
     assertThat(sleeping.isAlive()).isTrue();

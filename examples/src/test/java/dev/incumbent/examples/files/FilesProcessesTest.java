@@ -12,6 +12,7 @@ import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,7 +80,7 @@ final class FilesProcessesTest {
     List<Long> written = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       written.add(Long.parseLong(writer.inputReader().readLine()));
-      signal("STOP", writer);
+      ProcessSignals.send("STOP", writer.pid());
       long version = store.read(ELECTION).orElseThrow().version();
       try {
         if (store.compareAndSet(ELECTION, version, record(version + 1))) {
@@ -88,7 +89,7 @@ final class FilesProcessesTest {
       } catch (UnavailableException e) {
         assertThat(e).hasMessageContaining("another process has locked it");
       }
-      signal("CONT", writer);
+      ProcessSignals.send("CONT", writer.pid());
     }
     writer.toHandle().destroyForcibly();
     writer.inputReader().lines().map(Long::parseLong).forEach(written::add);
@@ -103,11 +104,6 @@ final class FilesProcessesTest {
     assertThat(written).doesNotHaveDuplicates();
     assertThat(version - written.size()).isBetween(0L, killed);
     assertThat(store.compareAndSet(ELECTION, version, record(version + 1))).isTrue();
-  }
-
-  private static void signal(String name, Process process) throws Exception {
-    String pid = Long.toString(process.pid());
-    assertThat(new ProcessBuilder("kill", "-" + name, pid).start().waitFor()).isZero();
   }
 
   private Process start(Class<?> program) throws IOException {

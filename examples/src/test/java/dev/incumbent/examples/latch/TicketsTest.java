@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.coordinators.zookeeper.ZooKeeperServer;
 import dev.incumbent.testing.Await;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -18,7 +19,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +64,6 @@ final class TicketsTest {
       slow.getOutputStream().write(head.getBytes(UTF_8));
       first.await("booking /slow");
       first.signal("STOP");
-      Await.until("every thread has stopped", first::isPaused);
       slow.getOutputStream().write("stale".getBytes(UTF_8));
 
       Await.until("a successor", () -> (second.output() + third.output()).contains("is leader"));
@@ -144,22 +143,8 @@ final class TicketsTest {
       Await.until("'" + text + "' in " + log, () -> output().contains(text));
     }
 
-    void signal(String signal) throws Exception {
-      String command = "kill -" + signal + " " + process.pid();
-      assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
-    }
-
-    boolean isPaused() {
-      try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid(), "task"))) {
-        for (Path thread : threads.toList()) {
-          if (!Files.readString(thread.resolve("status")).contains("\nState:\tT")) {
-            return false;
-          }
-        }
-        return true;
-      } catch (IOException e) {
-        return false; // A thread has just exited.
-      }
+    void signal(String signal) {
+      ProcessSignals.send(signal, process.pid());
     }
   }
 }

@@ -20,6 +20,7 @@ import dev.incumbent.spring.OrdersApplication.ThrowingFutures;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
+import dev.incumbent.testing.ProcessSignals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -422,10 +423,10 @@ class KafkaLifecycleTest {
         send(60);
         Await.until(() -> column("what").size() > 5);
 
-        signal(child, signal);
+        ProcessSignals.send(signal, child.pid());
         Await.until(() -> b.leads("orders"));
         if (signal.equals("STOP")) {
-          signal(child, "CONT");
+          ProcessSignals.send("CONT", child.pid());
         }
 
         awaitAllSaved();
@@ -434,10 +435,5 @@ class KafkaLifecycleTest {
     } finally {
       child.destroyForcibly().waitFor();
     }
-  }
-
-  private static void signal(Process process, String name) throws Exception {
-    String command = "kill -" + name + " " + process.pid();
-    assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
   }
 }

@@ -204,7 +204,7 @@ abstract class FrameworkContract {
       trigger.run();
       Session writer = hold.awaitWriter();
       Replica replica = replicas.get(writer.replica());
-      replica.pause();
+      replica.signal("STOP");
       hold.release();
       return new PausedWrite(replica, writer.awaitTransaction());
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.DefaultSignals;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,8 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.condition.OS;
 
 /** A process of an example. Its name is the {@code application_name} of its database sessions. */
 record Replica(String name, Process process, int port, Path logFile) {
@@ -72,30 +71,8 @@ record Replica(String name, Process process, int port, Path logFile) {
         });
   }
 
-  void signal(String signal) throws Exception {
-    Process kill = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start();
-    assertThat(kill.waitFor()).isZero();
-  }
-
-  /** On a busy machine, threads can still run, and commit, after {@code kill} has returned. */
-  void pause() throws Exception {
-    signal("STOP");
-    if (OS.LINUX.isCurrentOs()) {
-      Await.until("every thread of the replica has stopped", this::isPaused);
-    }
-  }
-
-  private boolean isPaused() {
-    try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid(), "task"))) {
-      for (Path thread : threads.toList()) {
-        if (!Files.readString(thread.resolve("status")).contains("\nState:\tT")) {
-          return false;
-        }
-      }
-      return true;
-    } catch (IOException e) {
-      return false; // A thread has just exited.
-    }
+  void signal(String signal) {
+    ProcessSignals.send(signal, process.pid());
   }
 
   int awaitExit() {

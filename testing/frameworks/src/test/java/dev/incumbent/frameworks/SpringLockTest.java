@@ -64,7 +64,7 @@ final class SpringLockTest {
     try (Hold hold = database.hold("payment")) {
       stale = holder.pay(2);
       Session writer = hold.awaitWriter();
-      holder.pause();
+      holder.signal("STOP");
       hold.release();
       transaction = writer.awaitTransaction();
     }

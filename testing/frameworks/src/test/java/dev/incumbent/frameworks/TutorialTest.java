@@ -94,7 +94,7 @@ final class TutorialTest {
       assertThat(jobs.runNow("invoices")).isTrue();
       Session writer = hold.awaitWriter();
       runner = replicas.get(writer.replica());
-      runner.pause();
+      runner.signal("STOP");
       hold.release();
       firstAttempt = writer.awaitTransaction();
     }

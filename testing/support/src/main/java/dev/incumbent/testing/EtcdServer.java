@@ -152,17 +152,11 @@ public final class EtcdServer implements StoreServer {
 
   /** Pauses the process until {@link #resume}, as if its machine hung. */
   public void pause() throws Exception {
-    signal("STOP");
+    ProcessSignals.send("STOP", process.orElseThrow().pid());
   }
 
   public void resume() throws Exception {
-    signal("CONT");
-  }
-
-  private void signal(String signal) throws Exception {
-    new ProcessBuilder("kill", "-" + signal, Long.toString(process.orElseThrow().pid()))
-        .start()
-        .waitFor();
+    ProcessSignals.send("CONT", process.orElseThrow().pid());
   }
 
   @Override

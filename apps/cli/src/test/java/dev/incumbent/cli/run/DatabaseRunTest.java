@@ -6,6 +6,7 @@ import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.testing.Await;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -49,14 +50,8 @@ final class DatabaseRunTest {
   }
 
   @AfterEach
-  void end() throws InterruptedException {
-    for (Process process : started) {
-      signal("CONT", process);
-      // The job would otherwise write to the directory while JUnit deletes it.
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-      process.waitFor();
-    }
+  void end() {
+    started.forEach(ProcessSignals::killAndAwaitDescendants);
   }
 
   /** Two candidates, of which the first leads; its job writes a line every 50 ms. */
@@ -113,17 +108,6 @@ final class DatabaseRunTest {
     return CommandLineRun.at(uri, arguments);
   }
 
-  private static void signal(String name, Process process) throws InterruptedException {
-    try {
-      new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + process.pid())
-          .redirectError(Redirect.DISCARD)
-          .start()
-          .waitFor();
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   /** Who is stopped within a write keeps the file; that is SQLite's, and stands on its page. */
   private boolean isFileLocked() throws SQLException {
     try (Connection connection = DriverManager.getConnection(uri + "?busy_timeout=1000");
@@ -143,10 +127,10 @@ final class DatabaseRunTest {
   @ValueSource(strings = {"KILL", "STOP"})
   void l1_anotherProcessTakesOverFromOneThat(String signal) throws Exception {
     startTwo();
-    signal(signal, started.get(0));
+    ProcessSignals.send(signal, started.get(0).pid());
     while (signal.equals("STOP") && isFileLocked()) {
-      signal("CONT", started.get(0));
-      signal("STOP", started.get(0));
+      ProcessSignals.send("CONT", started.get(0).pid());
+      ProcessSignals.send("STOP", started.get(0).pid());
     }
     awaitLines("b");
     long linesOfA = Files.size(directory.resolve("a"));
@@ -156,7 +140,9 @@ final class DatabaseRunTest {
     assertThat(Files.size(directory.resolve("a")))
         .as("what the first one wrote")
         .isEqualTo(linesOfA);
-    signal("CONT", started.get(0));
+    if (signal.equals("STOP")) {
+      ProcessSignals.send("CONT", started.get(0).pid());
+    }
     assertThat(Files.size(directory.resolve("a"))).as("after it went on").isEqualTo(linesOfA);
   }
 

@@ -6,6 +6,7 @@ import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.Main;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.DefaultSignals;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,9 +76,8 @@ record RunProcess(Process process, Path said) implements AutoCloseable {
         .orElseThrow();
   }
 
-  void signal(String name) throws IOException, InterruptedException {
-    String send = "exit !kill '" + name + "', " + process.pid();
-    assertThat(new ProcessBuilder("perl", "-e", send).start().waitFor()).isZero();
+  void signal(String name) {
+    ProcessSignals.send(name, process.pid());
   }
 
   @Override

@@ -1,9 +1,9 @@
 package dev.incumbent.cli.supervisor;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.DefaultSignals;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -128,9 +128,8 @@ final class Rig {
     return Long.parseLong(wrapper.line("settled")[1]);
   }
 
-  static void signal(String name, long pid) throws Exception {
-    String send = "exit !kill '" + name + "', " + pid;
-    assertThat(perl(send)).as("SIG%s to %d", name, pid).isZero();
+  static void signal(String name, long pid) {
+    ProcessSignals.send(name, pid);
   }
 
   private static int perl(String program) throws Exception {

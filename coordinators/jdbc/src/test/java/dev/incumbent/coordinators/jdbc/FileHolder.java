@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,7 +36,7 @@ final class FileHolder implements AutoCloseable {
     if (process.inputReader().readLine() == null) {
       throw new IOException("the process that is to hold the file has ended");
     }
-    holder.signal("STOP");
+    ProcessSignals.send("STOP", holder.pid());
     return holder;
   }
 
@@ -59,16 +60,9 @@ final class FileHolder implements AutoCloseable {
   /** Lets it go on to its end. */
   void goOn() throws Exception {
     process.outputWriter().close();
-    signal("CONT");
+    ProcessSignals.send("CONT", pid());
     if (!process.waitFor(60, TimeUnit.SECONDS)) {
       throw new IOException("process " + pid() + " does not end");
-    }
-  }
-
-  private void signal(String name) throws Exception {
-    String[] kill = {"/bin/sh", "-c", "kill -" + name + " " + pid()};
-    if (new ProcessBuilder(kill).start().waitFor() != 0) {
-      throw new IOException("cannot send SIG" + name + " to process " + pid());
     }
   }
 

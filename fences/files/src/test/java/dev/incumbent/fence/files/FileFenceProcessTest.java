@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.testing.Await;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,11 +45,11 @@ class FileFenceProcessTest {
     start();
     for (long token = 1; token < 60; token += 2) {
       lead(token);
-      signal("STOP");
+      ProcessSignals.send("STOP", child.pid());
       fence.claim(FileScope.claim(token + 1));
       String state = Files.readString(root.resolve("state"));
       List<String> records = FileScope.records(fence);
-      signal("CONT");
+      ProcessSignals.send("CONT", child.pid());
       awaitLine("ended " + token);
       assertThat(Files.readString(root.resolve("state"))).isEqualTo(state);
       assertThat(FileScope.records(fence)).isEqualTo(records);
@@ -122,10 +123,5 @@ class FileFenceProcessTest {
 
   private List<String> lines() throws IOException {
     return Files.readAllLines(scratch.resolve("out"));
-  }
-
-  private void signal(String name) throws Exception {
-    String command = "kill -" + name + " " + child.pid();
-    assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
   }
 }

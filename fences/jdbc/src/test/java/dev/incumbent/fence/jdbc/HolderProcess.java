@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.testing.Await;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class HolderProcess implements AutoCloseable {
 
   /** Stops it, and makes sure that it did. */
   void stop() throws Exception {
-    signal("-STOP");
+    ProcessSignals.send("STOP", process.pid());
     Await.until("the holder is stopped", () -> state() == 'T');
   }
 
@@ -62,14 +63,7 @@ final class HolderProcess implements AutoCloseable {
     BufferedWriter hears = process.outputWriter(StandardCharsets.UTF_8);
     hears.write("go on\n");
     hears.flush();
-    signal("-CONT");
-  }
-
-  private void signal(String name) throws Exception {
-    // The shell's own: not every machine has a program of that name.
-    String[] command = {"/bin/sh", "-c", "kill " + name + " " + process.pid()};
-    Process kill = new ProcessBuilder(command).start();
-    assertThat(kill.waitFor()).isZero();
+    ProcessSignals.send("CONT", process.pid());
   }
 
   @Override

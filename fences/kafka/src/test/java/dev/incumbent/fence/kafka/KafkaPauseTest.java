@@ -3,6 +3,7 @@ package dev.incumbent.fence.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.kit.fence.TestClaims;
+import dev.incumbent.testing.ProcessSignals;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +40,7 @@ final class KafkaPauseTest {
           transaction -> {
             transaction.send(scope.record("while they wake")).get();
             for (Process controller : controllers) {
-              signal(controller, "CONT");
+              ProcessSignals.send("CONT", controller.pid());
               controller.getOutputStream().close();
               assertThat(controller.inputReader().readLine()).isEqualTo("STALE_TOKEN");
             }
@@ -59,11 +60,6 @@ final class KafkaPauseTest {
             .start();
     controllers.add(controller);
     assertThat(controller.inputReader().readLine()).isEqualTo("ready");
-    signal(controller, "STOP");
-  }
-
-  private static void signal(Process process, String signal) throws Exception {
-    String kill = "kill -" + signal + " " + process.pid();
-    assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();
+    ProcessSignals.send("STOP", controller.pid());
   }
 }

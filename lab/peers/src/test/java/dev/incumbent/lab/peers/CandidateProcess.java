@@ -1,5 +1,6 @@
 package dev.incumbent.lab.peers;
 
+import dev.incumbent.hosts.ProcessFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,9 +77,13 @@ final class CandidateProcess {
   /** Sends a signal to the process and its descendants. */
   void signal(String name) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("kill", "-" + name));
-    Stream.concat(Stream.of(process.toHandle()), process.descendants())
-        .forEach(it -> command.add(Long.toString(it.pid())));
+    List<ProcessHandle> all =
+        Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
+    all.forEach(it -> command.add(Long.toString(it.pid())));
     new ProcessBuilder(command).redirectError(Redirect.DISCARD).start().waitFor();
+    if (name.equals("STOP")) {
+      all.forEach(it -> ProcessFile.awaitStopped(it.pid()));
+    }
   }
 
   /** Makes the leader resign gracefully, and returns the time at which its work ended. */

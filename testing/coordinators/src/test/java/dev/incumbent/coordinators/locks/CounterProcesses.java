@@ -92,7 +92,6 @@ final class CounterProcesses implements AutoCloseable {
   /** Sends SIGSTOP, and returns when it has taken effect. */
   void pause(ChildProcess process) {
     process.signal("STOP");
-    Await.until(process::isStopped);
   }
 
   /** Lets a stalled attempt continue, and returns its events from then on. */

@@ -92,7 +92,6 @@ final class MixedQuietLocksTest {
               startOlder("lock");
               Await.until(() -> !view().queue().isEmpty());
               older.signal("STOP"); // Its own grant would notify too.
-              Await.until(older::isStopped);
               takeNotifications();
               return lock.token().value();
             });

@@ -1,9 +1,9 @@
 package dev.incumbent.coordinators.run;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.kit.store.TcpProxy;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,17 +42,14 @@ record Replica(String name, Process process, Path log, TcpProxy wire) implements
     return JobLog.read(log);
   }
 
-  void signal(String signal) throws IOException, InterruptedException {
-    String send = "kill -" + signal + " " + process.pid();
-    assertThat(new ProcessBuilder("sh", "-c", send).start().waitFor())
-        .as(() -> "'" + send + "' for " + process + ", which printed: " + said())
-        .isZero();
+  void signal(String signal) {
+    ProcessSignals.send(signal, process.pid());
   }
 
   /** Kills it; its watchdog process ends the job with it. */
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    ProcessSignals.killAndAwaitDescendants(process);
     wire.close();
   }
 }

@@ -4,7 +4,6 @@ import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Pauses processes with {@code SIGSTOP}, and resumes them on healing. */
@@ -18,19 +17,9 @@ record PauseFault(FaultTargets targets) implements Fault {
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     List<LabProcess> victims = targets.choose(cluster, random);
     victims.forEach(v -> v.process().signal("STOP"));
-    for (LabProcess victim : victims) {
-      awaitStopped(victim);
-    }
     List<Long> ticks = victims.stream().map(v -> v.process().cpuTicks()).toList();
     return new Paused(
         cluster, victims, targets.affectedCandidates(cluster, victims), ticks, System.nanoTime());
-  }
-
-  private static void awaitStopped(LabProcess victim) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
-    while (!victim.process().isStopped() && System.nanoTime() < deadline) {
-      Thread.sleep(5);
-    }
   }
 
   private record Paused(
