@@ -23,6 +23,10 @@ final class LocalSession {
   private final long ttlMillis;
   private final String client;
   private final TreeMap<Long, OperationResult> answers = new TreeMap<>();
+
+  /** How often each unacknowledged request has arrived since its last rejection. */
+  private final TreeMap<Long, Integer> attempts = new TreeMap<>();
+
   private long connection;
   private long change;
   private boolean closing;
@@ -82,17 +86,28 @@ final class LocalSession {
     send(new ServerMessage.Response(id, sequence, result));
   }
 
-  /** Rejects a request that was definitely not applied. The client retries it or gives up. */
+  /**
+   * Rejects a request that was definitely not applied, once for each attempt. The client would
+   * otherwise wait for the other attempts, and their number would block its session (L-8).
+   */
   void refuse(long sequence, Failure failure) {
-    send(new ServerMessage.RequestRefused(id, sequence, failure));
+    for (int i = attempts.getOrDefault(sequence, 1); i > 0; i--) {
+      send(new ServerMessage.RequestRefused(id, sequence, failure));
+    }
+    attempts.remove(sequence);
   }
 
-  /** Resends the stored reply to this request. Returns false if there is none. */
+  /**
+   * Resends the stored reply to this request. Without one, counts the attempt and returns false.
+   */
   boolean answersAgain(long sequence, long acknowledged) {
     answers.headMap(acknowledged, true).clear();
+    attempts.headMap(acknowledged, true).clear();
     OperationResult answer = answers.get(sequence);
     if (answer != null) {
       send(new ServerMessage.Response(id, sequence, answer));
+    } else {
+      attempts.merge(sequence, 1, Integer::sum);
     }
     return answer != null;
   }

@@ -280,7 +280,7 @@ final class ClientRequests {
     if (request.isDeparture()) {
       // Rejected requests of its election would otherwise be retried after it.
       bySequence.values().stream()
-          .filter(it -> !it.mayBeApplied() && it.election().equals(request.election()))
+          .filter(it -> it.isRejected() && it.election().equals(request.election()))
           .forEach(it -> send(link, it));
     }
     request.number(++lastSequence);
@@ -341,7 +341,7 @@ final class ClientRequests {
     if (!step.settings().suspects() && pending.size() > bySequence.size()) {
       reissueRejected();
     }
-    sendAgain(request -> !request.mayBeApplied());
+    sendAgain(PendingRequest::isRejected);
   }
 
   private void askAgain() {

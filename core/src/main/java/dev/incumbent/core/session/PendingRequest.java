@@ -25,6 +25,7 @@ final class PendingRequest {
   private int openAttempts;
   private int sends;
   private boolean toBeSent;
+  private boolean rejected;
   private boolean unwanted;
   private boolean hasFailed;
   private boolean contended;
@@ -150,6 +151,7 @@ final class PendingRequest {
   void sent(long nowNanos) {
     sentNanos = nowNanos;
     toBeSent = false;
+    rejected = false;
     openAttempts++;
     sends++;
   }
@@ -161,7 +163,13 @@ final class PendingRequest {
 
   void refused() {
     hasFailed = true;
+    rejected = true;
     openAttempts = Math.max(0, openAttempts - 1);
+  }
+
+  /** Whether a rejection has arrived since it was last sent. An earlier attempt may still apply. */
+  boolean isRejected() {
+    return rejected;
   }
 
   /** Whether an attempt was sent and has not been rejected. */

@@ -115,6 +115,22 @@ final class StoreAnswersTest {
     assertThat(world.stored()).isEmpty();
   }
 
+  /** The client keeps a request's number until it has a rejection for each attempt. */
+  @Test
+  void l8_rejectsEachAttemptOfARequestExactlyOnce() {
+    one.open();
+    one.fate(Fate.UNAVAILABLE, Fate.UNAVAILABLE);
+    var cancel = new Operation.Cancel(StoreWorld.ELECTION, new CandidateName("a"));
+    long sequence = one.request(cancel);
+    one.again(sequence, cancel);
+    world.run(5);
+    assertThat(one.all(ServerMessage.RequestRefused.class)).hasSize(2);
+
+    one.again(sequence, cancel);
+    world.run(1_000);
+    assertThat(one.all(ServerMessage.RequestRefused.class)).hasSize(3);
+  }
+
   @Test
   void s10_reportsNoQuorumWhileTheStoreIsUnreachable() {
     one.open();

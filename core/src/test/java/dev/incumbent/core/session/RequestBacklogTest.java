@@ -184,6 +184,24 @@ class RequestBacklogTest {
   }
 
   @Test
+  void l8_rejectedRequestIsRetriedSoonAlthoughAnEarlierAttemptHasNoReply() {
+    Request campaign = campaign(false);
+    rig.leads(A, 2);
+    for (int i = 0;
+        i < 100 && rig.sent(Request.class).stream().filter(campaign::equals).count() < 2;
+        i++) {
+      rig.advance(100);
+    }
+    assertThat(rig.sent(Request.class)).filteredOn(campaign::equals).hasSize(2);
+    rig.done.clear();
+
+    refuse(campaign);
+    rig.advance(300);
+
+    assertThat(rig.sent(Request.class)).containsExactly(campaign);
+  }
+
+  @Test
   void starvedWithdrawalIsSentAgain() {
     rig.tell(new ClientEvent.Leave(1));
 
