@@ -49,6 +49,7 @@ final class GaleraClusterTest {
         new Database.Address(
                 server.url(server.port(), "elections"), MysqlServer.USER, MysqlServer.PASSWORD)
             .dataSource();
+    Await.until("the node accepts statements", () -> status("wsrep_ready").equals("ON"));
   }
 
   @AfterEach
@@ -91,15 +92,15 @@ final class GaleraClusterTest {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("garbd.log").toFile())
             .start();
-    Await.until("the cluster has two members", () -> clusterSize() == 2);
+    Await.until("the cluster has two members", () -> status("wsrep_cluster_size").equals("2"));
   }
 
-  private int clusterSize() throws SQLException {
+  private String status(String name) throws SQLException {
     try (Connection connection = galera.getConnection();
         Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SHOW STATUS LIKE 'wsrep_cluster_size'")) {
+        ResultSet rows = statement.executeQuery("SHOW STATUS LIKE '" + name + "'")) {
       rows.next();
-      return rows.getInt(2);
+      return rows.getString(2);
     }
   }
 
