@@ -5,15 +5,15 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +40,17 @@ final class LockAdmission {
   private static final ConcurrentHashMap<ClientGroup, LockAdmission> IN_USE =
       new ConcurrentHashMap<>();
 
+  private static final AtomicLong TICKETS = new AtomicLong();
+
   private record ClientGroup(Coordinator coordinator, String name) {}
 
   private final ClientGroup group;
   private final Set<LockTicket> holders = new LinkedHashSet<>();
   private final Set<LockTicket> others = new LinkedHashSet<>();
+
+  /** Moved here from {@link #others} for lack of time, so that no turn has to scan them again. */
+  private final TreeSet<LockTicket> passedOver = new TreeSet<>(LockAdmission::byDeadline);
+
   private final Set<LockTicket> admitted = new LinkedHashSet<>();
   private double limit = INITIAL_LIMIT;
   private long typicalNanos;
@@ -58,6 +64,7 @@ final class LockAdmission {
   /** One attempt's place, first among the waiters and then within the limit. */
   static final class LockTicket {
     private final ClientGroup group;
+    private final long number = TICKETS.incrementAndGet();
     private final LockAttempt attempt;
     private final long deadlineNanos;
     private final long waitNanos;
@@ -110,7 +117,9 @@ final class LockAdmission {
     void release() {
       update(
           group,
-          it -> Stream.of(it.holders, it.others, it.admitted).forEach(set -> set.remove(this)));
+          it ->
+              Stream.of(it.holders, it.others, it.passedOver, it.admitted)
+                  .forEach(set -> set.remove(this)));
     }
   }
 
@@ -126,13 +135,12 @@ final class LockAdmission {
   }
 
   private boolean hasWaiters() {
-    return !holders.isEmpty() || !others.isEmpty();
+    return !holders.isEmpty() || !others.isEmpty() || !passedOver.isEmpty();
   }
 
   private void admit() {
     while (hasWaiters() && admitted.size() < limit) {
-      LockTicket next = holders.isEmpty() ? nextOther() : holders.iterator().next();
-      (holders.isEmpty() ? others : holders).remove(next);
+      LockTicket next = holders.isEmpty() ? nextOther() : removeFirst(holders);
       admitted.add(next);
       next.turn.countDown();
     }
@@ -148,14 +156,29 @@ final class LockAdmission {
 
   /** Under overload, the first in line is about to give up, so its grant would be wasted. */
   private LockTicket nextOther() {
-    long doneNanos = System.nanoTime() + 2 * typicalNanos;
-    return others.stream()
-        .filter(it -> it.deadlineNanos - doneNanos > it.waitNanos / 4)
-        .findFirst()
-        .orElseGet(
-            () ->
-                Collections.max(
-                    others, Comparator.comparingLong(it -> it.deadlineNanos - doneNanos)));
+    while (!others.isEmpty() && (passedOver.isEmpty() || !hasTime(passedOver.last()))) {
+      LockTicket first = removeFirst(others);
+      if (hasTime(first)) {
+        return first;
+      }
+      passedOver.add(first);
+    }
+    return removeFirst(passedOver.descendingSet());
+  }
+
+  private boolean hasTime(LockTicket ticket) {
+    return ticket.deadlineNanos - System.nanoTime() - 2 * typicalNanos > ticket.waitNanos / 4;
+  }
+
+  private static LockTicket removeFirst(Set<LockTicket> tickets) {
+    LockTicket first = tickets.iterator().next();
+    tickets.remove(first);
+    return first;
+  }
+
+  private static int byDeadline(LockTicket a, LockTicket b) {
+    long later = a.deadlineNanos - b.deadlineNanos;
+    return Long.signum(later == 0 ? a.number - b.number : later);
   }
 
   /** On a slow store, the limit settles where about one grant in 17 comes too late. */

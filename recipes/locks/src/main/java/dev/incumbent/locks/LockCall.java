@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockCall {
   private static final Logger LOG = System.getLogger(Locks.class.getName());
+  private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
   /** How long a call with a wait of zero may take to learn whether the lock is free. */
   private static final long ONE_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -259,8 +261,6 @@ final class LockCall {
     boolean hasMore = targets.size() > 1 || targets.get(0).keys().size() > 1;
     return "key '%s'%s of '%s'"
         .formatted(
-            key.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?"),
-            hasMore ? " and others" : "",
-            config.name());
+            UNPRINTABLE.matcher(key).replaceAll("?"), hasMore ? " and others" : "", config.name());
   }
 }
