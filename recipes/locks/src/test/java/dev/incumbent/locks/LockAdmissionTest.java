@@ -108,6 +108,21 @@ class LockAdmissionTest extends LockFixture implements Fence {
 
   @Test
   @Tag("client")
+  void passesOverACallerThatIsAboutToGiveUp() throws Exception {
+    fillLimit();
+    call(orders, "hurried", Duration.ofSeconds(6)).awaitBlocked();
+    List.of("a", "b").forEach(it -> call(orders, it, LONG).awaitBlocked());
+    Thread.sleep(4_500); // At most a quarter of its wait is left.
+    claimed.clear();
+
+    claims.release();
+    Await.until(() -> claimed.size() >= 2);
+
+    assertThat(claimed).containsExactlyInAnyOrder(orders.electionOf("a"), orders.electionOf("b"));
+  }
+
+  @Test
+  @Tag("client")
   void closingEndsTheWaitDuringAnOutage() throws Exception {
     List<Call<Leadership>> waiting;
     try (var two = new StressReplica(records, "two", ClientConfig.of("two"))) {
