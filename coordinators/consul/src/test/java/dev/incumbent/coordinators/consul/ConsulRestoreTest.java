@@ -77,13 +77,11 @@ final class ConsulRestoreTest {
       long readNanos = System.nanoTime();
       long repeated = index();
 
-      server.stop();
-      server.startEmpty();
-      server.restore(backup);
-      // Read first, so that Consul's own writes have only one request's time to take the index.
-      assertThat(other.read(Stores.ORDERS)).isPresent();
-      raiseIndexTo(repeated - 1);
-      assertThat(other.compareAndSet(Stores.ORDERS, 1, Stores.record(3, "other"))).isTrue();
+      // One of Consul's own writes can take the index, so this setup may need another attempt.
+      int attempts = 0;
+      do {
+        restoreAndWriteAt(repeated, backup);
+      } while (index() != repeated && ++attempts < 5);
       assertThat(index()).as("the same index, another record").isEqualTo(repeated);
       Leading.awaitThat(
           "no index is remembered from before",
@@ -91,6 +89,17 @@ final class ConsulRestoreTest {
 
       assertThat(stale.compareAndSet(Stores.ORDERS, 2, Stores.record(4, "stale"))).isFalse();
       assertThat(other.read(Stores.ORDERS)).contains(Stores.record(3, "other"));
+    }
+  }
+
+  private void restoreAndWriteAt(long index, Path backup) throws Exception {
+    server.stop();
+    server.startEmpty();
+    server.restore(backup);
+    try (ConsulLeaseStore writer = open()) {
+      assertThat(writer.read(Stores.ORDERS)).isPresent();
+      raiseIndexTo(index - 1);
+      assertThat(writer.compareAndSet(Stores.ORDERS, 1, Stores.record(3, "other"))).isTrue();
     }
   }
 
