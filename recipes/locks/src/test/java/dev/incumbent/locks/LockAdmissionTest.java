@@ -123,6 +123,18 @@ class LockAdmissionTest extends LockFixture implements Fence {
 
   @Test
   @Tag("client")
+  void admitsACallerWithLittleTimeLeftIfNoOtherWaits() throws Exception {
+    fillLimit();
+    call(orders, "hurried", Duration.ofSeconds(24)).awaitBlocked();
+    Thread.sleep(18_000);
+
+    claims.release();
+
+    Await.until(() -> claimed.contains(orders.electionOf("hurried")));
+  }
+
+  @Test
+  @Tag("client")
   void closingEndsTheWaitDuringAnOutage() throws Exception {
     List<Call<Leadership>> waiting;
     try (var two = new StressReplica(records, "two", ClientConfig.of("two"))) {
