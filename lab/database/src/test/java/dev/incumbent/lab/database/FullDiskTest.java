@@ -16,6 +16,7 @@ import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.testing.ServerProgram;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,7 @@ class FullDiskTest {
         database.freeDisk();
 
         assertThat(database.query("SELECT COUNT(*) FROM ledger")).containsExactly("" + 150 * round);
+        assertThat(database.isDiskFull(new SQLException("a later failure", "08000"))).isFalse();
       }
     } finally {
       database.close();

@@ -160,12 +160,17 @@ abstract class MysqlFamily extends Database {
     return "INSERT INTO ledger (work) SELECT REPEAT('x', 1000) FROM seq_1_to_100000";
   }
 
-  /** InnoDB aborts the server if the rollback of the rejected write needs another page. */
+  /**
+   * InnoDB aborts the server if the rollback of the rejected write needs another page. That
+   * explains only a lost connection, and only until the server has started again.
+   */
   @Override
   boolean isDiskFull(SQLException failure) throws IOException {
+    String log = Files.readString(logs.get(primary), StandardCharsets.ISO_8859_1);
     return failure.getErrorCode() == TABLE_FULL
-        || Files.readString(logs.get(primary), StandardCharsets.ISO_8859_1)
-            .contains("[FATAL] InnoDB: Error (Out of disk space)");
+        || (String.valueOf(failure.getSQLState()).startsWith("08")
+            && log.lastIndexOf("[FATAL] InnoDB: Error (Out of disk space)")
+                > log.lastIndexOf("ready for connections"));
   }
 
   @Override
