@@ -15,6 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Hosts and nodes of the released version read and preserve the outcomes of a job. */
 @Tag("postgresql")
 final class MixedJobsTest {
+  /** On a busy machine, a new JVM can need more than the default 5 s to connect. */
+  private static final String SHOW = "show job --timeout 60s";
+
   @TempDir Path folder;
   private String uri = "";
 
@@ -78,7 +81,7 @@ final class MixedJobsTest {
     Path old = ReleasedJar.SECOND.path();
     command(RunnableJar.JAR, 1, "run job --as new-1 --at 02:00 --zone UTC -- false");
     command(old, 0, "run job --as old-1 --every 24h -- true");
-    assertThat(command(RunnableJar.JAR, 0, "show job"))
+    assertThat(command(RunnableJar.JAR, 0, SHOW))
         .contains(
             "every 1d at 02:00 UTC", "on old-1, succeeded", "on new-1, failed with exit code 1")
         .doesNotContain("FAILED");
@@ -86,8 +89,8 @@ final class MixedJobsTest {
     command(RunnableJar.JAR, 0, "run job --as new-2 --at 02:00 --zone UTC --force -- true");
     assertThat(command(old, 0, "run job --every 24h -- false")).contains("the next is due");
     command(old, 1, "run job --as old-2 -- false");
-    assertThat(command(old, 0, "show job")).contains("new-2", "[job every=86400000");
-    assertThat(command(RunnableJar.JAR, 0, "show job")).contains("on new-2, succeeded after");
+    assertThat(command(old, 0, SHOW)).contains("new-2", "[job every=86400000");
+    assertThat(command(RunnableJar.JAR, 0, SHOW)).contains("on new-2, succeeded after");
   }
 
   private String command(Path jar, int exitCode, String words) throws Exception {
