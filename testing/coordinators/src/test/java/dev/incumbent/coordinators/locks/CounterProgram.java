@@ -57,6 +57,7 @@ final class CounterProgram {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);
     pool.setConnectionTimeout(TTL.toMillis());
+    pool.setInitializationFailTimeout(60_000); // A new JVM's first login can take longer.
     this.name = name;
     this.database = FencedDataSource.of(pool);
     ClientConfig config = ClientConfig.of(name).withTtl(TTL);
