@@ -121,8 +121,8 @@ final class CoordinatorChecks {
           Finding.fail(
               Check.REACHABLE,
               cause(e),
-              "Check the URI and the firewall, and that the server is running and "
-                  + "accepts writes."));
+              "Check the URI, its TLS settings and the firewall, and that the server is running "
+                  + "and accepts writes."));
       return;
     }
     clockAhead = report.clock().map(at -> TimingChecks.offset(before, at, Instant.now()));
