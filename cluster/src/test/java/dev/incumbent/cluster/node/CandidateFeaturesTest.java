@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -187,7 +188,7 @@ class CandidateFeaturesTest {
         FencedStore.Writer writer = FencedStore.Writer.of(held);
         coordinator.store().put(writer, "k", Bytes.utf8("v"), OptionalLong.empty()).join();
         coordinator.observeHealth(health -> states.add(health.state()));
-        Await.until("every node has applied it", () -> haveAppliedTheSame(coordinator));
+        awaitAppliedEverywhere(coordinator);
         cluster.stop(0);
         cluster.stop(1);
 
@@ -203,11 +204,16 @@ class CandidateFeaturesTest {
     }
   }
 
-  private static boolean haveAppliedTheSame(Coordinator coordinator) {
-    List<NodeView> views =
-        coordinator.nodes().stream().flatMap(report -> report.view().stream()).toList();
-    long committed = views.stream().mapToLong(NodeView::lastCommitted).max().orElse(0);
-    return views.size() == 3 && views.stream().allMatch(view -> view.lastApplied() >= committed);
+  /** Waits for a fixed index, because a follower learns of each commit only with the next entry. */
+  private static void awaitAppliedEverywhere(Coordinator coordinator) {
+    long committed = views(coordinator).mapToLong(NodeView::lastCommitted).max().orElseThrow();
+    Await.until(
+        "every node has applied entry " + committed,
+        () -> views(coordinator).filter(it -> it.lastApplied() >= committed).count() == 3);
+  }
+
+  private static Stream<NodeView> views(Coordinator coordinator) {
+    return coordinator.nodes().stream().flatMap(report -> report.view().stream());
   }
 
   private static void assertRefused(CompletableFuture<?> call) {

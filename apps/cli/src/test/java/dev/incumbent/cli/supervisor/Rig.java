@@ -1,6 +1,5 @@
 package dev.incumbent.cli.supervisor;
 
-
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.DefaultSignals;
 import dev.incumbent.testing.ProcessSignals;

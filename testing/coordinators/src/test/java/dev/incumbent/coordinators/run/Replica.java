@@ -1,6 +1,5 @@
 package dev.incumbent.coordinators.run;
 
-
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.testing.ProcessSignals;
