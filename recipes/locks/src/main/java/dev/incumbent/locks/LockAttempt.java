@@ -179,6 +179,10 @@ final class LockAttempt implements AsyncLeaderTask {
     return leadership != null && caller != null;
   }
 
+  synchronized boolean wasGranted() {
+    return leadership != null;
+  }
+
   /** What the present caller wants or holds. */
   synchronized Optional<LockTarget> caller() {
     return Optional.ofNullable(caller).filter(it -> isHeld() || !isSpent);

@@ -54,9 +54,11 @@ final class TimeoutDiagnosis {
     if (failure != null) {
       return new LockTimeoutException(Reason.UNKNOWN, "The last attempt failed: " + failure);
     }
+    boolean isStalled = false;
     if (attempt != null && !attempt.isHeld()) {
       Read<Optional<Elections.Listed>> read = read(config, target);
       long campaignMillis = (System.nanoTime() - attempt.ticket.startNanos) / 1_000_000;
+      isStalled = campaignMillis > SILENT_MILLIS && !attempt.wasGranted();
       if (campaignMillis > SILENT_MILLIS && read.ageMillis().orElse(0) > campaignMillis) {
         return unavailable(config);
       }
@@ -70,7 +72,8 @@ final class TimeoutDiagnosis {
       }
     }
     var local = Optional.ofNullable(attempt).flatMap(LockAttempt::caller).or(() -> ahead);
-    if (local.isPresent()) {
+    // Another local caller counts as the holder only if it has the grant, or is about to get it.
+    if (local.isPresent() && !isStalled) {
       return held(target, local.get().metadata(), "this process. Try again later.");
     }
     String fence = config.fences().isEmpty() ? "" : ", or its fence may not be responding";

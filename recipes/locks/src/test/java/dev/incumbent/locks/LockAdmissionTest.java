@@ -62,6 +62,22 @@ class LockAdmissionTest extends LockFixture implements Fence {
   }
 
   @Test
+  void k5_doesNotReportAStalledCallerAsTheHolder() throws Exception {
+    blocks = true;
+    Call<?> stalled = call(orders, "key", LONG);
+    Await.until(claims::hasQueuedThreads);
+
+    for (Duration wait : List.of(Duration.ofSeconds(1), ZERO)) {
+      assertThatThrownBy(() -> orders.call("key", wait, LockFixture::neverRuns))
+          .isInstanceOfSatisfying(
+              LockTimeoutException.class,
+              it -> assertThat(it.reason()).isIn(Reason.UNKNOWN, Reason.COORDINATOR_UNAVAILABLE));
+    }
+    unblock();
+    assertThat(stalled.answer()).isNotNull();
+  }
+
+  @Test
   void aWaitOfZeroWaitsForItsTurn() throws Exception {
     fillLimit();
     Call<?> once = call(orders, "once", ZERO).awaitBlocked();
