@@ -169,8 +169,10 @@ final class ChangeRun {
 
   private Failure failure(FailureCode code, String what) {
     String message =
-        "fence scope '%s' of %s, token %s: %s"
-            .formatted(config.scope(), change.space(), change.token(), what);
+        config.scope().equals(FenceTable.ANY_SCOPE)
+            ? "the fence table " + what
+            : "fence scope '%s' of %s, token %s: %s"
+                .formatted(config.scope(), change.space(), change.token(), what);
     return new Failure(code, message, Long.toString(change.token()), "");
   }
 }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jooq.DSLContext;
@@ -35,6 +36,7 @@ import org.jooq.SQLDialect;
 import org.jooq.impl.DSL;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -219,6 +221,26 @@ abstract class FencedDataSourceContract {
     scene.claim(5);
     scene.lead(5, () -> insert(scene, "first", 5));
     assertThat(scene.entries()).containsExactly("first");
+  }
+
+  @Test
+  final void aFailedPreflightCheckNamesTheTableInsteadOfAPlaceholderScope() throws Exception {
+    DataSource real = database().emptyDataSource();
+    FencedDataSource.of(real).create();
+    AtomicInteger borrowed = new AtomicInteger();
+    DataSource failing =
+        new DelegatingDataSource(real) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            if (borrowed.incrementAndGet() > 1) {
+              throw new IllegalStateException("the pool is closed");
+            }
+            return super.getConnection();
+          }
+        };
+
+    assertThatThrownBy(FencedDataSource.of(failing).fence()::rehearse)
+        .hasMessage("the fence table could not be checked: the pool is closed");
   }
 
   @Test
