@@ -168,6 +168,7 @@ class JsonApiTest {
     HttpApi run = new HttpApi(runHttpPort);
     served.add("routes of incumbent server", server.routes("/health", "/ready", "/metrics"));
     served.add("metrics of incumbent server", server.metrics());
+    served.add("metrics of incumbent server with TLS", certificateMetrics());
     served.add("routes of a leading incumbent run", run.routes(RUN_ROUTES));
     served.add("metrics of incumbent run", run.metrics());
     whileServing(
@@ -183,6 +184,30 @@ class JsonApiTest {
     run.awaitOtherThanOk("/leader");
     served.add("routes of a waiting incumbent run", run.routes(RUN_ROUTES));
     return served;
+  }
+
+  /** The metrics that a node has only with a credential and a connected client. */
+  private List<String> certificateMetrics() throws Exception {
+    Path pki = folder.resolve("pki");
+    run("certs init", pki.toString());
+    List<Integer> ports = Ports.free(3);
+    String address = "127.0.0.1:" + ports.get(0);
+    await(
+        start(
+            "server",
+            "--bootstrap",
+            "--listen=" + address,
+            "--raft-port=" + ports.get(1),
+            "--http=127.0.0.1:" + ports.get(2),
+            "--data=" + folder.resolve("tls"),
+            "--credential=" + pki.resolve("node.pem")));
+    String secured = "incumbent://" + address + "?credential=" + pki.resolve("admin.pem");
+    try (Incumbent client =
+        Incumbent.connect(secured, ClientConfig.of("tls").withTtl(Duration.ofMinutes(1)))) {
+      lead(client.coordinator(), campaign("tls", "orders"));
+      return new HttpApi(ports.get(2))
+          .metrics().stream().filter(it -> it.contains("certificate")).toList();
+    }
   }
 
   private void whileServing(String command, String option, ThrowingConsumer<HttpApi> reader)
