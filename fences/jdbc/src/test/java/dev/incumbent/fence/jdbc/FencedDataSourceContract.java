@@ -225,7 +225,7 @@ abstract class FencedDataSourceContract {
 
   @Test
   final void aFailedPreflightCheckNamesTheTableInsteadOfAPlaceholderScope() throws Exception {
-    DataSource real = database().emptyDataSource();
+    DataSource real = database().dataSource();
     FencedDataSource.of(real).create();
     AtomicInteger borrowed = new AtomicInteger();
     DataSource failing =
