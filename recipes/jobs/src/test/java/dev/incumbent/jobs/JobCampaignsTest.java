@@ -174,7 +174,8 @@ class JobCampaignsTest {
     // Each waits 900 ms for its instant, and only then makes room.
     List<Instant> times = claims.values().stream().sorted().toList();
     assertThat(times.get(2)).isAfter(start.plusMillis(900));
-    assertThat(times.get(4)).isAfter(start.plusMillis(1_800));
+    // On a stopped clock, the second pair counts from the last poll before its campaign.
+    assertThat(times.get(4)).isAfter(start.plusMillis(1_500));
   }
 
   @Test
