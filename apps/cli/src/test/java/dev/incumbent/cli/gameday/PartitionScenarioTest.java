@@ -84,7 +84,10 @@ class PartitionScenarioTest {
     List<String> lines = new CopyOnWriteArrayList<>();
 
     ChildProcess run =
-        call("gameday", lines, "gameday coordinator-crash --election nightly --yes --json");
+        call(
+            "gameday",
+            lines,
+            "gameday coordinator-crash --election nightly --timeout 30s --yes --json");
 
     assertThat(run.awaitEnd(PATIENCE)).isTrue();
     run.onSilence().join();
@@ -129,14 +132,15 @@ class PartitionScenarioTest {
     ChildProcess run = partition(lines, "--pause 10m --slo-unavailable 1ms");
 
     assertThat(run.awaitEnd(PATIENCE)).isTrue();
-    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.exitCode()).as(children.lastWords("gameday")).isEqualTo(1);
     assertThat(dev.filters()).doesNotContain("incumbent-");
     run.onSilence().join();
     assertThat(String.join("\n", lines)).contains("the unavailable SLO of 1 ms was violated");
   }
 
   private ChildProcess partition(List<String> lines, String... more) {
-    List<String> words = new ArrayList<>(List.of("gameday partition --election nightly --yes"));
+    List<String> words =
+        new ArrayList<>(List.of("gameday partition --election nightly --timeout 30s --yes"));
     words.addAll(List.of(more));
     return call("gameday", lines, words.toArray(String[]::new));
   }
