@@ -32,6 +32,11 @@ public final class LeaderProcesses {
     return candidate;
   }
 
+  /** Scans the process table. That is slow on a busy host, so call it before timing the fault. */
+  public List<ProcessEntry> list() {
+    return candidate().parts().all();
+  }
+
   /** Describes the processes for the plan. */
   public static String describe(CandidateProcesses.Parts parts) {
     return "process "

@@ -63,12 +63,14 @@ public final class ProcessStopper implements AutoCloseable {
     }
   }
 
-  /** Pauses a candidate's processes, including any started meanwhile, and returns them. */
-  public synchronized List<ProcessEntry> stop(CandidateProcesses candidate) {
+  /** Pauses a candidate's known processes, then any started meanwhile, and returns them all. */
+  public synchronized List<ProcessEntry> stop(
+      CandidateProcesses candidate, List<ProcessEntry> known) {
     List<ProcessEntry> paused = new ArrayList<>();
     for (int round = 0; round < MAX_ROUNDS; round++) {
+      List<ProcessEntry> all = round == 0 ? known : candidate.parts().all();
       List<ProcessEntry> fresh =
-          candidate.parts().all().stream().filter(e -> e.state() != 'Z' && !isStopped(e)).toList();
+          all.stream().filter(e -> e.state() != 'Z' && !isStopped(e)).toList();
       if (fresh.isEmpty()) {
         return paused;
       }

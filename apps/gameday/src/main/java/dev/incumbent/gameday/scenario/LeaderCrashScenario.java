@@ -47,9 +47,9 @@ final class LeaderCrashScenario implements ScenarioRun {
   @Override
   public void play(GameDayContext context) throws InterruptedException {
     ElectionView.Holder old = context.initial().holder();
+    List<ProcessEntry> all = leader.list();
     long fault = System.nanoTime();
     context.timeline().leaderDown();
-    List<ProcessEntry> all = leader.candidate().parts().all();
     ProcessStopper.crash(all);
     context.mark(TimelineEvent.Kind.FAULT, old, "SIGKILL to " + ProcessStopper.ids(all));
     boolean unused = context.awaitSuccessor(old, fault);

@@ -46,9 +46,10 @@ final class LeaderPauseScenario implements ScenarioRun {
   @Override
   public void play(GameDayContext context) throws InterruptedException {
     ElectionView.Holder old = context.initial().holder();
+    List<ProcessEntry> all = leader.list();
     long fault = System.nanoTime();
     context.timeline().leaderDown();
-    List<ProcessEntry> stopped = context.stopper().stop(leader.candidate());
+    List<ProcessEntry> stopped = context.stopper().stop(leader.candidate(), all);
     context.mark(TimelineEvent.Kind.FAULT, old, "SIGSTOP to " + ProcessStopper.ids(stopped));
     Thread.sleep(pause(context.initial()).toMillis());
     context.stopper().resume(stopped);

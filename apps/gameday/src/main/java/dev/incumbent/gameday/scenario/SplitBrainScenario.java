@@ -62,9 +62,10 @@ final class SplitBrainScenario implements ScenarioRun {
     if (!stale.controlWrite()) {
       return;
     }
+    List<ProcessEntry> all = leader.list();
     long fault = System.nanoTime();
     context.timeline().leaderDown();
-    List<ProcessEntry> stopped = context.stopper().stop(leader.candidate());
+    List<ProcessEntry> stopped = context.stopper().stop(leader.candidate(), all);
     context.mark(TimelineEvent.Kind.FAULT, old, "SIGSTOP to " + ProcessStopper.ids(stopped));
     boolean replaced = context.awaitSuccessor(old, fault);
     outlastLease(old, fault);
