@@ -83,7 +83,7 @@ final class ChangeRun {
         if (!evicting) {
           evicting = FenceDatabase.tryExecute(threads, eviction);
         }
-        blockedMillis += eviction.trouble().isEmpty() ? 0 : PATIENCE_MILLIS;
+        blockedMillis += eviction.isFailing() ? PATIENCE_MILLIS : 0;
         if (blockedMillis >= TURN_MILLIS && attempt.turn().forfeitIfWanted()) {
           eviction.stop();
           inBackground(attempt::endWait);

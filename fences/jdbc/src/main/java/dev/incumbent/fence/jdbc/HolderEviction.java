@@ -31,6 +31,7 @@ final class HolderEviction implements Runnable {
   private final Set<String> reported = new TreeSet<>();
 
   private volatile String trouble = "";
+  private volatile boolean isFailing;
 
   HolderEviction(
       JdbcFenceConfig config, FenceDatabase database, FenceChange change, ChangeAttempt attempt) {
@@ -88,14 +89,20 @@ final class HolderEviction implements Runnable {
     return trouble;
   }
 
+  /** Whether the last round found a holder that cannot be ended, or that has outlived its end. */
+  boolean isFailing() {
+    return isFailing;
+  }
+
   private void look(Connection connection, FenceDialect dialect) throws SQLException {
     if (attempt.raisingSession().isEmpty() || change.remaining().toMillis() < 1) {
       return;
     }
     int waiting = attempt.raisingSession().orElse(0);
     try {
-      for (BlockingSession holder :
-          dialect.endHolders(connection, waiting, config.scope(), change.token())) {
+      var holders = dialect.endHolders(connection, waiting, config.scope(), change.token());
+      isFailing = holders.stream().anyMatch(it -> !it.ended() || reported.contains(it.name()));
+      for (BlockingSession holder : holders) {
         trouble = "; it is held by " + holder.name();
         if (dialect.identifiesHolders()) {
           report(holder);
@@ -131,6 +138,7 @@ final class HolderEviction implements Runnable {
    */
   private void giveUp(SQLException e) throws InterruptedException {
     trouble = "; " + e.getMessage();
+    isFailing = true;
     if (stopped.await(WARNING_DELAY_MILLIS, TimeUnit.MILLISECONDS)) {
       return;
     }

@@ -487,10 +487,16 @@ final class MysqlFenceDialect implements FenceDialect {
       Connection connection, int waiting, String scope, long token) throws SQLException {
     Set<BlockingSession> found = new LinkedHashSet<>();
     for (long session : holders(connection, waiting, scope, token)) {
-      found.add(
-          MysqlCommits.isCommitting(connection, session, isMariadb)
-              ? new BlockingSession("session " + session + " (committing)", false)
-              : new BlockingSession("session " + session, end(connection, session)));
+      String name = "session " + session;
+      if (MysqlCommits.isCommitting(connection, session, isMariadb)) {
+        found.add(new BlockingSession(name + " (committing)", false));
+      } else if (session == 0) {
+        // A prepared XA transaction whose session has ended.
+        found.add(new BlockingSession(name, false));
+      } else if (kill(connection, session) || !isMariadb) {
+        // MariaDB's cached view can name a session that is gone, and that held another row.
+        found.add(new BlockingSession(name, true));
+      }
     }
     return found;
   }
@@ -511,19 +517,17 @@ final class MysqlFenceDialect implements FenceDialect {
     return found;
   }
 
-  private static boolean end(Connection connection, long session) throws SQLException {
-    if (session == 0) {
-      // A prepared XA transaction whose session has ended.
-      return false;
-    }
+  /** Returns false if there is no such session. */
+  private static boolean kill(Connection connection, long session) throws SQLException {
     try {
       execute(connection, "KILL " + session);
+      return true;
     } catch (SQLException e) {
       if (e.getErrorCode() != NO_SUCH_SESSION) {
         throw e;
       }
+      return false;
     }
-    return true;
   }
 
   /**

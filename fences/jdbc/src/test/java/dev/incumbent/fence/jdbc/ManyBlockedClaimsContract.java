@@ -86,8 +86,11 @@ abstract class ManyBlockedClaimsContract {
 
   @Test
   final void claimsEndMoreHoldersThanThePoolHasConnections() throws Exception {
-    pool.setDataSource(database().dataSource());
+    assertClaimsAllThrough(database().dataSource());
+  }
 
+  final void assertClaimsAllThrough(DataSource source) throws Exception {
+    pool.setDataSource(source);
     assertAllClaimed(rows.stream().map(this::claim).toList());
   }
 

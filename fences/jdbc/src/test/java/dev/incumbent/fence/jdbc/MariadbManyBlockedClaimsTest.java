@@ -1,8 +1,17 @@
 package dev.incumbent.fence.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("ci")
 @Tag("mariadb")
@@ -17,5 +26,41 @@ final class MariadbManyBlockedClaimsTest extends ManyBlockedClaimsContract {
     DataSource user = database().user("healthy");
     database().run("GRANT PROCESS ON *.* TO healthy");
     return user;
+  }
+
+  /** The server's cached view can show whom a pooled connection waited for in an earlier claim. */
+  @Test
+  void claimsOutlastAStaleViewOfTheLocks() throws Exception {
+    try (Connection earlier = database().dataSource().getConnection()) {
+      String stale =
+          "SELECT " + database().sessionId(earlier) + " FROM (SELECT ? a, ? b, ? c) unused";
+      AtomicInteger staleReads = new AtomicInteger(16);
+      UnaryOperator<String> rewrite =
+          sql ->
+              sql.contains("INNODB_LOCK_WAITS") && staleReads.decrementAndGet() >= 0 ? stale : sql;
+
+      assertClaimsAllThrough(rewriting(DataSource.class, database().dataSource(), rewrite));
+
+      assertThat(staleReads).hasNegativeValue();
+    }
+  }
+
+  private static <T> T rewriting(Class<T> type, Object target, UnaryOperator<String> rewrite) {
+    InvocationHandler calls =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("prepareStatement")) {
+            arguments[0] = rewrite.apply((String) arguments[0]);
+          }
+          try {
+            Object result = method.invoke(target, arguments);
+            return method.getName().equals("getConnection")
+                ? rewriting(Connection.class, result, rewrite)
+                : result;
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        };
+    return type.cast(
+        Proxy.newProxyInstance(Scene.class.getClassLoader(), new Class<?>[] {type}, calls));
   }
 }
