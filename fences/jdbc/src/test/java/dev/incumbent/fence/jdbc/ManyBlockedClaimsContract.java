@@ -54,7 +54,11 @@ abstract class ManyBlockedClaimsContract {
 
   @Test
   final void blockedClaimsLeaveConnectionsForQueriesAndOtherClaims() throws Exception {
-    DataSource user = limitedUser();
+    assertBlockedClaimsLeaveRoom(limitedUser());
+  }
+
+  /** {@code user} must be unable to end the frozen holders, but able to end a later session. */
+  final void assertBlockedClaimsLeaveRoom(DataSource user) throws Exception {
     pool.setDataSource(user);
     List<Integer> sessions = new ArrayList<>();
     for (Connection holder : holders) {

@@ -7,6 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -45,16 +46,31 @@ final class MariadbManyBlockedClaimsTest extends ManyBlockedClaimsContract {
     }
   }
 
+  @Test
+  void aClaimWhoseHolderSurvivesGivesUpItsTurn() throws Exception {
+    try (Connection newest = database().dataSource().getConnection()) {
+      int first = database().sessionId(newest);
+      UnaryOperator<String> spare =
+          sql ->
+              sql.matches("KILL [0-9]+") && Integer.parseInt(sql.substring(5)) < first
+                  ? "DO 0"
+                  : sql;
+
+      assertBlockedClaimsLeaveRoom(rewriting(DataSource.class, database().dataSource(), spare));
+    }
+  }
+
   private static <T> T rewriting(Class<T> type, Object target, UnaryOperator<String> rewrite) {
     InvocationHandler calls =
         (proxy, method, arguments) -> {
-          if (method.getName().equals("prepareStatement")) {
-            arguments[0] = rewrite.apply((String) arguments[0]);
+          if (arguments != null && arguments[0] instanceof String sql) {
+            arguments[0] = rewrite.apply(sql);
           }
           try {
             Object result = method.invoke(target, arguments);
-            return method.getName().equals("getConnection")
-                ? rewriting(Connection.class, result, rewrite)
+            Class<?> returned = method.getReturnType();
+            return returned == Connection.class || returned == Statement.class
+                ? rewriting(returned, result, rewrite)
                 : result;
           } catch (InvocationTargetException e) {
             throw e.getCause();
