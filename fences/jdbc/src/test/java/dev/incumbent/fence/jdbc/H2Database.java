@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -77,8 +78,15 @@ final class H2Database implements Database {
         ResultSet rows =
             statement.executeQuery(
                 "SELECT 1 FROM INFORMATION_SCHEMA.SESSIONS WHERE BLOCKER_ID = " + holder)) {
-      return rows.next();
+      return rows.next()
+          && Thread.getAllStackTraces().values().stream().noneMatch(H2Database::isAboutToWait);
     }
+  }
+
+  /** H2 shows a waiter before it has looked for a deadlock, and fails if two sessions find one. */
+  private static boolean isAboutToWait(StackTraceElement[] stack) {
+    String frames = Arrays.toString(stack);
+    return frames.contains("tx.Transaction.waitFor(") && !frames.contains("Object.wait");
   }
 
   @Override
