@@ -384,9 +384,10 @@ class PostgresTest {
     HikariDataSource pool = replica.bean(HikariDataSource.class);
     List<Connection> taken = new ArrayList<>();
     try {
-      while (pool.getHikariPoolMXBean().getActiveConnections() < pool.getMaximumPoolSize()) {
+      // The pool has no MXBean until its first connection starts it.
+      do {
         taken.add(pool.getConnection());
-      }
+      } while (pool.getHikariPoolMXBean().getActiveConnections() < pool.getMaximumPoolSize());
       replica.revoke();
       LeaderElections elections = replica.bean(LeaderElections.class);
       Await.until(() -> elections.findLeadership("job").filter(it -> it != first).isPresent());
