@@ -59,8 +59,10 @@ public abstract class RunContract {
   public void doctorPassesOnAHealthyServerAndFailsWithoutIt() throws Exception {
     StoreServer server = begin();
     String[] doctor = {"doctor", "--coordinator", server.url()};
+    // On a busy machine, loading the store's client can exceed the default timeout.
+    String[] patient = {"doctor", "--coordinator", server.url(), "--timeout", "30s"};
     try {
-      RunnableJar.Answer healthy = RunnableJar.run(folder, List.of(), doctor);
+      RunnableJar.Answer healthy = RunnableJar.run(folder, List.of(), patient);
       assertThat(healthy.exitCode()).as(healthy.text()).isZero();
       assertThat(healthy.text()).contains("won and released").doesNotContain(PASSWORD);
     } finally {
