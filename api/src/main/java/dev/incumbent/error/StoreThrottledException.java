@@ -6,9 +6,8 @@ import java.time.Duration;
  * Thrown when an overloaded store rejects a call and specifies a time to wait, as with HTTP's
  * {@code Retry-After}. Nothing was changed.
  *
- * <p>A {@link dev.incumbent.store.LeaseStore} throws this exception. The client does not call that
- * store until the time has passed, even if a lease expires in the meantime. It waits at most one
- * minute.
+ * <p>A {@link dev.incumbent.store.LeaseStore} throws this exception. Until the time has passed, but
+ * for at most one minute, the client only renews its leaderships, and no faster than usual.
  */
 public final class StoreThrottledException extends UnavailableException {
   private static final long serialVersionUID = 1L;

@@ -180,7 +180,12 @@ public final class RecordCoordinator {
 
     @Override
     public void failed(StoreEvent.Failed event) {
-      reachability.failed(event.failure());
+      // A client that regards the store as unreachable would stop renewing.
+      if ((calls.isPaused() || !event.retryAfter().isZero()) && syncs.anyBinds()) {
+        reachability.answered();
+      } else {
+        reachability.failed(event.failure());
+      }
       calls.failed(event);
       crashes.failed(event.call());
     }

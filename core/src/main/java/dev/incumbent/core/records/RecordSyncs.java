@@ -100,6 +100,10 @@ final class RecordSyncs implements RecordSync.Listener {
     step.lock().follow(all());
   }
 
+  boolean anyBinds() {
+    return byName.values().stream().anyMatch(RecordSync::binds);
+  }
+
   boolean anyActive() {
     return byName.values().stream().anyMatch(RecordSync::isActive);
   }

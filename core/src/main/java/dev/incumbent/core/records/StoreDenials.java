@@ -9,9 +9,9 @@ import java.util.TreeMap;
 
 /**
  * Tracks the calls that the store keeps rejecting, and reports the cause in the log and to the
- * client's health. A call that the adapter classifies as denied counts immediately; a write also
- * counts after {@value #FAILED_WRITES} failures in a row, because reads succeed between them and so
- * nothing else would report it.
+ * client's health. A call that the adapter classifies as denied counts immediately. A write, or the
+ * read of an unreadable record, counts after {@value #FAILURES} failures in a row, because other
+ * calls succeed between them and so nothing else would report it.
  *
  * <p>A denial ends when the same call succeeds, or has not been repeated for a while. It does not
  * affect the leaderships of other elections.
@@ -20,7 +20,7 @@ final class StoreDenials {
   static final String LOGIN = "login";
   static final String LIST = "list";
 
-  private static final int FAILED_WRITES = 6;
+  private static final int FAILURES = 6;
   private static final long KEPT_NANOS = 10_000_000_000L;
 
   private record Denial(String cause, int failures, boolean reported, long endNanos) {}
@@ -37,6 +37,11 @@ final class StoreDenials {
     return "read " + election;
   }
 
+  /** Differs from {@link #readOf}, because a read that returns a damaged record has succeeded. */
+  static String recordOf(ElectionName election) {
+    return "record " + election;
+  }
+
   static String writeOf(ElectionName election) {
     return "write " + election;
   }
@@ -45,14 +50,14 @@ final class StoreDenials {
     byCall.remove(call);
   }
 
-  void failed(String call, boolean writes, boolean denied, Failure failure) {
-    if (!denied && !writes) {
+  void failed(String call, boolean counts, boolean denied, Failure failure) {
+    if (!denied && !counts) {
       return;
     }
     Denial before = byCall.get(call);
-    int failures = before == null ? 1 : Math.min(before.failures() + 1, FAILED_WRITES);
+    int failures = before == null ? 1 : Math.min(before.failures() + 1, FAILURES);
     boolean wasReported = before != null && before.reported();
-    boolean reported = wasReported || denied || failures == FAILED_WRITES;
+    boolean reported = wasReported || denied || failures == FAILURES;
     String cause = failure.message();
     // A denied login is logged as an outage, when the client is refused.
     if (reported && cause().isEmpty() && !call.equals(LOGIN)) {

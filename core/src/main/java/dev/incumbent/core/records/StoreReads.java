@@ -255,6 +255,7 @@ final class StoreReads {
       CallWindow.Slot slot = calls.window().occupy();
       calls.read(
           name,
+          false,
           new StoreCallTable.Reading() {
             @Override
             public void read(Sighting sighting) {

@@ -40,6 +40,12 @@ final class StoreRetryTimer {
     atNanos = step.nanos() + CAP_NANOS + step.random().nextLong(CAP_NANOS);
   }
 
+  /** Schedules a retry after exactly this time. */
+  void retryIn(long nanos) {
+    failed();
+    atNanos = step.nanos() + nanos;
+  }
+
   boolean isWaiting() {
     return backoff.hasFailed() && atNanos - step.nanos() > 0;
   }
