@@ -43,7 +43,7 @@ final class ClientProblems {
           + " to run it unfenced.";
 
   private static final String OVERDUE =
-      "A request in election '%s' has waited for longer than a lease (unanswered: %d, releases among them: %d)."
+      "A request in election '%s' has waited for longer than a lease (unanswered: %s, releases among them: %s)."
           + " Check the coordinator's availability, load and latency.";
 
   private record DatedProblem(WorkProblem problem, long atNanos) {}

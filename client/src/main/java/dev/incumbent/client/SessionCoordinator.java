@@ -167,7 +167,7 @@ public final class SessionCoordinator implements Coordinator {
               ? "is longer. Use a lease of at least that"
               : "was set for all elections. Remove the lease, or withTtl or incumbent.ttl";
       throw new IllegalArgumentException(
-          "The lease of %d ms would be ignored, because the client's TTL of %d ms %s."
+          "The lease of %s ms would be ignored, because the client's TTL of %s ms %s."
               .formatted(longerTtl.toMillis(), client.ttl.toMillis(), why));
     }
   }

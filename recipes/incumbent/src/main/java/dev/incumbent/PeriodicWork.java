@@ -234,7 +234,7 @@ final class PeriodicWork implements LeaderTask {
         it ->
             LOG.log(
                 Level.WARNING,
-                "job '%s' has failed %d times in this period, which is its limit; the next run is at %s"
+                "job '%s' has failed %s times in this period, which is its limit; the next run is at %s"
                     .formatted(view.election(), it.count(), JobStatus.text(due))));
     Duration left = until(due);
     while (schedule.anchor().isPresent() && left.compareTo(CLOCK_CHECK) > 0) {

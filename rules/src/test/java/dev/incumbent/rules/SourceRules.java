@@ -3,11 +3,14 @@ package dev.incumbent.rules;
 import com.sun.source.tree.BlockTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.SynchronizedTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
+import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.Trees;
 import java.io.IOException;
@@ -24,7 +27,7 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What only the source shows: how long things are, and blocks that lock.
+ * What only the source shows: how long things are, blocks that lock, and localized formats.
  *
  * <p>The limits catch a file that does two jobs; what is read together may stand together. A type
  * is counted with the types in it, a method from brace to brace, both without their documentation.
@@ -36,6 +39,12 @@ final class SourceRules extends TreePathScanner<@Nullable Void, List<String>> {
 
   /** A documentation comment that begins its line, as the format has it. */
   private static final Pattern DOC = Pattern.compile("(?ms)^ */\\*\\*.*?\\*/ *\\n");
+
+  /**
+   * What {@link java.util.Formatter} localizes. A space is left out, because prose has "5 % fewer".
+   */
+  private static final Pattern LOCALIZED =
+      Pattern.compile("%(\\d+\\$)?[-+,(#\\d]*(\\.\\d+)?([dfgS]|e\\b|t[A-Z]\\b)");
 
   private final Trees trees;
   private final CompilationUnitTree unit;
@@ -100,6 +109,29 @@ final class SourceRules extends TreePathScanner<@Nullable Void, List<String>> {
       faults.add(place(block) + " locks: core decides without doing");
     }
     return super.visitSynchronized(block, faults);
+  }
+
+  /** With an Arabic or Persian default locale, {@code %d} prints digits that no server parses. */
+  @Override
+  public @Nullable Void visitLiteral(LiteralTree literal, List<String> faults) {
+    boolean shipped = fileName().matches("(?!lab/|testing/|examples/).*/src/main/.*");
+    if (shipped
+        && literal.getValue() instanceof String text
+        && !text.contains("%Y") // A date format of SQL.
+        && LOCALIZED.matcher(text.replace("%%", "")).find()
+        && !isBesideRootLocale()) {
+      faults.add(place(literal) + " formats by the default locale: use %s, or pass Locale.ROOT");
+    }
+    return super.visitLiteral(literal, faults);
+  }
+
+  private boolean isBesideRootLocale() {
+    for (TreePath path = getCurrentPath(); path != null; path = path.getParentPath()) {
+      if (path.getLeaf() instanceof MethodInvocationTree call) {
+        return call.getArguments().stream().anyMatch(it -> it.toString().equals("Locale.ROOT"));
+      }
+    }
+    return false;
   }
 
   private boolean isSourceOf(String type) {

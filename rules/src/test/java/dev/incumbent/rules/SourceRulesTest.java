@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SourceRulesTest {
   @Test
@@ -61,6 +63,18 @@ class SourceRulesTest {
     assertThat(faults(source))
         .containsExactly("core/src/main/java/A.java:3 locks: core decides without doing");
     assertThat(SourceRules.faults(Map.of("cluster/src/main/java/A.java", source))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"%d", "%1$d", "%05d", "%,d", "%.1f", "%S", "%tF"})
+  void detectsAFormatThatDependsOnTheDefaultLocale(String format) {
+    String literal = "\"LIMIT " + format + "\"";
+    assertThat(faults("class A { String a = " + literal + ".formatted(1); }"))
+        .singleElement()
+        .asString()
+        .contains("A.java:1 formats by the default locale");
+    assertThat(faults("class A { String a = String.format(Locale.ROOT, " + literal + ", 1); }"))
+        .isEmpty();
   }
 
   @Test

@@ -76,7 +76,7 @@ public final class LockNames {
     String group = new ElectionName(Names.require("lock name", name)).composed().value();
     if (group.getBytes(UTF_8).length > MAX_GROUP_BYTES) {
       throw new IllegalArgumentException(
-          "Lock name '%s' is too long. Use at most %d bytes.".formatted(name, MAX_GROUP_BYTES));
+          "Lock name '%s' is too long. Use at most %s bytes.".formatted(name, MAX_GROUP_BYTES));
     }
     return group;
   }

@@ -76,7 +76,7 @@ final class AgentJobs {
       return Optional.empty();
     }
     String warning =
-        "The database is running out of connections during %d concurrent runs. Lower the agent's --max-concurrent-runs."
+        "The database is running out of connections during %s concurrent runs. Lower the agent's --max-concurrent-runs."
             .formatted(runs);
     long lastNanos = warnedNanos.get();
     long nowNanos = System.nanoTime();

@@ -112,7 +112,7 @@ final class JobWorker extends AgentCandidacy {
   synchronized Optional<String> findLoss() {
     if (remote.wasSilent()) {
       return Optional.of(
-          "The worker %s lost its lease of %d s, because it sent no heartbeat. Either its process has exited, or it was blocked, as by synchronous code on the event loop or a call that holds the GIL."
+          "The worker %s lost its lease of %s s, because it sent no heartbeat. Either its process has exited, or it was blocked, as by synchronous code on the event loop or a call that holds the GIL."
               .formatted(candidate, Math.round(agent.ttlNanos(remote.timeoutNanos()) / 1e9)));
     }
     return remote

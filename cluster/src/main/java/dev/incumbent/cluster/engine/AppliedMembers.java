@@ -157,7 +157,7 @@ record AppliedMembers(
     int level = in.readInt();
     if (level != MemberState.MEMBERS_LEVEL) {
       throw new IOException(
-          "format level %d is unknown: this release supports up to %d"
+          "format level %s is unknown: this release supports up to %s"
               .formatted(level, MemberState.MEMBERS_LEVEL));
     }
     long version = in.readLong();

@@ -75,7 +75,7 @@ final class LogCheck {
       Segment segment = segments.get(i);
       if (segment.first() != expected) {
         throw new IOException(
-            "Log entries %d to %d are missing before %s"
+            "Log entries %s to %s are missing before %s"
                 .formatted(expected, segment.first() - 1, segment.file()));
       }
       expected = check(segment, i == segments.size() - 1) + 1;
@@ -162,7 +162,7 @@ final class LogCheck {
     long promised = segment.last().orElse(found.lastIndex());
     if (found.lastIndex() != promised || (!newest && segment.last().isEmpty())) {
       throw new IOException(
-          "Log file %s is damaged: it ends at entry %d, byte %d"
+          "Log file %s is damaged: it ends at entry %s, byte %s"
               .formatted(segment.file(), found.lastIndex(), Files.size(segment.file())));
     }
     return found.lastIndex();
@@ -174,7 +174,7 @@ final class LogCheck {
             ? "entry " + found.completeEntryAfter().getAsLong() + " after it is complete"
             : "it is not the newest log file";
     return new IOException(
-        ("Log file %s is damaged at byte %d, in entry %d, and an interrupted write"
+        ("Log file %s is damaged at byte %s, in entry %s, and an interrupted write"
                 + " cannot be the cause: %s")
             .formatted(
                 segment.file(), found.damagedAt().getAsLong(), found.lastIndex() + 1, after));

@@ -83,7 +83,7 @@ final class ReceivedSnapshot {
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       if (out.size() < part.getOffset()) {
         throw new IOException(
-            "%s has %d bytes, but the next chunk starts at offset %d"
+            "%s has %s bytes, but the next chunk starts at offset %s"
                 .formatted(file, out.size(), part.getOffset()));
       }
       out.truncate(part.getOffset()).position(part.getOffset());

@@ -120,7 +120,7 @@ public final class StoredLog {
   private void requireEntries(long lastIndex, Progress recorded) throws IOException {
     if (lastIndex < recorded.index()) {
       throw new IOException(
-          ("The Raft log in %s %s, but %s records that this node had committed entry %d, so files"
+          ("The Raft log in %s %s, but %s records that this node had committed entry %s, so files"
                   + " were deleted, truncated or replaced by older ones")
               .formatted(
                   group,
@@ -160,7 +160,7 @@ public final class StoredLog {
     long term = KeptVote.term(file);
     if (term < recordedTerm) {
       throw new IOException(
-          ("File %s has term %d, but %s records that this node had reached term %d, so its vote"
+          ("File %s has term %s, but %s records that this node had reached term %s, so its vote"
                   + " is lost")
               .formatted(file, term, commitFile.path(), recordedTerm));
     }

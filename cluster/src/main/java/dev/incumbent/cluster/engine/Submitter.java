@@ -61,7 +61,7 @@ final class Submitter {
   CompletionStage<SubmitOutcome> submit(byte[] entry) {
     if (entry.length > limits.maxEntryBytes()) {
       return refused(
-          "an entry of %d bytes exceeds the limit of %d"
+          "an entry of %s bytes exceeds the limit of %s"
               .formatted(entry.length, limits.maxEntryBytes()));
     }
     if (outstanding.incrementAndGet() > limits.maxOutstanding()) {

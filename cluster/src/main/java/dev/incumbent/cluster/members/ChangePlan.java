@@ -66,7 +66,7 @@ record ChangePlan(Optional<Member> leaving, Optional<Member> joining, boolean re
     }
     if (size > FormedCluster.MAX_MEMBERS) {
       throw rejected(
-          "the cluster has the maximum of %d members. Remove or replace one"
+          "the cluster has the maximum of %s members. Remove or replace one"
               .formatted(FormedCluster.MAX_MEMBERS));
     }
   }
@@ -105,7 +105,7 @@ record ChangePlan(Optional<Member> leaving, Optional<Member> joining, boolean re
     int majority = voters.size() / 2 + 1;
     if (voters.size() - down.size() < majority) {
       throw rejected(
-          "the change would lose the quorum: %d members need %d to be up, but %s would be down. Start, replace or remove those first"
+          "the change would lose the quorum: %s members need %s to be up, but %s would be down. Start, replace or remove those first"
               .formatted(voters.size(), majority, down));
     }
   }

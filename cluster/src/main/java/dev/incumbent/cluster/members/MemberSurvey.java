@@ -39,7 +39,7 @@ final class MemberSurvey {
       int size = health.size();
       if (size % 2 == 0) {
         warnings.add(
-            "%d members tolerate no more failures than %d. Add or remove one"
+            "%s members tolerate no more failures than %s. Add or remove one"
                 .formatted(size, size - 1));
       }
       for (Address address : size > 1 ? bootstrapAlone : List.<Address>of()) {

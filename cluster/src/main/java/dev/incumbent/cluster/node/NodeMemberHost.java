@@ -122,7 +122,7 @@ final class NodeMemberHost implements MemberHost {
     return DirectoryCheck.settings(config.settings(), actual).equals(actual)
         ? Optional.empty()
         : Optional.of(
-            "its settings differ from the cluster's max-ttl of %d ms and history of %d. Start it without them"
+            "its settings differ from the cluster's max-ttl of %s ms and history of %s. Start it without them"
                 .formatted(actual.maxTtlMillis(), actual.historyKept()));
   }
 

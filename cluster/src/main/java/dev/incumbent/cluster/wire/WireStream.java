@@ -118,7 +118,7 @@ public final class WireStream {
     }
     if (!writeQueue.hasRoomFor(frame)) {
       refuse(
-          "the reader is %d bytes behind, and the limit is %d"
+          "the reader is %s bytes behind, and the limit is %s"
               .formatted(writeQueue.bytes(), WriteQueue.MAX_QUEUED_BYTES));
       return;
     }

@@ -14,7 +14,7 @@ public final class PreferenceWait {
   /** Explains the wait, with the names under which the user sets its two parts. */
   public static String describe(int priority, Preference it, String after, String interval) {
     boolean isInterval = it.interval().compareTo(it.after()) > 0;
-    return "takes over from a leader with a priority below %d after %s: it must have campaigned for %s (%s), and have seen that leader for %s (%s)"
+    return "takes over from a leader with a priority below %s after %s: it must have campaigned for %s (%s), and have seen that leader for %s (%s)"
         .formatted(
             priority,
             JobSchedule.text(isInterval ? it.interval() : it.after()),

@@ -86,7 +86,7 @@ final class HashedFields {
     int to = Integer.parseInt(Objects.requireNonNullElse(parts.group(2), "" + field.last()));
     if (from < field.min() || from > to || to > field.max()) {
       throw new IllegalArgumentException(
-          "the %s %s needs an ascending range within %d-%d"
+          "the %s %s needs an ascending range within %s-%s"
               .formatted(field.name(), item, field.min(), field.max()));
     }
     int size = to - from + 1;
@@ -94,7 +94,7 @@ final class HashedFields {
     // Jenkins reads H/1 as H, although it looks like *.
     if (parts.group(3) != null && (step < 2 || step > size)) {
       throw new IllegalArgumentException(
-          "the %s %s needs a step of at least 2 and at most %d, or none"
+          "the %s %s needs a step of at least 2 and at most %s, or none"
               .formatted(field.name(), item, size));
     }
     int first = from + (int) (hash % step);

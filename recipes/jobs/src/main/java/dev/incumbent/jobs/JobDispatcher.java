@@ -354,7 +354,7 @@ final class JobDispatcher {
     if (hasAwaitedStartup(entry, MAX_STARTUP_HOLD)) {
       entry.hasHoldExpired = true;
       host.warn(
-          "Job '%s' no longer waits for the application, which has not started within %d minutes. If startup code waits for a run, request it with Jobs.runNow."
+          "Job '%s' no longer waits for the application, which has not started within %s minutes. If startup code waits for a run, request it with Jobs.runNow."
               .formatted(entry.name(), MAX_STARTUP_HOLD.toMinutes()),
           false);
     }

@@ -96,7 +96,7 @@ public final class JobRun {
       throw new LeadershipLostException(
           Failure.of(
               FailureCode.LEADERSHIP_LOST,
-              "Attempt %d of %s was cancelled or has ended. Roll its transaction back."
+              "Attempt %s of %s was cancelled or has ended. Roll its transaction back."
                   .formatted(attempt(), idempotencyKey())));
     }
   }

@@ -371,7 +371,7 @@ final class JobRunner {
       case RETRYING ->
           log.log(
               Level.WARNING,
-              "%s runs again at %s or later, after attempt %d: %s"
+              "%s runs again at %s or later, after attempt %s: %s"
                   .formatted(which, run.retryAt().orElseThrow(), run.attempts(), run.detail()),
               error);
       case FAILED -> {
@@ -394,7 +394,7 @@ final class JobRunner {
   private String describeMissed(RunRecord run) {
     String missed = "Job '" + name() + "': " + run.detail();
     return run.scheduledFor().equals(instantWithoutSlot)
-        ? "%s This replica's slots were full (max-concurrent-runs is %d). Raise that limit, or the job's skipAfter or catchUp."
+        ? "%s This replica's slots were full (max-concurrent-runs is %s). Raise that limit, or the job's skipAfter or catchUp."
             .formatted(missed, settings.maxConcurrentRuns())
         : missed;
   }

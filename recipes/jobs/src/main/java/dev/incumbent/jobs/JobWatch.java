@@ -93,7 +93,7 @@ final class JobWatch {
 
   void checkAbandoned(int threads) {
     String detail =
-        "Job '%s' has given up %d attempt(s) whose threads have not returned. With %d, it no longer runs on this replica. Take a thread dump, and restart the replica.";
+        "Job '%s' has given up %s attempt(s) whose threads have not returned. With %s, it no longer runs on this replica. Take a thread dump, and restart the replica.";
     set(
         Kind.ABANDONED,
         Optional.of(detail)

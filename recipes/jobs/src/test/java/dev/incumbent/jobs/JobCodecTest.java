@@ -125,7 +125,7 @@ class JobCodecTest {
 
   private RunRecord run(int number, String state, String detail) throws SQLException {
     insertRow(
-        "(run, job, state, attempts, token, detail) VALUES (%d, 'a', '%s', 1, 7, '%s')"
+        "(run, job, state, attempts, token, detail) VALUES (%s, 'a', '%s', 1, 7, '%s')"
             .formatted(number, state, detail));
     return table.findRun(connection, "a", number).orElseThrow();
   }

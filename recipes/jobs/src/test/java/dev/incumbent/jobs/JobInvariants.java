@@ -377,7 +377,7 @@ final class JobInvariants {
   }
 
   private static String describe(RunRecord run) {
-    return "run %d for %s, attempt %d, token %d: %s"
+    return "run %s for %s, attempt %s, token %s: %s"
         .formatted(run.number(), run.scheduledFor(), run.attempts(), run.token(), run.state());
   }
 

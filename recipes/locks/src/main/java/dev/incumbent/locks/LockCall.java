@@ -144,7 +144,7 @@ final class LockCall {
       tell(it -> it.timedOut(config.name(), waited));
       throw new LockTimeoutException(
           e.reason(),
-          "Could not acquire %s in %d ms, so its body did not run. %s"
+          "Could not acquire %s in %s ms, so its body did not run. %s"
               .formatted(this, waited.toMillis(), e.getMessage()));
     }
   }

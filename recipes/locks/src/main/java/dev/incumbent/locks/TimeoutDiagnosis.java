@@ -67,7 +67,7 @@ final class TimeoutDiagnosis {
         return held(
             target,
             holder.metadata(),
-            "'%s'. Try again later. To outlast a holder that has crashed, a process that exits after this timeout must wait %d ms."
+            "'%s'. Try again later. To outlast a holder that has crashed, a process that exits after this timeout must wait %s ms."
                 .formatted(holder.candidate(), holder.ttlMillis() * 3 / 2));
       }
     }

@@ -20,7 +20,7 @@ public final class NotOwnerException extends IncumbentException {
     super(
         Failure.of(
             FailureCode.NOT_LEADER,
-            "This member does not own shard %d of '%s'. %s"
+            "This member does not own shard %s of '%s'. %s"
                 .formatted(shard, group, ShardOwner.describe(owner))));
     this.shard = shard;
     this.owner = owner.orElse(null);

@@ -65,7 +65,7 @@ record ShardConfig(
 
   /** Why this member cannot join beside {@code other}. */
   String countConflict(MemberReport other) {
-    return "Member %s divides '%s' into %d shards, but this member into %d."
+    return "Member %s divides '%s' into %s shards, but this member into %s."
         .formatted(other.member(), group, other.count(), count);
   }
 

@@ -302,7 +302,7 @@ final class ShardMember {
     failingUntilNanos = nowNanos + failingNanos;
     host.log(
         Level.WARNING,
-        ("This member cannot serve shard %d of '%s', because %s. For %d min, other members take"
+        ("This member cannot serve shard %s of '%s', because %s. For %s min, other members take"
                 + " that shard and all new ones, if they can.")
             .formatted(shard, config.group(), why, TimeUnit.NANOSECONDS.toMinutes(failingNanos)));
   }

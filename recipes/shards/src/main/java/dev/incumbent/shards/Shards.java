@@ -166,7 +166,7 @@ public final class Shards implements AutoCloseable {
       throw new RejectedException(
           Failure.of(
               FailureCode.REJECTED,
-              ("Shard %d of '%s' was called inside a transaction that was opened outside its"
+              ("Shard %s of '%s' was called inside a transaction that was opened outside its"
                       + " leadership. Begin and commit the transaction inside call().")
                   .formatted(shard, name())));
     }
@@ -261,7 +261,7 @@ public final class Shards implements AutoCloseable {
     member.join();
     ShardLoop.LOG.log(
         Level.INFO,
-        "Joining shard group '%s' as %s. Its shard count is %d."
+        "Joining shard group '%s' as %s. Its shard count is %s."
             .formatted(name(), config.member(), count()));
   }
 
@@ -312,7 +312,7 @@ public final class Shards implements AutoCloseable {
   private static int requireRange(String what, long value, long min, long max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          "%s %d is out of range. Use %d to %d.".formatted(what, value, min, max));
+          "%s %s is out of range. Use %s to %s.".formatted(what, value, min, max));
     }
     return (int) value;
   }

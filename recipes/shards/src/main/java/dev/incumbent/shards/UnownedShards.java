@@ -67,7 +67,7 @@ final class UnownedShards {
               .collect(Collectors.joining(", ", "", late.length > MAX_NAMED ? ", …" : ""));
       host.log(
           Level.WARNING,
-          "%d of %d shards of '%s' have had no owner for up to %d s: %s. %s"
+          "%s of %s shards of '%s' have had no owner for up to %s s: %s. %s"
               .formatted(
                   late.length,
                   sinceNanos.length,

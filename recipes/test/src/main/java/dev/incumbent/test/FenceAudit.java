@@ -105,7 +105,7 @@ public final class FenceAudit implements AutoCloseable {
       long leftNanos = TimeUnit.NANOSECONDS.convert(atMost) - (System.nanoTime() - startNanos);
       if (leftNanos <= 0) {
         throw new AssertionError(
-            "Only %d of %d expected writes committed within %d ms."
+            "Only %s of %s expected writes committed within %s ms."
                 .formatted(writes, count, atMost.toMillis()));
       }
       try {
@@ -136,7 +136,7 @@ public final class FenceAudit implements AutoCloseable {
       AssertionError failure =
           new AssertionError(
               ("%s. Use leadership.executor(pool) for work on other threads, and write and flush"
-                      + " before the leader's work returns. Unfenced writes: %d of %d.")
+                      + " before the leader's work returns. Unfenced writes: %s of %s.")
                   .formatted(first.getMessage(), unfenced, writes),
               first);
       reported.stream().skip(1).forEach(failure::addSuppressed);

@@ -152,7 +152,7 @@ final class PerShardMethod {
       if (!newlyFailing.isEmpty()) {
         LOG.log(
             Level.WARNING,
-            "%s failed for %d more of the shards of '%s', starting with %s."
+            "%s failed for %s more of the shards of '%s', starting with %s."
                 .formatted(
                     method.name(),
                     newlyFailing.size(),
@@ -236,7 +236,7 @@ final class PerShardMethod {
         limitNanos = 2 * nanos;
         LOG.log(
             Level.WARNING,
-            ("%s has been running for shard %d of '%s' for %d s. This replica's other shards wait"
+            ("%s has been running for shard %s of '%s' for %s s. This replica's other shards wait"
                     + " until it returns, so give its remote calls a timeout.")
                 .formatted(
                     method.name(), shard, shards.name(), TimeUnit.NANOSECONDS.toSeconds(nanos)));

@@ -82,12 +82,12 @@ record PoolBudget(int size, int elections, int claims) {
   }
 
   String describeEnlargement() {
-    return "The connection pool grows from %d to %d connections, because %s. Set %s to choose the size yourself."
+    return "The connection pool grows from %s to %s connections, because %s. Set %s to choose the size yourself."
         .formatted(size, size + kept(), describeKept(), PROPERTY);
   }
 
   private String describeKept() {
-    return "Incumbent keeps up to %d (%d for elections and %d for claims)"
+    return "Incumbent keeps up to %s (%s for elections and %s for claims)"
         .formatted(kept(), elections, claims);
   }
 
@@ -102,9 +102,9 @@ record PoolBudget(int size, int elections, int claims) {
     if (size >= recommended()) {
       int left = size - kept();
       return Optional.of(
-          ("The connection pool leaves the application %d of %d connections, because %s. A job or"
-                  + " call that uses REQUIRES_NEW needs two, so %d of them at a time can deadlock."
-                  + " %s to %d or more.")
+          ("The connection pool leaves the application %s of %s connections, because %s. A job or"
+                  + " call that uses REQUIRES_NEW needs two, so %s of them at a time can deadlock."
+                  + " %s to %s or more.")
               .formatted(left, size, describeKept(), left, REMEDY, DEFAULT_SIZE + kept()));
     }
     List<String> effects = new ArrayList<>();
@@ -115,7 +115,7 @@ record PoolBudget(int size, int elections, int claims) {
       effects.add("a new leader has to wait for a free connection before it can start");
     }
     return Optional.of(
-        "The connection pool is too small at %d connections: %s. %s to %d or more."
+        "The connection pool is too small at %s connections: %s. %s to %s or more."
             .formatted(size, String.join(", and ", effects), REMEDY, recommended()));
   }
 

@@ -12,10 +12,10 @@ public final class Pgpool implements AutoCloseable {
       """
       backend_clustering_mode = 'streaming_replication'
       backend_hostname0 = '127.0.0.1'
-      backend_port0 = %1$d
+      backend_port0 = %1$s
       backend_weight0 = 1
       listen_addresses = '127.0.0.1'
-      port = %2$d
+      port = %2$s
       pcp_listen_addresses = ''
       sr_check_user = 'postgres'
       pool_passwd = ''

@@ -82,7 +82,7 @@ public final class PostgresServer implements StoreServer {
     Path copy = copyOfTemplate();
     Files.createFile(copy.resolve("standby.signal"));
     String primary =
-        "host=127.0.0.1 port=%d user=postgres application_name=%s".formatted(port, name);
+        "host=127.0.0.1 port=%s user=postgres application_name=%s".formatted(port, name);
     return new PostgresServer(copy, List.of("primary_conninfo=" + primary));
   }
 
@@ -102,7 +102,7 @@ public final class PostgresServer implements StoreServer {
   }
 
   private PostgresServer baseBackup(Path copy, String... options) throws Exception {
-    String source = "host=127.0.0.1 port=%d user=postgres".formatted(port);
+    String source = "host=127.0.0.1 port=%s user=postgres".formatted(port);
     List<String> command =
         commands()
             .program(

@@ -61,7 +61,7 @@ public final class CertsRevokeCommand implements Callable<Integer> {
       details.addProperty("revoked", revoked.size());
       return CertsCommand.report(
           options,
-          "Revoked %d of the %d certificates of '%s'."
+          "Revoked %s of the %s certificates of '%s'."
               .formatted(revoked.size(), issued.size(), name),
           directory.copyStep() + " Until then, a node still accepts these certificates.",
           details);

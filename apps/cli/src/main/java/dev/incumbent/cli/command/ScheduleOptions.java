@@ -196,7 +196,7 @@ public final class ScheduleOptions {
         && (expression.matches("(?is).*\\bH\\b.*")
             || CronSchedule.parseStored(expression, times.zone()).expression().length() > room)) {
       throw new IllegalArgumentException(
-          ("--cron '%s' is too long to be stored: allowed %d characters in this zone; use ranges"
+          ("--cron '%s' is too long to be stored: allowed %s characters in this zone; use ranges"
                   + " and steps, such as 1-5 or */10")
               .formatted(times.expression(), room));
     }

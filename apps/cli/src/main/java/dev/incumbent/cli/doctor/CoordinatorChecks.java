@@ -54,7 +54,7 @@ final class CoordinatorChecks {
     List<String> silent =
         nodes.stream().filter(it -> it.view().isEmpty()).map(NodeReport::address).toList();
     String answers =
-        "%d of %d nodes respond%s"
+        "%s of %s nodes respond%s"
             .formatted(
                 nodes.size() - silent.size(),
                 nodes.size(),

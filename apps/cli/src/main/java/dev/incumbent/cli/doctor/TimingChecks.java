@@ -36,7 +36,7 @@ record TimingChecks(LeaseTimings timings) {
     Duration limit =
         StoreCoordinators.callTimeout(new ClientConfig(timings, "doctor", Optional.empty()));
     String detail =
-        "a read takes %d ms and a change %d ms (slowest: %d ms); a TTL of %d ms allows %d ms per call"
+        "a read takes %s ms and a change %s ms (slowest: %s ms); a TTL of %s ms allows %s ms per call"
             .formatted(
                 median(reads).toMillis(),
                 median(changes).toMillis(),
@@ -44,7 +44,7 @@ record TimingChecks(LeaseTimings timings) {
                 timings.ttl().toMillis(),
                 limit.toMillis());
     String remedy =
-        "Use a TTL of at least %d s, or a closer or less loaded coordinator."
+        "Use a TTL of at least %s s, or a closer or less loaded coordinator."
             .formatted(Collections.max(List.of(slowest, call)).multipliedBy(4).toSeconds() + 1);
     if (call.compareTo(limit) >= 0) {
       return Finding.fail(Check.ROUND_TRIP, detail, remedy);
@@ -62,7 +62,7 @@ record TimingChecks(LeaseTimings timings) {
   Finding pauses(Duration longest, Duration watched) {
     Duration limit = Duration.ofNanos(timings.deadlineNanos(0)).minus(timings.renewal());
     String detail =
-        "this process stalled for at most %d ms in %d ms; a leader survives %d ms"
+        "this process stalled for at most %s ms in %s ms; a leader survives %s ms"
             .formatted(longest.toMillis(), watched.toMillis(), limit.toMillis());
     String remedy = "Check this host's load, CPU limit and swapping, or use a longer TTL.";
     if (longest.compareTo(limit) >= 0) {
@@ -95,7 +95,7 @@ record TimingChecks(LeaseTimings timings) {
     }
     return Finding.warn(
         Check.CLOCK,
-        "this host's clock is %d ms %s the coordinator's, so scheduled jobs can run twice or late"
+        "this host's clock is %s ms %s the coordinator's, so scheduled jobs can run twice or late"
             .formatted(
                 ahead.get().abs().toMillis(), ahead.get().isNegative() ? "behind" : "ahead of"),
         "Synchronize both hosts with NTP.");

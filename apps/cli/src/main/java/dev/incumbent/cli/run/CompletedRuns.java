@@ -190,7 +190,7 @@ final class CompletedRuns {
         .filter(failed -> failed.count() >= repetition.maxAttempts().orElseThrow())
         .map(
             failed ->
-                ("'%s' was not run: %d of %d attempts have failed in this period (the "
+                ("'%s' was not run: %s of %s attempts have failed in this period (the "
                         + "last one %s). The next period starts at %s%s")
                     .formatted(
                         election,

@@ -78,7 +78,7 @@ final class ConfigText {
       problem = "cannot be read (" + e.getMessage() + ")";
     }
     throw CommandFailedException.badInput(
-        "file '%s' %s: expected a readable YAML file of at most %d KiB"
+        "file '%s' %s: expected a readable YAML file of at most %s KiB"
             .formatted(file, problem, MAX_BYTES >> 10));
   }
 

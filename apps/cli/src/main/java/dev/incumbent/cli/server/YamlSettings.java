@@ -53,7 +53,7 @@ final class YamlSettings {
   private static String problem(YamlEngineException e) {
     if (e instanceof MarkedYamlEngineException marked && marked.getProblemMark().isPresent()) {
       Mark mark = marked.getProblemMark().get();
-      return "%s at line %d, column %d"
+      return "%s at line %s, column %s"
           .formatted(marked.getProblem(), mark.getLine() + 1, mark.getColumn() + 1);
     }
     return "it contains binary data or control characters";
@@ -89,7 +89,7 @@ final class YamlSettings {
     boolean text = event instanceof ScalarEvent scalar && !scalar.getValue().isEmpty();
     if (text || is(event, Event.ID.MappingStart) || is(event, Event.ID.SequenceStart)) {
       throw CommandFailedException.badInput(
-          "file '%s' has a second YAML document at line %d: expected only one"
+          "file '%s' has a second YAML document at line %s: expected only one"
               .formatted(file, line(event)));
     }
   }
@@ -101,7 +101,7 @@ final class YamlSettings {
     }
     String shown = key.matches("[A-Za-z][A-Za-z_. -]{0,30}") ? "'" + key + "'" : "the setting";
     throw CommandFailedException.badInput(
-        "%s in file '%s' is unknown at line %d: expected one of %s"
+        "%s in file '%s' is unknown at line %s: expected one of %s"
             .formatted(shown, file, line(event), keys));
   }
 
@@ -143,7 +143,7 @@ final class YamlSettings {
 
   private CommandFailedException refused(String key, String problem, Event at, String allowed) {
     return CommandFailedException.badInput(
-        "'%s' in file '%s' %s at line %d: expected %s"
+        "'%s' in file '%s' %s at line %s: expected %s"
             .formatted(key, file, problem, line(at), allowed));
   }
 

@@ -22,15 +22,28 @@ final class Svg {
    * @param title the tooltip; may be empty
    */
   void rect(String css, double x, double y, double width, double height, String title) {
-    add(
-        "<rect class=\"%s\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" rx=\"3\">%s</rect>%n",
-        css, x, y, width, height, title(title));
+    append(
+        String.format(
+            Locale.ROOT,
+            "<rect class=\"%s\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" rx=\"3\">%s</rect>%n",
+            css,
+            x,
+            y,
+            width,
+            height,
+            title(title)));
   }
 
   void line(String css, double x1, double y1, double x2, double y2) {
-    add(
-        "<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>%n",
-        css, x1, y1, x2, y2);
+    append(
+        String.format(
+            Locale.ROOT,
+            "<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>%n",
+            css,
+            x1,
+            y1,
+            x2,
+            y2));
   }
 
   /** Adds a path; {@code title} is as for {@link #rect}. */
@@ -39,11 +52,14 @@ final class Svg {
   }
 
   void text(String css, double x, double y, String text) {
-    add("<text class=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>%n", css, x, y, Markup.escape(text));
-  }
-
-  private void add(String format, Object... values) {
-    shapes.append(String.format(Locale.ROOT, format, values));
+    append(
+        String.format(
+            Locale.ROOT,
+            "<text class=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>%n",
+            css,
+            x,
+            y,
+            Markup.escape(text)));
   }
 
   private static String title(String text) {

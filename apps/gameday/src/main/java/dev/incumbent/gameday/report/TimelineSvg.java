@@ -132,9 +132,9 @@ final class TimelineSvg {
       if (fault || event.kind() == TimelineEvent.Kind.HEALED) {
         double x = x(event.atNanos());
         svg.line("faultline", x, 34, x, bottom);
-        String shape = fault ? "M%1$.1f 32l-7 -13h14z" : "M%1$.1f 19l-7 13h14z";
-        svg.path(
-            fault ? "faultmark" : "healmark", String.format(Locale.ROOT, shape, x), event.text());
+        String shape =
+            String.format(Locale.ROOT, fault ? "M%.1f 32l-7 -13h14z" : "M%.1f 19l-7 13h14z", x);
+        svg.path(fault ? "faultmark" : "healmark", shape, event.text());
         boolean late = x > WIDTH - 220;
         svg.text(late ? "soft end" : "soft", x + (late ? -11 : 11), 30, label(event));
       }

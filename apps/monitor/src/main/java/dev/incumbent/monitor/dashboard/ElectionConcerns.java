@@ -226,7 +226,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
 
   private Concern flapping() {
     String often =
-        "%d or more times in %d minutes"
+        "%s or more times in %s minutes"
             .formatted(ElectionHealth.FLAPPING_ENDS, ElectionHealth.FLAPPING_WINDOW.toMinutes());
     Optional<PeriodicRun> failed =
         election.recentFailures(now).stream()

@@ -19,7 +19,7 @@ public final class LockOutput {
   /** A group's line of {@code list}. */
   public static String line(LockEntry group) {
     String condition = group.problems().isEmpty() ? "ok" : HealthOutput.problems(group.problems());
-    return "%s  %d held, %d waiting; %s: %s%s"
+    return "%s  %s held, %s waiting; %s: %s%s"
         .formatted(
             group.name(),
             group.held().size(),

@@ -43,7 +43,7 @@ public record ClusterSummary(
     List<String> warnings = new ArrayList<>();
     if (voters.size() % 2 == 0) {
       warnings.add(
-          "%d members tolerate no more failures than %d. Add or remove one"
+          "%s members tolerate no more failures than %s. Add or remove one"
               .formatted(voters.size(), voters.size() - 1));
     }
     views.stream()
@@ -87,7 +87,7 @@ public record ClusterSummary(
 
   /** The same line, for figures from elsewhere. */
   public static String line(int members, int failuresTolerated, long formatLevel) {
-    return "%d %s, %d more may fail, format level %d"
+    return "%s %s, %s more may fail, format level %s"
         .formatted(members, members == 1 ? "member" : "members", failuresTolerated, formatLevel);
   }
 }

@@ -68,7 +68,7 @@ public record TlsStatus(
     List<String> warnings = new ArrayList<>();
     if (!required) {
       warnings.add(
-          ("nothing is protected while node %s accepts plain connections (%d open). When none"
+          ("nothing is protected while node %s accepts plain connections (%s open). When none"
                   + " are left, restart it without --insecure-network")
               .formatted(node, plainConnections));
     }

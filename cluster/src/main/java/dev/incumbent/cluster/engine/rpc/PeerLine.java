@@ -216,7 +216,7 @@ final class PeerLine implements Closeable {
 
   private void logRefusal(String why) {
     REFUSALS.warn(
-        "The handshake with the peer at %s:%d failed: %s"
+        "The handshake with the peer at %s:%s failed: %s"
             .formatted(endpoint.host(), endpoint.port(), why));
   }
 

@@ -165,7 +165,7 @@ final class MysqlStoreDialect implements StoreDialect {
       warnOfDurability(settings);
       statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
       statement.execute(
-          "SET autocommit = 1, innodb_lock_wait_timeout = %1$d, lock_wait_timeout = %1$d"
+          "SET autocommit = 1, innodb_lock_wait_timeout = %1$s, lock_wait_timeout = %1$s"
               .formatted(lockSeconds));
       boolean maria = settings.values().getOrDefault("version", "").contains("MariaDB");
       statement.execute(

@@ -56,7 +56,7 @@ final class SqliteWriteLock {
     long inode = ((Number) Files.getAttribute(file, "unix:ino")).longValue();
     long major = (device >> MINOR_BITS) & 0xfff;
     long minor = (device & 0xff) | (device >> 12 & 0xffffff00L);
-    return "%02x:%02x:%d".formatted(major, minor, inode);
+    return "%02x:%02x:%s".formatted(major, minor, inode);
   }
 
   /** Parses a line such as {@code 1: POSIX ADVISORY WRITE 4711 fe:00:2156777 120 120}. */

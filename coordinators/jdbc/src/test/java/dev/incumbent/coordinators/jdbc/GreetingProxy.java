@@ -66,7 +66,7 @@ final class GreetingProxy implements AutoCloseable {
     while (from.readNBytes(header, 0, HEADER_BYTES) == HEADER_BYTES) {
       int length = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt() & 0xFFFFFF;
       String body = new String(from.readNBytes(length), StandardCharsets.ISO_8859_1);
-      String sent = body.replaceFirst("SELECT CONNECTION_ID\\(\\)$", "SELECT %15d".formatted(id));
+      String sent = body.replaceFirst("SELECT CONNECTION_ID\\(\\)$", "SELECT %15s".formatted(id));
       to.write(header);
       to.write(sent.getBytes(StandardCharsets.ISO_8859_1));
     }

@@ -162,7 +162,7 @@ final class LockoutNoticeTest {
     Path shared = Files.createFile(directory.resolve("db-shm"));
     long inode = ((Number) Files.getAttribute(shared, "unix:ino")).longValue();
     long device = ((Number) Files.getAttribute(shared, "unix:dev")).longValue();
-    String place = "%02x:%02x:%d".formatted(device >> 8, device & 0xff, inode);
+    String place = "%02x:%02x:%s".formatted(device >> 8, device & 0xff, inode);
     String elsewhere = place.replaceFirst(":" + inode + "$", ":" + (inode + 1));
     String self = Long.toString(ProcessHandle.current().pid());
     String holder = "9: POSIX  ADVISORY  WRITE 900 " + place + " 120 120";

@@ -109,7 +109,7 @@ final class PostgresPlansTest {
           "VACUUM ANALYZE " + table);
       use(store, "a");
       readConcurrently(store);
-      String fill = "INSERT INTO %s SELECT n, 1, 1, '', '' FROM generate_series(1, %d) n";
+      String fill = "INSERT INTO %s SELECT n, 1, 1, '', '' FROM generate_series(1, %s) n";
       Stores.execute(url, fill.formatted(table, ROWS));
 
       use(store, "b");
@@ -133,7 +133,7 @@ final class PostgresPlansTest {
     String table = schema + ".incumbent_election";
     try (JdbcLeaseStore store = Stores.open(url + "&ApplicationName=" + schema)) {
       Stores.connect(store);
-      String fill = "INSERT INTO %s SELECT n, 1, 1, '', '' FROM generate_series(1, %d) n";
+      String fill = "INSERT INTO %s SELECT n, 1, 1, '', '' FROM generate_series(1, %s) n";
       Stores.execute(url, fill.formatted(table, ROWS), "ANALYZE " + table);
       Stores.execute(url, "INSERT INTO " + table + " VALUES ('key', 1, 1, 'a#lock', '')");
 

@@ -100,7 +100,7 @@ final class LeaseApi {
         .map(
             wait ->
                 new StoreThrottledException(
-                    "the API server is overloaded (%d) and asks clients to wait %d s"
+                    "the API server is overloaded (%s) and asks clients to wait %s s"
                         .formatted(e.getCode(), wait.toSeconds()),
                     wait));
   }

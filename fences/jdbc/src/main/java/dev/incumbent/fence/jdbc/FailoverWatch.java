@@ -140,7 +140,7 @@ final class FailoverWatch {
         .findAny()
         .map(
             it ->
-                "A database call has waited for more than %d s, and %s."
+                "A database call has waited for more than %s s, and %s."
                     .formatted(REPORT_SECONDS, it.describeDoubt()));
   }
 

@@ -37,7 +37,7 @@ final class FenceTable {
         scope      VARCHAR(255) NOT NULL PRIMARY KEY,
         cluster_id VARCHAR(255) NOT NULL,
         election   VARCHAR(255) NOT NULL,
-        token      BIGINT       NOT NULL CHECK (token BETWEEN 0 AND %d),
+        token      BIGINT       NOT NULL CHECK (token BETWEEN 0 AND %s),
         grant_id   VARCHAR(32)  NOT NULL,
         claimed_at TIMESTAMP WITH TIME ZONE
       )\

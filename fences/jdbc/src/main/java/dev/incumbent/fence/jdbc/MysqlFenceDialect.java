@@ -106,7 +106,7 @@ final class MysqlFenceDialect implements FenceDialect {
         scope      VARBINARY(255) NOT NULL PRIMARY KEY,
         cluster_id VARBINARY(255) NOT NULL,
         election   VARBINARY(255) NOT NULL,
-        token      BIGINT         NOT NULL CHECK (token BETWEEN 0 AND %d),
+        token      BIGINT         NOT NULL CHECK (token BETWEEN 0 AND %s),
         grant_id   VARCHAR(32)    NOT NULL,
         claimed_at VARCHAR(32)
       ) ENGINE = InnoDB\

@@ -44,7 +44,7 @@ final class MysqlRowLock {
 
   /** Both parameters are the scope. */
   private static final String COMPOUND =
-      "BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR %d BEGIN END; %s; %s; SAVEPOINT %s; END"
+      "BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR %s BEGIN END; %s; %s; SAVEPOINT %s; END"
           .formatted(DUPLICATE_KEY, HOLD, GET_NUMBER, SAVEPOINT);
 
   private static final String LOCK_IF_GRANTED =

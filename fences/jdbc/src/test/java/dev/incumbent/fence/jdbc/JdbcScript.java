@@ -144,7 +144,7 @@ record JdbcScript(long seed, int isolation, List<Call> calls, int leadsFrom, int
 
   @Override
   public String toString() {
-    return "-Dfence.seed=%d (isolation %d, leads from call %d)"
+    return "-Dfence.seed=%s (isolation %s, leads from call %s)"
         .formatted(seed, isolation, leadsFrom);
   }
 }

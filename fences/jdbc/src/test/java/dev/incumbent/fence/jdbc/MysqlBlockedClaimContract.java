@@ -140,7 +140,7 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
       for (int i = 0; i < 300; i++) {
         statement.execute(
             "INSERT INTO incumbent_fence (scope, cluster_id, election, token, grant_id) VALUES "
-                + "('%s%d', REPEAT('c', 200), 'e', 0, '')".formatted(before, i));
+                + "('%s%s', REPEAT('c', 200), 'e', 0, '')".formatted(before, i));
       }
     } catch (SQLException e) {
       // Once the page is split, the holder may also lock the gap that the next row belongs into.

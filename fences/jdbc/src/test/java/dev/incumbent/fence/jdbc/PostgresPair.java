@@ -51,7 +51,7 @@ final class PostgresPair implements Database {
 
   /** A URL that lists the standby before the primary. */
   String urlOfBoth() {
-    return "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/postgres"
+    return "jdbc:postgresql://127.0.0.1:%s,127.0.0.1:%s/postgres"
         .formatted(standby.port(), primary.port());
   }
 
