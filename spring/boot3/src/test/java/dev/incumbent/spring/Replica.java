@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -45,6 +46,16 @@ final class Replica implements AutoCloseable {
 
   /** Starts one that consists of the given beans and configurations. */
   static Replica start(List<Class<?>> beans, String name, String url, String... properties) {
+    return start(context -> {}, beans, name, url, properties);
+  }
+
+  /** The same, with an initializer that can add objects of the test as beans. */
+  static Replica start(
+      ApplicationContextInitializer<ConfigurableApplicationContext> initializer,
+      List<Class<?>> beans,
+      String name,
+      String url,
+      String... properties) {
     List<String> settings = new ArrayList<>(List.of(properties));
     addUnlessSet(settings, "incumbent.coordinator", "datasource");
     if (!settings.remove(DEFAULT_TTL)) {
@@ -68,6 +79,7 @@ final class Replica implements AutoCloseable {
           name,
           new SpringApplicationBuilder(Boot.class)
               .sources(beans.toArray(Class<?>[]::new))
+              .initializers(initializer)
               .web(WebApplicationType.NONE)
               .run(settings.stream().map(it -> "--" + it).toArray(String[]::new)));
     }
