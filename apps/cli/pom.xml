@@ -413,12 +413,66 @@
               <groupId>javax.annotation</groupId>
               <artifactId>javax.annotation-api</artifactId>
             </exclusion>
+            <!-- Annotations, and what the client does not load: errors with details, and Vert.x's network. -->
+            <exclusion>
+              <groupId>com.google.android</groupId>
+              <artifactId>annotations</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>com.google.code.findbugs</groupId>
+              <artifactId>jsr305</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_annotations</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>org.codehaus.mojo</groupId>
+              <artifactId>animal-sniffer-annotations</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>com.google.api.grpc</groupId>
+              <artifactId>proto-google-common-protos</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-codec</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-codec-http3</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-codec-classes-quic</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-resolver-dns</artifactId>
+            </exclusion>
           </exclusions>
         </dependency>
         <dependency>
           <groupId>dev.incumbent</groupId>
           <artifactId>incumbent-coordinator-zookeeper</artifactId>
           <scope>runtime</scope>
+          <exclusions>
+            <!-- 6 MB for all platforms, in place of the JDK's own TLS. -->
+            <exclusion>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-tcnative-boringssl-static</artifactId>
+            </exclusion>
+            <!-- Only the server uses it. -->
+            <exclusion>
+              <groupId>commons-io</groupId>
+              <artifactId>commons-io</artifactId>
+            </exclusion>
+            <!-- Curator has a shaded copy, and jetcd needs a newer one. -->
+            <exclusion>
+              <groupId>com.google.guava</groupId>
+              <artifactId>guava</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>dev.incumbent</groupId>
@@ -444,11 +498,40 @@
           <groupId>dev.incumbent</groupId>
           <artifactId>incumbent-coordinator-s3</artifactId>
           <scope>runtime</scope>
+          <exclusions>
+            <!-- The adapters use the JDK's HTTP client. -->
+            <exclusion>
+              <groupId>software.amazon.awssdk</groupId>
+              <artifactId>apache-client</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>software.amazon.awssdk</groupId>
+              <artifactId>apache5-client</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>software.amazon.awssdk</groupId>
+              <artifactId>netty-nio-client</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>dev.incumbent</groupId>
           <artifactId>incumbent-coordinator-dynamodb</artifactId>
           <scope>runtime</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>software.amazon.awssdk</groupId>
+              <artifactId>apache-client</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>software.amazon.awssdk</groupId>
+              <artifactId>apache5-client</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>software.amazon.awssdk</groupId>
+              <artifactId>netty-nio-client</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <!-- The SDK's credentials chain loads it by name, for web identity and assumed roles. -->
         <dependency>
