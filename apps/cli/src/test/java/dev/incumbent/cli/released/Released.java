@@ -33,7 +33,8 @@ public enum Released {
   FOURTH("65062365"),
   FIFTH("2f0aa298"),
   SIXTH("1c662c70"),
-  SEVENTH("7c66c5f7");
+  SEVENTH("7c66c5f7"),
+  EIGHTH("ad3bf07d");
 
   private final String commit;
 

@@ -104,6 +104,7 @@ final class ReleasedClusterTest {
           case FIFTH -> 7_825_738_888_244L;
           case SIXTH -> 7_842_134_583_994L;
           case SEVENTH -> 7_871_693_690_744L;
+          case EIGHTH -> 7_890_136_204_744L;
         };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());

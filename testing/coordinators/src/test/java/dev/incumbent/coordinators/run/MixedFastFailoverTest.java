@@ -64,6 +64,7 @@ final class MixedFastFailoverTest {
     ReleasedJar.FIFTH.path();
     ReleasedJar.SIXTH.path();
     ReleasedJar.SEVENTH.path();
+    ReleasedJar.EIGHTH.path();
   }
 
   @BeforeEach

@@ -19,7 +19,8 @@ public enum ReleasedJar {
   FOURTH("65062365"),
   FIFTH("2f0aa298"),
   SIXTH("1c662c70"),
-  SEVENTH("7c66c5f7");
+  SEVENTH("7c66c5f7"),
+  EIGHTH("ad3bf07d");
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final long BUILD_MINUTES = 15;
