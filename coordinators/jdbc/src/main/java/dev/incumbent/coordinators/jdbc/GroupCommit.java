@@ -188,13 +188,10 @@ final class GroupCommit {
 
   private void sendSingly(List<Call<RowWrite, Boolean>> calls) {
     RowWrite write = calls.get(0).request();
-    boolean changed =
-        store.writing(
-            guarded(
-                session -> !singles.dropExpired(calls).isEmpty() && store.change(session, write)),
-            describe(List.of(write.election())),
-            false);
-    calls.get(0).result().complete(changed);
+    long startNanos = calls.get(0).deadlineNanos() - timeouts.call().toNanos();
+    Work<Boolean> change =
+        session -> !singles.dropExpired(calls).isEmpty() && store.change(session, write);
+    calls.get(0).result().complete(store.writeSingly(write, startNanos, guarded(change)));
   }
 
   /**

@@ -38,6 +38,11 @@ final class SqlCodes {
     return Set.of("57014", "70100").contains(state(failure));
   }
 
+  /** Whether PostgreSQL or H2 has stopped waiting for a lock. */
+  static boolean isLockTimeout(SQLException failure) {
+    return Set.of("55P03", "HYT00").contains(state(failure));
+  }
+
   /** Whether PostgreSQL or MySQL has reached its connection limit, overall or for this user. */
   static boolean isServerFull(SQLException e) {
     return "53300".equals(e.getSQLState()) || Set.of(1040, 1203, 1226).contains(e.getErrorCode());

@@ -240,6 +240,23 @@ abstract class BatchContract {
     assertThat(writes.get(0).join()).isTrue();
   }
 
+  /** The second write would otherwise get its lock timeout only after its caller has left. */
+  @Test
+  void l8_writeThatWaitedBehindALockedRowIsNotSent() throws Exception {
+    create(2);
+    connect(url, Duration.ofSeconds(8));
+    try (Connection other = transaction("UPDATE incumbent_election SET token = 99")) {
+      List<CompletableFuture<Boolean>> writes = each(2, row -> write(row, 1, 2));
+
+      assertThatThrownBy(writes.get(0)::join).hasCauseInstanceOf(UnavailableException.class);
+      assertThatThrownBy(writes.get(1)::join)
+          .hasCauseInstanceOf(UnavailableException.class)
+          .hasMessageContaining("behind locked rows");
+      other.rollback();
+    }
+    assertThat(answers(each(2, row -> write(row, 1, 2)))).containsOnly(true);
+  }
+
   @Test
   void uncommittedInsertBlocksNoUpdate() throws Exception {
     create(1);
