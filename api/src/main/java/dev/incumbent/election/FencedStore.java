@@ -37,6 +37,10 @@ public interface FencedStore {
   /**
    * Writes a key.
    *
+   * <p>Not guaranteed: the order of puts that are in progress together. One that is retried can be
+   * applied after a later one, and overwrite it. Wait for each put before you start the next for
+   * the same key, or pass {@code ifVersion}.
+   *
    * @param ifVersion the version that the key must have, or 0 if it must not exist; empty to write
    *     unconditionally
    * @return the key's new version, starting at 1
