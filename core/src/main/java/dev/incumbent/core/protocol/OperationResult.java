@@ -29,6 +29,22 @@ public sealed interface OperationResult {
             Failure.of(
                 FailureCode.UNAVAILABLE,
                 "other clients change the election faster than this one can write; try again"));
+
+    /**
+     * The request must wait while a store's node watches a dead holder. It was not applied, and
+     * never will be under this number.
+     */
+    public static final Failed WATCHING =
+        new Failed(
+            Failure.of(
+                FailureCode.UNAVAILABLE,
+                "the election's last leader has stopped renewing, but its lease or lock delay has"
+                    + " not ended yet; try again"));
+
+    /** Whether the client sends the request again under a new number. */
+    public boolean isPostponement() {
+      return equals(CONTENDED) || equals(WATCHING);
+    }
   }
 
   /** Calls the function for this result's type. */

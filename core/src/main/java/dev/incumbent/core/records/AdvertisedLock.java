@@ -61,7 +61,7 @@ final class AdvertisedLock {
     for (RecordSync sync : changed) {
       if (sync.part().filter(it -> isWanted(it.campaigns())).isPresent()) {
         elections.add(sync.name());
-      } else if (!sync.binds()) {
+      } else if (!sync.binds() && sync.part().filter(Participation::awaitsRequest).isEmpty()) {
         elections.remove(sync.name());
       }
     }

@@ -21,6 +21,10 @@ import java.util.OptionalLong;
  * removal with a queue        a roll call, for the longest TTL of the waiters
  * </pre>
  *
+ * <p>A request does not keep its sequence number during a watch, which would stop the session 1,024
+ * requests later (L-8). It is answered {@code WATCHING}, and the client sends it again. The watch
+ * continues in between, and the request stays only for its last moments.
+ *
  * <p>Waiters send no heartbeat. A <i>roll call</i> drops them all from the record, and the live
  * ones notice this and rejoin. A request causes at most one roll call.
  */
@@ -28,9 +32,13 @@ final class DeadProcessWatch {
   /** A live holder renews more than this many times per TTL. */
   private static final int RENEWALS_A_LEASE = 4;
 
+  /** A request stays for this last part of a watch. Longer than the client's backoff. */
+  private static final long LAST_NANOS = 200_000_000;
+
   private final RecordStep step;
   private final LocalSession session;
   private Optional<FencingToken> revoked = Optional.empty();
+  private OptionalLong awaitedUntilNanos = OptionalLong.empty();
   private long calledSequence;
   private long rollCallNanos;
   private long rollCallEndNanos;
@@ -40,8 +48,15 @@ final class DeadProcessWatch {
     this.session = session;
   }
 
-  /** Starts watching a leadership that this operation revoked. */
-  void applied(Operation operation, OperationResult result) {
+  /**
+   * Starts watching a leadership that this operation revoked, or keeps watching for a request that
+   * will be sent again. If it is not, that watch ends after the session's TTL.
+   */
+  void answered(Operation operation, OperationResult result) {
+    awaitedUntilNanos =
+        result.equals(OperationResult.Failed.WATCHING)
+            ? OptionalLong.of(step.nanos() + session.ttlMillis() * 1_000_000)
+            : OptionalLong.empty();
     if (operation instanceof Operation.Revoke && result instanceof OperationResult.Noted noted) {
       revoked = Optional.of(noted.token());
     }
@@ -52,9 +67,22 @@ final class DeadProcessWatch {
     revoked = revoked.filter(it -> state.lease().filter(l -> l.token().equals(it)).isPresent());
   }
 
-  /** Whether this session awaits the end of a leadership that it revoked, or is sweeping. */
+  /** Whether this session awaits the end of a revoked or dead leadership, or is sweeping. */
   boolean awaitsEnd() {
-    return session.isSweep() || (revoked.isPresent() && !session.isClosing());
+    return session.isSweep() || ((revoked.isPresent() || awaitsRequest()) && !session.isClosing());
+  }
+
+  /** Whether the client is about to send a request again that was answered {@code WATCHING}. */
+  boolean awaitsRequest() {
+    return awaitedUntilNanos.isPresent() && awaitedUntilNanos.getAsLong() - step.nanos() > 0;
+  }
+
+  /** Whether a deferred request is answered {@code WATCHING}. A roll call needs its number. */
+  boolean postpones(Asked deferred, RecordState state, ObservedDeadlines deadlines) {
+    OptionalLong end = deadlines.next(state, session.id());
+    return !awaitsRollCall(deferred)
+        && !state.hasAnswer(session.id(), deferred.sequence())
+        && end.orElse(step.nanos()) - step.nanos() > LAST_NANOS;
   }
 
   /**

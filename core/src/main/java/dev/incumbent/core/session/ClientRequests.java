@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * sent     no reply for one to two TTLs                sent     the same
  * sent     Response OUTCOME_UNKNOWN (see below)        waiting  reissue after a backoff, with a new number
  * sent     Response CONTENDED                          waiting  the same
+ * sent     Response WATCHING                           waiting  the same, after at most 100 ms
  * sent     rejected 3 times by a store, others wait    waiting  the same
  * any      any other Response                          done     complete
  * sent     RequestRefused NOT_LEADER                   waiting  resend to a new leader, or after a backoff
@@ -58,6 +59,9 @@ final class ClientRequests {
   static final int MAX_PENDING = 16_384;
 
   private static final int MAX_REJECTIONS = 3;
+
+  /** A request that awaits a watch backs off as after this many failures: 50 to 100 ms. */
+  private static final int WATCH_BACKOFF = 2;
 
   /** The resend timer. A log entry can be lost before it reaches a majority without any error. */
   private static final ClientTimers.Key AGAIN =
@@ -159,12 +163,12 @@ final class ClientRequests {
     if (request == null) {
       return false;
     }
-    boolean contended = message.result().equals(OperationResult.Failed.CONTENDED);
-    request.setContended(contended);
-    if (!contended && !watching.contains(request.sequence())) {
+    request.replied(message.result());
+    boolean postponed = request.postponement().isPresent();
+    if (!postponed && !watching.contains(request.sequence())) {
       window.answered(request, step.nanos());
     }
-    if (contended ? !request.isUnwanted() : request.isReissuedAfter(message.result())) {
+    if (postponed ? !request.isUnwanted() : request.isReissuedAfter(message.result())) {
       reissue(request);
       return true;
     }
@@ -227,7 +231,7 @@ final class ClientRequests {
   /** The unanswered requests, unless all of them may be watching a dead holder. */
   Optional<RequestBacklog> backlog() {
     for (PendingRequest oldest : pending.values()) {
-      if (oldest.hasFailed() || !watching.contains(oldest.sequence())) {
+      if (oldest.hasFailed() || !(oldest.isWatching() || watching.contains(oldest.sequence()))) {
         return Optional.of(
             new RequestBacklog(
                 pending.size(), releases, oldest.election(), oldest.submittedNanos()));
@@ -292,9 +296,9 @@ final class ClientRequests {
   }
 
   /**
-   * Whether a store's node may hold the request while it watches a dead holder's lease or lock
-   * delay. That is no sign of overload, so up to {@value RequestWindow#FIRST} of these bypass the
-   * window.
+   * Whether a store's node may hold the request for the end of a dead holder's lease or lock delay,
+   * or for a roll call. That is no sign of overload, so up to {@value RequestWindow#FIRST} of these
+   * bypass the window.
    */
   private boolean mayWatch(Operation operation) {
     return !step.settings().suspects()
@@ -320,7 +324,7 @@ final class ClientRequests {
   private void reissue(PendingRequest request) {
     freeNumber(request);
     request.reissue();
-    queue.addAfterBackoff(request, request.reissues());
+    queue.addAfterBackoff(request, request.isWatching() ? WATCH_BACKOFF : request.reissues());
   }
 
   /**
@@ -384,8 +388,8 @@ final class ClientRequests {
   }
 
   private Failure notSent(PendingRequest request) {
-    if (request.isContended() && queue.backsOff(request)) {
-      return OperationResult.Failed.CONTENDED.failure();
+    if (request.postponement().isPresent() && queue.backsOff(request)) {
+      return request.postponement().get().failure();
     }
     boolean queued = session.isPresent() && links.forChanges().isPresent();
     return queued ? RequestFailures.queuedFor(timeoutMillis()) : links.unreachable();

@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import java.util.Optional;
 
 /** A submitted change that has no reply yet. Not thread-safe. */
 final class PendingRequest {
@@ -28,7 +29,7 @@ final class PendingRequest {
   private boolean rejected;
   private boolean unwanted;
   private boolean hasFailed;
-  private boolean contended;
+  private Optional<OperationResult.Failed> postponement = Optional.empty();
   private int reissues;
 
   /**
@@ -64,13 +65,21 @@ final class PendingRequest {
     return sends;
   }
 
-  void setContended(boolean value) {
-    contended = value;
+  void replied(OperationResult result) {
+    postponement =
+        result instanceof OperationResult.Failed failed && failed.isPostponement()
+            ? Optional.of(failed)
+            : Optional.empty();
   }
 
-  /** Whether its latest reply said that it kept losing its race. */
-  boolean isContended() {
-    return contended;
+  /** Its latest reply, if that asked for the request to be sent again later. */
+  Optional<OperationResult.Failed> postponement() {
+    return postponement;
+  }
+
+  /** Whether its latest reply said that the node is watching a dead holder for it. */
+  boolean isWatching() {
+    return postponement.equals(Optional.of(OperationResult.Failed.WATCHING));
   }
 
   void markUnwanted() {
@@ -131,10 +140,12 @@ final class PendingRequest {
     return unknown && own && (isDeparture() || operation instanceof Operation.ReportPromoted);
   }
 
-  /** Prepares it to be sent under a new sequence number. */
+  /** Prepares it to be sent under a new sequence number. Waiting for a watch is no failure. */
   void reissue() {
-    hasFailed = true;
-    reissues++;
+    if (!isWatching()) {
+      hasFailed = true;
+      reissues++;
+    }
     openAttempts = 0;
     sends = 0;
     unnumber();
@@ -163,6 +174,7 @@ final class PendingRequest {
 
   void refused() {
     hasFailed = true;
+    postponement = Optional.empty();
     rejected = true;
     openAttempts = Math.max(0, openAttempts - 1);
   }

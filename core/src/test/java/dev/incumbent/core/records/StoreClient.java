@@ -49,6 +49,8 @@ final class StoreClient {
   private final TreeMap<Long, Operation> asked = new TreeMap<>();
   private final TreeSet<Long> refused = new TreeSet<>();
   private final List<Operation> unconfirmedReleases = new ArrayList<>();
+  private final TreeSet<Long> watching = new TreeSet<>();
+  private final TreeMap<Long, Long> renumbered = new TreeMap<>();
   private boolean asksAgain;
   private long deadlineNanos;
   private long wallAheadMillis;
@@ -180,6 +182,9 @@ final class StoreClient {
     } else if (message instanceof ServerMessage.Opened opened) {
       acknowledged(opened.renewal(), opened.change());
     } else if (message instanceof ServerMessage.Response response
+        && response.result().equals(OperationResult.Failed.WATCHING)) {
+      watching.add(response.sequence());
+    } else if (message instanceof ServerMessage.Response response
         && asked.get(response.sequence()) instanceof Operation.Release release
         && response.result() instanceof OperationResult.Failed failed
         && failed.failure().code() == FailureCode.OUTCOME_UNKNOWN) {
@@ -215,6 +220,7 @@ final class StoreClient {
 
   void close() {
     renewEveryMillis = 0;
+    abandonWatches();
     send(new ClientMessage.Close(session));
   }
 
@@ -299,6 +305,19 @@ final class StoreClient {
     }
   }
 
+  /** Reissues the requests that were answered {@code WATCHING}, like a real client. */
+  private void continueWatches() {
+    if (running && world.nowMillis() % 100 == 0) {
+      List<Long> numbers = List.copyOf(watching);
+      watching.clear();
+      numbers.forEach(it -> renumbered.put(it, request(Objects.requireNonNull(asked.get(it)))));
+    }
+  }
+
+  void abandonWatches() {
+    watching.clear();
+  }
+
   /** An answer that comes too late: the call was given up. */
   void unheard(StoreEvent late) {
     on(late);
@@ -306,6 +325,7 @@ final class StoreClient {
 
   void wake() {
     askAgain();
+    continueWatches();
     if (running && renewEveryMillis > 0 && world.nowMillis() % renewEveryMillis == 0) {
       renew();
     }
@@ -354,7 +374,15 @@ final class StoreClient {
     return holds().orElseThrow(() -> new AssertionError(name + " leads nothing: " + told)).token();
   }
 
+  /** The final answer to a request, under whichever number a watch has given it. */
   Optional<OperationResult> answer(long number) {
+    Long next = renumbered.get(number);
+    return next != null
+        ? answer(next)
+        : firstAnswer(number).filter(it -> !it.equals(OperationResult.Failed.WATCHING));
+  }
+
+  Optional<OperationResult> firstAnswer(long number) {
     return all(ServerMessage.Response.class).stream()
         .filter(it -> it.sequence() == number)
         .map(ServerMessage.Response::result)

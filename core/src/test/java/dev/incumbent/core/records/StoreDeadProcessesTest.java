@@ -155,6 +155,51 @@ final class StoreDeadProcessesTest {
   }
 
   @Test
+  void l8_watchKeepsNoSequenceNumberAndCostsOnlyItsPolls() {
+    join("holder").stop();
+    world.run(2 * TTL_MILLIS);
+    StoreClient caller = call();
+    assertThat(caller.firstAnswer(1)).contains(OperationResult.Failed.WATCHING);
+    long reads = caller.wire().reads();
+
+    world.run(TTL_MILLIS / 2);
+
+    assertThat(caller.writes()).isZero();
+    assertThat(caller.wire().reads() - reads)
+        .isLessThanOrEqualTo(TTL_MILLIS / 2 / StoreWorld.POLL_MILLIS);
+    world.run(TTL_MILLIS / 2);
+    assertThat(caller.answer(1)).contains(DONE);
+  }
+
+  @Test
+  void l8_removalFreesItsSequenceNumberToo() {
+    join("holder").stop();
+    world.run(TTL_MILLIS / 2);
+    StoreClient operator = open("operator");
+    operator.request(REMOVE);
+    world.run(FEW_POLLS);
+    assertThat(operator.firstAnswer(1)).contains(OperationResult.Failed.WATCHING);
+
+    world.run(TTL_MILLIS);
+
+    assertThat(operator.answer(1)).contains(DONE);
+  }
+
+  @Test
+  void watchEndsWithinATtlIfItsRequestDoesNotReturn() {
+    join("holder", 0, 100 * TTL_MILLIS).stop();
+    world.run(2 * TTL_MILLIS);
+    StoreClient caller = call();
+    caller.abandonWatches();
+    world.run(TTL_MILLIS + FEW_POLLS);
+    long reads = caller.wire().reads();
+
+    world.run(TTL_MILLIS / 2);
+
+    assertThat(caller.wire().reads() - reads).as("at most an idle session's").isLessThan(3);
+  }
+
+  @Test
   void s2_timestampOfALiveHolderWithASlowClockEndsNothing() {
     StoreClient holder = world.client("holder");
     holder.wallClockIsAhead(-100 * TTL_MILLIS);

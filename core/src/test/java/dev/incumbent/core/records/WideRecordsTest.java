@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.internal.LockNames;
@@ -45,6 +47,27 @@ final class WideRecordsTest {
     boolean isCached = client.wire().reads() == reads;
     world.run(5);
     return isCached;
+  }
+
+  /** Each key that is used displaces idle ones from the cache, with their observed leases. */
+  @Test
+  void l8_watchOfADeadHolderSurvivesManyOtherKeys() {
+    StoreClient holder = world.client("holder");
+    holder.open();
+    holder.campaignIn(key(0).value());
+    world.run(5);
+    holder.stop();
+    world.run(2 * TTL);
+
+    long campaign = client.campaign(key(0), "client", 0, true);
+    for (int i = 1; i < TTL / 5 + 20; i++) {
+      for (int j = 0; j < 4; j++) {
+        client.request(new Operation.Cancel(key(4 * i + j), new CandidateName("client")));
+      }
+      world.run(5);
+    }
+
+    assertThat(client.answer(campaign)).contains(new OperationResult.Done());
   }
 
   private void loseAGrantTo(String server) {

@@ -298,6 +298,27 @@ class RequestBacklogTest {
     assertThat(rig.protocol.backlog().orElseThrow().sinceNanos()).isEqualTo(startNanos);
   }
 
+  @Test
+  void l8_campaignThatAwaitsAWatchIsRenumberedWithin100MsAndBlocksNoOtherElection() {
+    useStore();
+    Request watching = campaign(true);
+    for (int round = 0; round < 10; round++) {
+      rig.answer(A, watching, OperationResult.Failed.WATCHING);
+      assertThat(rig.protocol.backlog()).isEmpty();
+      for (int i = 0; i < RequestWindow.MAX / 4; i++) {
+        Request other = campaign(false);
+        assertThat(other.acknowledged()).isEqualTo(other.sequence() - 1);
+        rig.answer(A, other, DONE);
+      }
+
+      rig.advance(100);
+
+      assertThat(last().operation()).isEqualTo(watching.operation());
+      assertThat(last().sequence()).isGreaterThan(watching.sequence());
+      watching = last();
+    }
+  }
+
   /** The node applies one write per 10 ms, in order. Only the last 10 of 30 s are counted. */
   @ParameterizedTest
   @ValueSource(ints = {3, 30})

@@ -125,6 +125,8 @@ public enum Exercised {
   SHORT_LIVED_CALLERS,
   /** After a holder crashed, only an operator was left. */
   OPERATOR_ALONE,
+  /** A request gave up its sequence number while its process watched a dead holder. */
+  DEAD_HOLDER_WATCHED,
   /** A sweep ended the lease of a lock's holder. */
   LOCK_SWEPT,
   /**

@@ -19,16 +19,16 @@ public final class ReplyCheck {
     private final ClientMessage.Request request;
     private boolean written;
     private boolean rolledBack;
-    private boolean contended;
+    private boolean postponed;
 
     TrackedRequest(ClientMessage.Request request) {
       this.request = request;
     }
 
     /** The client sends such a request again under a new number, which would apply it twice. */
-    void checkContended() {
-      if (contended && written && !rolledBack) {
-        throw new ViolationException("I4", request + " is rejected as contended and was written");
+    void checkPostponed() {
+      if (postponed && written && !rolledBack) {
+        throw new ViolationException("I4", request + " is postponed and was written");
       }
     }
   }
@@ -53,7 +53,7 @@ public final class ReplyCheck {
       ClientMessage.Request request = tracked.request;
       OperationResult storedReply = after.answerTo(request.session(), request.sequence());
       tracked.written |= !isUnknown(storedReply);
-      tracked.checkContended();
+      tracked.checkPostponed();
     }
   }
 
@@ -64,9 +64,14 @@ public final class ReplyCheck {
 
   public void onResponse(ServerMessage.Response response) {
     TrackedRequest tracked = requests.get(response.sequence());
-    if (tracked != null && response.result().equals(OperationResult.Failed.CONTENDED)) {
-      tracked.contended = true;
-      tracked.checkContended();
+    if (tracked != null
+        && response.result() instanceof OperationResult.Failed failed
+        && failed.isPostponement()) {
+      tracked.postponed = true;
+      tracked.checkPostponed();
+    }
+    if (response.result().equals(OperationResult.Failed.WATCHING)) {
+      tally.count(Exercised.DEAD_HOLDER_WATCHED);
     }
     boolean succeeded = !(response.result() instanceof OperationResult.Failed);
     if (tracked != null && succeeded && !tracked.written && !tracked.rolledBack) {
