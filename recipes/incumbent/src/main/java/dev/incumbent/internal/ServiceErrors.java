@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
  * Stores the error of a service or a shard member in its election, where monitoring reads it (L-6).
  * An error that ends a leadership is in its detail, as {@code error: TEXT} before the {@link
  * JobRecord}. A leader that continues has the field {@code error=}, URL-encoded, in its metadata.
- * Earlier versions ignore that field.
+ * The field {@code app=} after it names a Spring application. Earlier versions ignore the fields
+ * that they do not know.
  */
 public final class ServiceErrors {
   /** Leaves room for the record in the 255 bytes of a detail. */
@@ -31,10 +32,13 @@ public final class ServiceErrors {
   /** Three times as many still fit beside the largest report of a shard member. */
   private static final int MAX_FIELD_BYTES = 300;
 
+  private static final int MAX_NAME_BYTES = 100;
   private static final int MAX_CAUSES = 100;
   private static final String PREFIX = "error: ";
   private static final Pattern FIELD =
       Pattern.compile("(?:\\[job|shards=\\S+ \\S+ \\S+ token=\\d+) error=([^ \\]]+)");
+  private static final Pattern APPLICATION =
+      Pattern.compile("\\[job(?: error=[^ \\]]*)? app=([^ \\]]+)");
 
   private ServiceErrors() {}
 
@@ -77,7 +81,19 @@ public final class ServiceErrors {
 
   /** The metadata of a leader that has none of its own. */
   public static Bytes metadata(Optional<String> error) {
-    return error.isEmpty() ? Bytes.EMPTY : Bytes.utf8("[job" + field(error) + "]");
+    return metadata(error, "");
+  }
+
+  /** The same with the application's name, if any. Earlier versions need the error to be first. */
+  public static Bytes metadata(Optional<String> error, String application) {
+    String name = URLEncoder.encode(shorten(application, MAX_NAME_BYTES), UTF_8);
+    String fields = field(error) + (name.isEmpty() ? "" : " app=" + name);
+    return fields.isEmpty() ? Bytes.EMPTY : Bytes.utf8("[job" + fields + "]");
+  }
+
+  /** The application's name in a candidate's metadata. */
+  public static Optional<String> application(Bytes metadata) {
+    return read(APPLICATION, metadata);
   }
 
   /** The field with a leading space, or nothing. */
@@ -89,7 +105,11 @@ public final class ServiceErrors {
 
   /** The error with which this leader's work is failing. */
   public static Optional<String> of(ElectionView.Holder holder) {
-    Matcher field = FIELD.matcher(holder.metadata().toUtf8());
+    return read(FIELD, holder.metadata());
+  }
+
+  private static Optional<String> read(Pattern pattern, Bytes metadata) {
+    Matcher field = pattern.matcher(metadata.toUtf8());
     try {
       return field.lookingAt()
           ? Optional.of(shorten(URLDecoder.decode(field.group(1), UTF_8), MAX_FIELD_BYTES))

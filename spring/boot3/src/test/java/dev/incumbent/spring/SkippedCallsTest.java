@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
+import dev.incumbent.spring.LeaderOnlyMethod.Timing;
 import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,7 @@ class SkippedCallsTest {
 
   private static LeaderOnlyMethod method(String name, CatchUp catchUp) {
     return new LeaderOnlyMethod(
-        name, "e", Schedule.ON, true, true, catchUp, "", Optional.empty(), List.of());
+        name, "e", Schedule.ON, true, true, catchUp, Timing.NONE, Optional.empty(), List.of());
   }
 
   private void catchUp() {

@@ -2,6 +2,10 @@ package dev.incumbent.spring;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
@@ -164,6 +168,16 @@ abstract class WorkTable {
     Await.until(
         () -> text + " in " + problems(replica),
         () -> problems(replica).stream().anyMatch(it -> it.contains(text)));
+  }
+
+  static ElectionView view(Replica reader, String election) {
+    Elections elections = reader.bean(Incumbent.class).coordinator().elections();
+    var read = elections.find(new ElectionName(election), Freshness.LINEARIZABLE).join();
+    return read.value().orElseThrow().view();
+  }
+
+  static void awaitStandby(Replica reader, String election) {
+    Await.until("a standby", () -> !view(reader, election).queue().isEmpty());
   }
 
   /** Waits until that many further calls of the replica's work have returned or thrown. */

@@ -20,6 +20,7 @@ import dev.incumbent.election.Preference;
 import dev.incumbent.error.PermissionDeniedException;
 import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.spring.internal.Misuses;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -32,8 +33,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.ApplicationEventPublisher;
 
 /**
  * One candidacy of this replica, from a start of the application context to its stop. It holds each
@@ -53,17 +55,26 @@ final class ElectionCampaign implements AsyncLeaderTask {
   /** Lets other jobs that were due in the same second as a failed one start first. */
   private static final long HAND_OVER_DELAY_MILLIS = 250;
 
+  private static final String OTHER_APPLICATION =
+      "Election '%s' of application '%s' is also used by application '%s', so its work runs in only one of them. Rename one of the elections. If the application was renamed, ignore this.";
+
   private static final ThreadLocal<Boolean> IN_LISTENER = new ThreadLocal<>();
 
-  /** What a campaign needs from the application. */
+  /**
+   * What a campaign needs from the application.
+   *
+   * @param application its name, or empty
+   */
   record Environment(
       Incumbent incumbent,
       LeadOptions options,
-      ApplicationEventPublisher events,
+      String application,
+      Misuses misuses,
       ScheduledExecutorService timer) {}
 
   private final Environment environment;
   private final String election;
+  private final LeadershipEvents events;
   private final PendingAnswer answer;
   private final boolean isGuest;
   private final Runnable onLeading;
@@ -82,8 +93,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
   private volatile Optional<CandidateName> name = Optional.empty();
   private volatile boolean stopping;
   private volatile boolean hasOwnMetadata;
-  private volatile CompletableFuture<Bytes> published =
-      CompletableFuture.completedFuture(Bytes.EMPTY);
+  private volatile CompletableFuture<Bytes> published;
   private final CompletableFuture<String> denial = new CompletableFuture<>();
 
   /**
@@ -92,6 +102,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
   ElectionCampaign(
       Environment environment,
       String election,
+      LeadershipEvents events,
       PendingAnswer answer,
       boolean isGuest,
       Runnable onLeading,
@@ -100,8 +111,14 @@ final class ElectionCampaign implements AsyncLeaderTask {
     this.onLeading = onLeading;
     this.environment = environment;
     this.election = election;
+    this.events = events;
     this.answer = answer;
     this.isGuest = isGuest;
+    published = CompletableFuture.completedFuture(metadata(Optional.empty()));
+  }
+
+  private Bytes metadata(Optional<String> error) {
+    return ServiceErrors.metadata(error, environment.application());
   }
 
   /** Whether this thread runs a listener of {@link LeadershipStarted}, which holds up an answer. */
@@ -127,7 +144,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
     }
     name = Optional.of(chosen.candidate());
     hasOwnMetadata = chosen.metadata().length() > 0;
-    return config;
+    return hasOwnMetadata ? config : config.metadata(metadata(Optional.empty()));
   }
 
   private void logWait(int priority, Preference preference) {
@@ -172,6 +189,11 @@ final class ElectionCampaign implements AsyncLeaderTask {
     return announced;
   }
 
+  /** The time of the stop signal, while the leadership waits for its running calls. */
+  LongStream drainStartNanos() {
+    return held.stream().flatMapToLong(it -> it.stoppedNanos().stream());
+  }
+
   @Override
   public CompletionStage<?> begin(Leadership granted) throws Exception {
     StoppableLeadership leadership = new StoppableLeadership(granted);
@@ -188,7 +210,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
           CurrentLeadership.call(
               leadership,
               () -> {
-                environment.events().publishEvent(new LeadershipStarted(leadership));
+                events.publish(election, new LeadershipStarted(leadership));
                 return Optional.of(leadership);
               });
     } finally {
@@ -210,7 +232,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
   public void ended(Leadership granted, EndReason reason) {
     announced = Optional.empty();
     try {
-      held.ifPresent(it -> environment.events().publishEvent(new LeadershipEnded(it, reason)));
+      held.ifPresent(it -> events.publish(election, new LeadershipEnded(it, reason)));
     } finally {
       synchronized (this) {
         held = Optional.empty();
@@ -294,6 +316,19 @@ final class ElectionCampaign implements AsyncLeaderTask {
     if (isGuest) {
       findSuccessor(read).ifPresent(this::handOver);
     }
+    warnOfOtherApplications(read.view());
+  }
+
+  /** Of two applications, the one that does not lead polls until it has seen the other. */
+  private void warnOfOtherApplications(ElectionView view) {
+    Optional<String> own = ServiceErrors.application(metadata(Optional.empty()));
+    Stream.concat(
+            view.holder().stream().map(ElectionView.Holder::metadata),
+            view.queue().stream().map(ElectionView.Waiting::metadata))
+        .flatMap(it -> ServiceErrors.application(it).stream())
+        .filter(other -> own.isPresent() && !other.equals(own.get()))
+        .map(other -> OTHER_APPLICATION.formatted(election, own.orElseThrow(), other))
+        .forEach(environment.misuses()::warnOnce);
   }
 
   /**
@@ -333,7 +368,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
 
   /** Called periodically by one thread, so an update that fails is repeated. */
   void publishError(Optional<String> error) {
-    Bytes metadata = ServiceErrors.metadata(error);
+    Bytes metadata = metadata(error);
     if (candidacy.isDone()
         && !hasOwnMetadata
         && !stopping

@@ -11,17 +11,19 @@ import dev.incumbent.spring.ElectionCampaign.Environment;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * This replica's part in one election: decides from the election's methods whether it campaigns,
@@ -35,13 +37,21 @@ final class ElectionCandidate implements WorkWatch.Duty {
   /** Shorter than the time for which the client's health reports a denial. */
   private static final long DENIED_RETRY_SECONDS = 30;
 
+  private static final long MAX_POSTPONEMENT_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long SLOW_DRAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** A hand-over that a method's failures have made due. */
+  private record DueHandOver(LeaderOnlyMethod method, Leadership leadership, long sinceNanos) {}
+
   private final String election;
   private final IncumbentProperties properties;
   private final BooleanSupplier mayCampaign;
   private final PendingAnswer answer;
   private final FailureStreaks failures;
   private final SkippedCalls skippedCalls;
-  private final Set<LeaderOnlyMethod> methods = new CopyOnWriteArraySet<>();
+  private final LeadershipEvents events;
+  private final Map<LeaderOnlyMethod, MethodCalls> methods = new ConcurrentHashMap<>();
+  private final Map<LeaderOnlyMethod, DueHandOver> postponed = new ConcurrentHashMap<>();
   private final List<BoundComponent> components = new CopyOnWriteArrayList<>();
 
   /** Methods whose skipped call was logged since this replica last knew of a leader. */
@@ -59,6 +69,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   private volatile Optional<ElectionCampaign> campaign = Optional.empty();
   private volatile boolean stopped;
   private volatile boolean called;
+  private volatile long lastSkipNanos = System.nanoTime();
   private volatile CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
   /** From the stop of one campaign until the next has started. */
@@ -68,19 +79,22 @@ final class ElectionCandidate implements WorkWatch.Duty {
       String election,
       IncumbentProperties properties,
       SkippedCalls skippedCalls,
+      LeadershipEvents events,
       BooleanSupplier mayCampaign) {
     this.mayCampaign = mayCampaign;
     // So that it keeps its calls while a switch is still starting jobs and shards.
     stopped = !mayCampaign.getAsBoolean();
     this.skippedCalls = skippedCalls;
+    this.events = events;
     this.election = election;
     this.properties = properties;
     answer = new PendingAnswer(properties.effectiveStartupWait());
     failures = new FailureStreaks(properties.maxFailures());
   }
 
-  void add(LeaderOnlyMethod method) {
-    if (methods.add(method) && method.listener().isPresent()) {
+  void add(MethodCalls calls) {
+    LeaderOnlyMethod method = calls.method();
+    if (methods.put(method, calls) == null && method.listener().isPresent()) {
       LOG.log(
           Level.WARNING,
           "{0} has @{1} and @LeaderOnly: a standby receives its share of the messages and drops"
@@ -101,7 +115,30 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   @Override
   public List<WorkProblem> problems(long nowNanos) {
-    return components.stream().flatMap(it -> it.findProblem(nowNanos).stream()).toList();
+    List<WorkProblem> problems = new ArrayList<>(events.problems(nowNanos));
+    components.forEach(it -> it.findProblem(nowNanos).ifPresent(problems::add));
+    if (isBlockedByDrain(nowNanos)) {
+      working().map(this::slowDrain).forEach(problems::add);
+    }
+    return problems;
+  }
+
+  /** After the stop signal no call starts here, and no other replica can be elected yet. */
+  private boolean isBlockedByDrain(long nowNanos) {
+    return campaign.stream()
+        .flatMapToLong(ElectionCampaign::drainStartNanos)
+        .filter(start -> nowNanos - start > SLOW_DRAIN_NANOS)
+        .anyMatch(start -> lastSkipNanos - start > 0 || !components.isEmpty());
+  }
+
+  private WorkProblem slowDrain(LeaderOnlyMethod method) {
+    String cause =
+        "%s is still running over a minute after its stop signal, and the election's other work runs nowhere until it returns. Make it check the stop signal, or give it its own election.";
+    return new WorkProblem(WorkProblem.Kind.SLOW, election, cause.formatted(method.name()));
+  }
+
+  private Stream<LeaderOnlyMethod> working() {
+    return methods.values().stream().filter(MethodCalls::isWorking).map(MethodCalls::method);
   }
 
   SkippedCalls skippedCalls() {
@@ -109,7 +146,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   boolean hasListener() {
-    return methods.stream().anyMatch(it -> it.listener().isPresent());
+    return methods.keySet().stream().anyMatch(it -> it.listener().isPresent());
   }
 
   /** Whether this replica is a candidate now. */
@@ -152,7 +189,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   private List<String> names(Schedule schedule) {
-    return methods.stream()
+    return methods.keySet().stream()
         .filter(it -> it.schedule() == schedule)
         .map(LeaderOnlyMethod::name)
         .sorted()
@@ -168,7 +205,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   private synchronized void startCampaign(Environment shared) {
     ElectionCampaign next =
         new ElectionCampaign(
-            shared, election, answer, isGuest(), skippedCalls::catchUp, components);
+            shared, election, events, answer, isGuest(), skippedCalls::catchUp, components);
     answer.expect();
     if (!mustRejoin) {
       next.start();
@@ -303,6 +340,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   void succeeded(LeaderOnlyMethod method) {
     failures.succeeded(method.name());
+    postponed.remove(method);
     reported.remove(method.name());
   }
 
@@ -310,14 +348,46 @@ final class ElectionCandidate implements WorkWatch.Duty {
     if (method.isJob()
         && leadership.stopSignal().cause().isEmpty()
         && failures.failed(method.name(), System.nanoTime())) {
-      campaign.ifPresent(it -> handOver(it, method));
+      long nowNanos = System.nanoTime();
+      DueHandOver due = new DueHandOver(method, leadership, nowNanos);
+      campaign.ifPresent(it -> handOver(it, postponed.getOrDefault(method, due), nowNanos));
     }
   }
 
-  private void handOver(ElectionCampaign leading, LeaderOnlyMethod method) {
+  /** The method that failed may not be called again for hours. */
+  @Override
+  public void check(long nowNanos) {
+    postponed.values().removeIf(it -> it.leadership().stopSignal().cause().isPresent());
+    postponed.values().forEach(due -> campaign.ifPresent(it -> handOver(it, due, nowNanos)));
+  }
+
+  /** A hand-over would stop the failing method until the others return, even if it recovers. */
+  private boolean postpone(DueHandOver due, long nowNanos) {
+    Optional<LeaderOnlyMethod> other = working().filter(it -> !it.equals(due.method())).findAny();
+    if (other.isEmpty() || nowNanos - due.sinceNanos() >= MAX_POSTPONEMENT_NANOS) {
+      postponed.remove(due.method());
+      return false;
+    }
+    if (postponed.putIfAbsent(due.method(), due) == null) {
+      LOG.log(
+          Level.INFO,
+          "{0} keeps failing. The hand-over of election ''{1}'' waits up to 5 min for {2}.",
+          due.method().name(),
+          election,
+          other.get().name());
+    }
+    return true;
+  }
+
+  private void handOver(ElectionCampaign leading, DueHandOver due, long nowNanos) {
+    LeaderOnlyMethod method = due.method();
     leading.seekSuccessor(
         successor -> {
-          if (failures.handOver(method.name(), System.nanoTime())) {
+          if (!failures.isOverLimit(method.name())) {
+            // It has succeeded while the successor was sought.
+            postponed.remove(method);
+          } else if (!postpone(due, nowNanos)
+              && failures.handOver(method.name(), System.nanoTime())) {
             LOG.log(
                 Level.WARNING,
                 "{0} failed at least {1} times in a row (incumbent.max-failures). Handing election"
@@ -334,6 +404,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   /** A skipped call is routine on a standby, and a warning if it may have run nowhere. */
   void skipped(LeaderOnlyMethod method) {
+    lastSkipNanos = System.nanoTime();
     Optional<String> problem = findProblem();
     if (problem.isEmpty()) {
       reported.remove(method.name());

@@ -37,6 +37,10 @@ final class FailureStreaks {
         && (streak.backoffNanos == 0 || nowNanos - streak.handedOverNanos >= streak.backoffNanos);
   }
 
+  synchronized boolean isOverLimit(String job) {
+    return streaks.containsKey(job) && streaks.get(job).failures >= limit;
+  }
+
   /** Starts the backoff. Returns false if the job has succeeded in the meantime. */
   synchronized boolean handOver(String job, long nowNanos) {
     Streak streak = streaks.get(job);

@@ -22,7 +22,9 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.PropertyResolver;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
@@ -58,12 +60,15 @@ final class LeaderElections
   private final ScheduledExecutorService timer = newTimer("incumbent-elections-");
   private final List<BoundComponent> components = new CopyOnWriteArrayList<>();
   private final AtomicBoolean hasBound = new AtomicBoolean();
+  private final AtomicBoolean keepsAlive = new AtomicBoolean();
+  private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
   private final Misuses misuses = new Misuses(this::startWatch);
   private final WorkWatch watch;
   private volatile Optional<ScheduledTaskRegistrar> registrar = Optional.empty();
   private volatile boolean hasUnfenced;
   private volatile boolean running;
   private volatile boolean stopped;
+  private volatile boolean closing;
 
   LeaderElections(
       ObjectProvider<Incumbent> incumbent,
@@ -90,8 +95,10 @@ final class LeaderElections
   /** Adds the methods of one bean, which can be created lazily after the start. */
   void register(List<LeaderOnlyMethod> methods) {
     methods.forEach(this::requireSameFences);
-    methods.forEach(it -> candidate(it.election()).add(it));
-    methods.forEach(it -> watch.calls(candidate(it.election()), it));
+    for (LeaderOnlyMethod method : methods) {
+      ElectionCandidate candidate = candidate(method.election());
+      candidate.add(watch.calls(candidate, method));
+    }
     if (running) {
       startCandidates();
     }
@@ -157,17 +164,24 @@ final class LeaderElections
   ElectionCandidate candidate(String election) {
     return candidates.computeIfAbsent(
         election,
-        it -> new ElectionCandidate(it, properties, newSkippedCalls(), this::mayCampaign));
+        it ->
+            new ElectionCandidate(
+                it,
+                properties,
+                newSkippedCalls(),
+                new LeadershipEvents(events),
+                this::mayCampaign));
   }
 
   private boolean mayCampaign() {
     return campaign.isOn() && !stopped;
   }
 
-  /** Only to learn the scheduler, which the application's own configurers can still replace. */
+  /** Learns the scheduler. Spring calls this after the application's own configurers. */
   @Override
   public void configureTasks(ScheduledTaskRegistrar tasks) {
     registrar = Optional.of(tasks);
+    findScheduler().ifPresent(it -> SharedSchedulers.check(it, watch.methods(), beans, misuses));
   }
 
   SkippedCalls newSkippedCalls() {
@@ -192,8 +206,18 @@ final class LeaderElections
   public void start() {
     var unused = bindComponents();
     stopped = false;
+    closing = false;
     running = true;
     startCandidates();
+    if (candidates.isEmpty() && LeadershipEvents.hasListener(events)) {
+      misuses.warnOnce(
+          "The listeners of LeadershipStarted and LeadershipEnded are never called, because nothing names an election. Add a @LeaderOnly method or a LeaderLifecycle bean.");
+    }
+  }
+
+  /** From the first step of the shutdown on. */
+  boolean isClosing() {
+    return closing;
   }
 
   @Override
@@ -220,13 +244,31 @@ final class LeaderElections
     if (campaign.isOn() && !fences.isEmpty()) {
       Incumbent connected = incumbent();
       LeadOptions shared = options();
+      String application = applicationName();
       fences.forEach(
-          (election, named) ->
-              candidate(election)
-                  .start(
-                      new Environment(connected, FenceBeans.addTo(shared, named), events, timer)));
+          (election, named) -> {
+            LeadOptions its = FenceBeans.addTo(shared, named);
+            candidate(election).start(new Environment(connected, its, application, misuses, timer));
+          });
+      keepAlive();
     }
     startWatch();
+  }
+
+  /** The same name as that of the application's jobs. */
+  private String applicationName() {
+    return beans
+        .getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, PropertyResolver.class)
+        .resolvePlaceholders("${incumbent.jobs.application:${spring.application.name:}}");
+  }
+
+  /** A standby has no thread of the component, and a leader's inherit the daemon flag. */
+  private void keepAlive() {
+    if (!components.isEmpty() && !keepsAlive.getAndSet(true)) {
+      Thread thread = new Thread(destroyed::join, "incumbent-keep-alive");
+      thread.setDaemon(false);
+      thread.start();
+    }
   }
 
   private List<Fence> fences(String election) {
@@ -281,6 +323,7 @@ final class LeaderElections
   @Override
   public void stop(Runnable callback) {
     stopped = true;
+    closing = true;
     running = false;
     watch.stop();
     var unused = stopCandidates(SHUTDOWN).thenRun(callback);
@@ -298,6 +341,7 @@ final class LeaderElections
 
   @Override
   public void destroy() {
+    destroyed.complete(null);
     timer.shutdownNow();
     components.forEach(BoundComponent::close);
   }
@@ -315,6 +359,7 @@ final class LeaderElections
     /** A message listener would drop what arrives before its container has stopped. */
     @Override
     public void stop(Runnable callback) {
+      elections.closing = true;
       List<CompletableFuture<Void>> components = new ArrayList<>();
       for (ElectionCandidate candidate : elections.candidates.values()) {
         if (!candidate.hasListener()) {

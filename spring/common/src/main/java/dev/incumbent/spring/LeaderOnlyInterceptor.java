@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -36,6 +38,12 @@ final class LeaderOnlyInterceptor {
           LeaderOnlyInterceptor.class.getClassLoader());
 
   private static final String CALLER_TRANSACTION = "incumbent.caller-transaction";
+  private static final String FOREIGN_CALL =
+      "%s is called by the work of another election, and does not run if another replica leads '%s'. Use one election for both, or call a method without @LeaderOnly.";
+  private static final String FOREIGN_SKIP =
+      "A call of %s by the work of another election was skipped, because this replica does not lead '%s'. Use one election for both, or call a method without @LeaderOnly.";
+  private static final String NOT_RESTARTED =
+      "%s has ended after its stop signal. Spring calls it only once, so it does not restart when this replica is re-elected. Run continuous work with Incumbent.lead or @Scheduled(fixedDelay).";
 
   private final Map<Method, Optional<LeaderOnlyMethod>> methods = new ConcurrentHashMap<>();
   private final ConfigurableListableBeanFactory beans;
@@ -80,6 +88,7 @@ final class LeaderOnlyInterceptor {
       candidate.skippedCalls().forget(proxy, method);
       return callNested(own.get(), call).orElse(null);
     }
+    boolean isForeign = warnOfForeignCall(invocation, method);
     candidate.skippedCalls().awaitTurn(proxy, method);
     MethodCalls calls = elections.obtain().watch().calls(candidate, method);
     Optional<Leadership> leadership = candidate.awaitLeadership(method);
@@ -96,11 +105,47 @@ final class LeaderOnlyInterceptor {
           candidate.failed(method, leadership.get());
           throw e;
         }
+      } finally {
+        warnIfNotRestarted(method, call, leadership.get());
       }
     }
     calls.clearError();
     skip(invocation, method, candidate, leadership);
+    if (isForeign) {
+      String cause = FOREIGN_SKIP.formatted(method.name(), method.election());
+      elections.obtain().misuses().report(method.election(), cause);
+    }
     return defaultValue(target.getReturnType());
+  }
+
+  /**
+   * Returns whether the caller is another election's work. Its call runs only while one replica
+   * leads both. A listener gets the events of all elections, and may rely on being skipped.
+   */
+  private boolean warnOfForeignCall(MethodInvocation invocation, LeaderOnlyMethod method) {
+    boolean isForeign =
+        LeadershipFrame.findBeyondLocks().isPresent() && !isStartListener(invocation);
+    if (isForeign) {
+      String cause = FOREIGN_CALL.formatted(method.name(), method.election());
+      elections.obtain().misuses().warnOnce(cause);
+    }
+    return isForeign;
+  }
+
+  private static boolean isStartListener(MethodInvocation invocation) {
+    return Stream.of(invocation.getArguments()).anyMatch(LeadershipStarted.class::isInstance)
+        || (ElectionCampaign.isInListener()
+            && AnnotatedElementUtils.hasAnnotation(targetMethod(invocation), EventListener.class));
+  }
+
+  private void warnIfNotRestarted(
+      LeaderOnlyMethod method, GuardedCall call, Leadership leadership) {
+    if (method.isCalledOnce()
+        && call.begun
+        && leadership.stopSignal().cause().isPresent()
+        && !elections.obtain().isClosing()) {
+      elections.obtain().misuses().warnOnce(NOT_RESTARTED.formatted(method.name()));
+    }
   }
 
   private static void skip(

@@ -38,7 +38,6 @@ import org.springframework.scheduling.config.TaskManagementConfigUtils;
  *
  * @param isSkipped whether a call on a standby does nothing, because no caller needs its result
  * @param isJob whether its failures are the replica's own, and not caused by a caller's arguments
- * @param scheduler the qualifier of the scheduler that runs it, or empty for the default one
  * @param listener the name of the annotation that delivers messages to it
  * @param fences the names of its fence beans, sorted
  */
@@ -49,7 +48,7 @@ record LeaderOnlyMethod(
     boolean isSkipped,
     boolean isJob,
     CatchUp catchUp,
-    String scheduler,
+    Timing timing,
     Optional<String> listener,
     List<String> fences) {
 
@@ -101,6 +100,45 @@ record LeaderOnlyMethod(
   }
 
   /**
+   * How it uses its scheduler.
+   *
+   * @param scheduler the scheduler's qualifier, or empty for the default one
+   * @param isOnce whether it is scheduled with only an initial delay
+   */
+  record Timing(String scheduler, boolean hasFixedDelay, boolean isOnce, boolean isAsync) {
+    static final Timing NONE = new Timing("", false, false, false);
+
+    static Timing of(Method method, List<Scheduled> active) {
+      return active.isEmpty()
+          ? NONE
+          : new Timing(
+              active.get(0).scheduler(),
+              active.stream().anyMatch(Timing::hasFixedDelay),
+              active.stream().noneMatch(Timing::repeats),
+              LeaderOnlyMethod.isAsync(method));
+    }
+
+    private static boolean hasFixedDelay(Scheduled it) {
+      return it.fixedDelay() >= 0 || !it.fixedDelayString().isEmpty();
+    }
+
+    private static boolean repeats(Scheduled it) {
+      return hasFixedDelay(it)
+          || it.fixedRate() >= 0
+          || !(it.fixedRateString() + it.cron()).isEmpty();
+    }
+  }
+
+  String scheduler() {
+    return timing.scheduler();
+  }
+
+  /** Whether Spring calls it only once in this replica. */
+  boolean isCalledOnce() {
+    return catchUp == CatchUp.STARTUP || timing.isOnce();
+  }
+
+  /**
    * Empty if the method is not annotated.
    *
    * @throws IllegalStateException if it cannot be guarded
@@ -148,7 +186,7 @@ record LeaderOnlyMethod(
         method.getReturnType() == void.class || schedule != Schedule.NONE,
         method.getParameterCount() == 0,
         catchUp(method, active, beans),
-        active.isEmpty() ? "" : active.get(0).scheduler(),
+        Timing.of(method, active),
         listener(method),
         fences);
   }
@@ -163,7 +201,7 @@ record LeaderOnlyMethod(
         true,
         false,
         CatchUp.NEVER,
-        "",
+        Timing.NONE,
         Optional.empty(),
         FenceBeans.names(binding.fences.toArray(String[]::new), beans));
   }

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+  private static final String KOTLIN_JOB =
+      "%s returns a Kotlin Job, whose coroutine continues without the method's lock or leadership. Replace launch or async with runBlocking.";
 
   private final transient LeaderOnlyInterceptor interceptor;
   private final transient ClusterLockInterceptor locks;
@@ -85,6 +88,11 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
     for (Method method : MethodIntrospector.selectMethods(type, LeaderOnlyPostProcessor::isOurs)) {
       interceptor.find(method).ifPresent(methods::add);
       interceptor.find(method).ifPresent(it -> warnOfStart(type, method));
+      if (isKotlinJob(method.getReturnType())
+          && (interceptor.find(method).isPresent()
+              || AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class))) {
+        elections.misuses().report(beanName, KOTLIN_JOB.formatted(LeaderOnlyMethod.name(method)));
+      }
       if (AnnotatedElementUtils.hasAnnotation(method, Unfenced.class)) {
         LeaderOnlyMethod.requireEffective(method, Unfenced.class);
         elections.registerUnfenced();
@@ -96,6 +104,12 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
       }
     }
     elections.register(methods);
+  }
+
+  /** By name, because the library does not have to be present. */
+  private static boolean isKotlinJob(Class<?> type) {
+    return type.getName().equals("kotlinx.coroutines.Job")
+        || Stream.of(type.getInterfaces()).anyMatch(LeaderOnlyPostProcessor::isKotlinJob);
   }
 
   private static void warnOfStart(Class<?> type, Method method) {

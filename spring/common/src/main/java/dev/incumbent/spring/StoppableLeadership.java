@@ -10,6 +10,7 @@ import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.spi.ForwardingLeadership;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,7 @@ final class StoppableLeadership extends ForwardingLeadership {
   private final CompletableFuture<StopSignal.Cause> stage = new CompletableFuture<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile Optional<StopSignal.Cause> ownCause = Optional.empty();
+  private volatile OptionalLong stoppedNanos = OptionalLong.empty();
 
   StoppableLeadership(Leadership granted) {
     super(granted);
@@ -52,8 +54,14 @@ final class StoppableLeadership extends ForwardingLeadership {
   }
 
   private void publish(StopSignal.Cause cause) {
+    stoppedNanos = OptionalLong.of(stoppedNanos.orElse(System.nanoTime()));
     stopped.countDown();
     stage.complete(cause);
+  }
+
+  /** When the stop signal was set. */
+  OptionalLong stoppedNanos() {
+    return stoppedNanos;
   }
 
   @Override

@@ -60,6 +60,9 @@ final class WorkWatch {
 
     void setSuspended(boolean suspended);
 
+    /** Called once a second. */
+    default void check(long nowNanos) {}
+
     /** The problems that are not those of a method. */
     default List<WorkProblem> problems(long nowNanos) {
       return List.of();
@@ -87,6 +90,10 @@ final class WorkWatch {
         .computeIfAbsent(duty, it -> new DutyState(it, method.election()))
         .methods
         .computeIfAbsent(method, MethodCalls::new);
+  }
+
+  List<LeaderOnlyMethod> methods() {
+    return duties.values().stream().flatMap(it -> it.methods.keySet().stream()).toList();
   }
 
   boolean isEmpty() {
@@ -126,6 +133,7 @@ final class WorkWatch {
         duties.values().stream().flatMap(DutyState::all).filter(MethodCalls::isAbandoned).findAny();
     for (DutyState state : duties.values()) {
       try {
+        state.duty.check(System.nanoTime());
         state.publishError();
         state.checkVacancy(Objects.requireNonNull(coordinator));
         state.suspendIfBlockedBy(abandoned);

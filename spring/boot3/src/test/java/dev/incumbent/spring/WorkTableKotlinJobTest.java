@@ -1,0 +1,60 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import kotlinx.coroutines.CompletableJob;
+import kotlinx.coroutines.Job;
+import kotlinx.coroutines.JobKt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Beside the rows: a method returns Kotlin's {@code Job}, as {@code = scope.launch { … }} does. */
+class WorkTableKotlinJobTest extends WorkTable {
+  @Test
+  void aLeaderOnlyOrLockedMethodIsReportedAndStillRuns() {
+    Replica a = start("a", List.of(Launching.class));
+
+    assertThat(problems(a))
+        .hasSize(2)
+        .allMatch(it -> it.startsWith("misuse") && it.contains("runBlocking"))
+        .anyMatch(it -> it.contains("Launching.relay() returns a Kotlin Job"))
+        .anyMatch(it -> it.contains("Launching.pay() returns a Kotlin Job"));
+    assertThat(a.bean(Launching.class).relay().isActive()).isTrue();
+    assertThat(a.bean(Launching.class).pay().isActive()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {LaunchingShard.class, LaunchingJob.class})
+  void aShardOrJobMethodMustBeVoid(Class<?> bean) {
+    assertThatThrownBy(() -> start("a", List.of(bean))).hasStackTraceContaining(" void");
+  }
+
+  static class Launching {
+    @LeaderOnly("work")
+    public Job relay() {
+      return JobKt.Job((Job) null);
+    }
+
+    @ClusterLock(name = "orders")
+    public CompletableJob pay() {
+      return JobKt.Job((Job) null);
+    }
+  }
+
+  static class LaunchingShard {
+    @PerShard("work")
+    public Job poll() {
+      return JobKt.Job((Job) null);
+    }
+  }
+
+  static class LaunchingJob {
+    @ClusterJob(name = "work", cron = "-")
+    public Job run() {
+      return JobKt.Job((Job) null);
+    }
+  }
+}
