@@ -28,7 +28,8 @@ import org.springframework.context.Lifecycle;
  * stop()} run under the leadership, so it can use {@link
  * dev.incumbent.election.Leadership#executor}.
  *
- * <p>Threads: immutable. Each component is started and stopped on a thread of its own.
+ * <p>Threads: immutable. Each component is started and stopped on a thread of its own. Once the
+ * replica campaigns, a non-daemon thread keeps the JVM alive until the context closes.
  */
 public final class LeaderLifecycle {
   private static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(30);

@@ -18,7 +18,7 @@ import java.lang.annotation.Target;
  *
  * <p><b>On a replica that is not the leader</b>, calls to a {@code void} or {@code @Scheduled}
  * method are skipped. Any other method throws {@link NotLeadingException}, because its caller
- * expects a result.
+ * expects a result. That includes calls from the work of another election, which get a warning.
  *
  * <p><b>At startup</b>, calls wait for the election, for at most {@code incumbent.startup-wait}. A
  * new leader makes up for the {@code fixedDelay} or {@code fixedRate} call that it skipped last,

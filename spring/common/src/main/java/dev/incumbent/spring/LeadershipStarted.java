@@ -4,7 +4,8 @@ import dev.incumbent.election.Leadership;
 
 /**
  * The application event that is published when this replica becomes the leader. Receive it with an
- * {@code @EventListener}.
+ * {@code @EventListener}. It is published only for elections that a {@link LeaderOnly} method or a
+ * {@link LeaderLifecycle} bean names.
  *
  * <p>Listeners run under the leadership, so their writes are fenced, and they finish before the
  * first {@link LeaderOnly} method runs. If a listener throws an exception, the replica releases the
