@@ -28,7 +28,7 @@ public record WorkProblem(Kind kind, String name, String cause) {
     SCHEDULER_BLOCKED,
     /** A candidate was elected, but could not claim its fence. */
     CANNOT_CLAIM,
-    /** The job table cannot be read, or a due job cannot be started. */
+    /** The work cannot start here, as when the job table cannot be read or a health check fails. */
     CANNOT_START,
     /**
      * A call has been running far longer than its successful ones did, or may never return. Also a

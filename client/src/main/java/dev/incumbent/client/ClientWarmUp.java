@@ -21,15 +21,14 @@ import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.time.RandomSource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -57,7 +56,7 @@ final class ClientWarmUp {
   private static final long DELAY_MILLIS = 500;
 
   /** How long the result of a check is reused, and the delay before a failed one is repeated. */
-  private static final long AGAIN_MILLIS = 5_000;
+  static final long AGAIN_MILLIS = 5_000;
 
   private static final int ROUNDS = 100;
 
@@ -73,7 +72,6 @@ final class ClientWarmUp {
   /** Oldest first. Only {@link #executor} uses it, and each check removes the expired ones. */
   private final Map<Fence, Check> checks = new LinkedHashMap<>();
 
-  private final Set<ClientCandidacy> recovering = ConcurrentHashMap.newKeySet();
   private final ReentrantLock simulating = new ReentrantLock();
   private final CountDownLatch roundsLeft = new CountDownLatch(ROUNDS);
   private volatile boolean closed;
@@ -148,36 +146,14 @@ final class ClientWarmUp {
     }
   }
 
-  /**
-   * Ends the report of a failed promotion once the fences work again, although another candidate
-   * may then lead. That requires a check that has failed too, because checks do not see every
-   * cause.
-   */
-  void watchRecovery(ClientCandidacy candidacy, Runnable onRecovery) {
-    if (recovering.add(candidacy)) {
-      recheck(candidacy, false, onRecovery);
-    }
-  }
-
-  private void recheck(ClientCandidacy candidacy, boolean hasFailed, Runnable onRecovery) {
+  /** Passes on whether the candidate is waiting with a fence that cannot be claimed. */
+  void checkFences(ClientCandidacy candidacy, long delayMillis, Consumer<Boolean> fails) {
+    Collection<Fence> fences = candidacy.resources().fences().values();
     Runnable task =
-        () -> {
-          boolean waits = candidacy.isWaiting();
-          if (waits
-              && candidacy.resources().fences().values().stream()
-                  .anyMatch(it -> check(it).isPresent())) {
-            recheck(candidacy, true, onRecovery);
-            return;
-          }
-          recovering.remove(candidacy);
-          if (waits && hasFailed) {
-            obstacles.clear(candidacy.resources().id());
-            onRecovery.run();
-          }
-        };
-    var unused =
-        timer.schedule(
-            () -> executor.execute(task), hasFailed ? AGAIN_MILLIS : 0, TimeUnit.MILLISECONDS);
+        () ->
+            fails.accept(
+                candidacy.isWaiting() && fences.stream().anyMatch(it -> check(it).isPresent()));
+    var unused = timer.schedule(() -> executor.execute(task), delayMillis, TimeUnit.MILLISECONDS);
   }
 
   /** Returns why the fence cannot be claimed, according to a recent check or a new one. */

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Reports to the client's health why a candidate cannot lead although the coordinator is available,
  * for example because its fence's scope is missing. Health shows one obstacle, denials first.
  *
- * <p>An obstacle expires unless it is reported again within the retention time. A waiting candidate
- * only checks its fences, which does not reveal every cause or its repair.
+ * <p>An obstacle expires unless it is reported or renewed within the retention time, because {@link
+ * ClaimRecovery} cannot check every cause.
  *
  * <p>Thread-safe.
  */
@@ -64,6 +64,17 @@ final class LeadObstacles {
   /** Ignores numbers, because tokens and times differ on each attempt. */
   private static boolean isSame(String one, String other) {
     return one.replaceAll("\\d+", "").equals(other.replaceAll("\\d+", ""));
+  }
+
+  synchronized boolean has(long candidacy) {
+    return byCandidacy.containsKey(candidacy);
+  }
+
+  /** Restarts the retention of the candidacy's obstacle, if it has one, and returns its cause. */
+  synchronized Optional<String> renew(long candidacy) {
+    Optional<String> cause = Optional.ofNullable(byCandidacy.get(candidacy)).map(Obstacle::cause);
+    cause.ifPresent(it -> put(byCandidacy, candidacy, it));
+    return cause;
   }
 
   void clear(long candidacy) {

@@ -11,6 +11,7 @@ import dev.incumbent.core.session.ClientRequests.IgnoredAnswer;
 import dev.incumbent.core.session.LeadershipProtocol.LeadershipOutcome;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
@@ -319,9 +320,17 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
   }
 
   private void healthChanged() {
+    Optional<WorkProblem> problem = Optional.empty();
     if (!health.isFit()) {
-      context.step().warn(entry + " is " + health.why());
+      String cause =
+          entry + " is " + health.why() + ". It does not campaign until its health check passes.";
+      problem =
+          Optional.of(
+              new WorkProblem(
+                  WorkProblem.Kind.CANNOT_START, operation().election().value(), cause));
+      context.step().warn(problem.get().cause());
     }
+    context.step().act(new ClientAction.HealthChanged(id, problem));
     switch (state) {
       case ASIDE -> start();
       case WAITING -> leaveQueue();

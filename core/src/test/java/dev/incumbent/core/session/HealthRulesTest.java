@@ -14,6 +14,7 @@ import dev.incumbent.core.session.CandidacySettings.HealthSettings;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.fencing.FencingToken;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +89,25 @@ final class HealthRulesTest {
     nextCheck(rig, PASSED);
 
     assertThat(rig.requests(Operation.Campaign.class)).hasSize(2);
+  }
+
+  @Test
+  void l6_reportsAProblemUntilItCampaignsAgain() {
+    ClientRig rig = yielded();
+    assertThat(lastProblem(rig).orElseThrow().cause()).contains("unhealthy: disk full");
+
+    for (int i = 0; i < 6; i++) {
+      nextCheck(rig, PASSED);
+      assertThat(lastProblem(rig)).isPresent();
+    }
+    nextCheck(rig, PASSED);
+
+    assertThat(lastProblem(rig)).isEmpty();
+  }
+
+  private static Optional<WorkProblem> lastProblem(ClientRig rig) {
+    var changes = rig.acted(ClientAction.HealthChanged.class);
+    return changes.get(changes.size() - 1).problem();
   }
 
   @Test
