@@ -57,7 +57,7 @@ public interface Candidacy extends AutoCloseable {
    * @return a stage that completes when the coordinator has the new metadata. If the candidate is
    *     not campaigning at the moment, it completes immediately and the metadata is sent with the
    *     next campaign. It fails with an {@code IncumbentException} if the update is rejected or the
-   *     candidacy has ended
+   *     candidacy has ended. Rejected metadata is never sent with a later campaign
    */
   CompletionStage<Void> updateMetadata(Bytes metadata);
 
@@ -75,7 +75,8 @@ public interface Candidacy extends AutoCloseable {
    * Ends the candidacy. A leader sets the stop signal, waits for the work to return, and releases
    * the leadership with the reason {@link EndReason#RESIGNED}. A waiting candidate leaves the
    * queue. If the work does not return within the drain bound, the leadership is abandoned and this
-   * method returns. Idempotent.
+   * method returns. An interrupt flag that is already set does not shorten the wait, and is
+   * restored. Idempotent.
    */
   @Override
   void close();

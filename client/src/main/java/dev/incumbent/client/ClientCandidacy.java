@@ -8,6 +8,8 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.AsyncCloseable;
+import dev.incumbent.election.internal.MetadataLimit;
+import dev.incumbent.threads.internal.Interrupts;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -158,6 +160,10 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
   @Override
   public CompletionStage<Void> updateMetadata(Bytes metadata) {
     Objects.requireNonNull(metadata, "metadata");
+    return MetadataLimit.guard(metadata, () -> update(metadata));
+  }
+
+  private CompletionStage<Void> update(Bytes metadata) {
     return calls
         .change(call -> new ClientEvent.UpdateMetadata(call, resources.id(), metadata))
         .thenAccept(done -> {});
@@ -173,7 +179,7 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
   public void close() {
     closeAsync();
     if (!isOwnThread()) {
-      Uninterruptibles.quietly(left);
+      Interrupts.deferDuring(() -> Uninterruptibles.quietly(left));
     }
   }
 

@@ -7,6 +7,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Observation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.threads.internal.Interrupts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -126,7 +127,7 @@ final class HealthNotifier {
     return () -> {
       observers.remove(id);
       latest.end();
-      latest.awaitCall();
+      Interrupts.deferDuring(latest::awaitCall);
     };
   }
 

@@ -5,6 +5,7 @@ import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Observation;
 import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.Interrupts;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -90,7 +91,7 @@ final class ObserverThread implements Observation {
       ended.accept(id);
     }
     if (Thread.currentThread() != thread) {
-      awaitCall();
+      Interrupts.deferDuring(this::awaitCall);
     }
   }
 

@@ -124,4 +124,30 @@ class ObserverThreadTest {
     thread.close();
     assertThat(ended).hasSize(1);
   }
+
+  @Test
+  void anEarlierInterruptDoesNotShortenClose() throws Exception {
+    gate = new CountDownLatch(1);
+    thread.start();
+    thread.told(events(1, 1));
+    Await.until(entered);
+    CompletableFuture<Boolean> flag = new CompletableFuture<>();
+    Thread closing =
+        new Thread(
+            () -> {
+              Thread.currentThread().interrupt();
+              thread.close();
+              flag.complete(Thread.interrupted());
+            });
+
+    closing.start();
+
+    Await.until(
+        () ->
+            flag.isDone()
+                || (closing.getState() == Thread.State.WAITING && !closing.isInterrupted()));
+    assertThat(flag).isNotDone();
+    gate.countDown();
+    assertThat(Await.answer(flag)).isTrue();
+  }
 }

@@ -13,6 +13,7 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorSource;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.Interrupts;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -164,8 +165,9 @@ public final class Incumbent implements AutoCloseable {
    *
    * <p>The work must watch {@link dev.incumbent.election.Leadership#stopSignal} and return when the
    * signal is set; its thread is not interrupted (C-4). If the work returns without a stop signal,
-   * this replica leaves the election. If it throws an exception, the replica rejoins the election
-   * after a backoff that grows from 1 s to 1 min. Another replica can lead in the meantime.
+   * this replica leaves the election and logs that, unless you set {@link LeadOptions#again}. If it
+   * throws an exception, the replica rejoins the election after a backoff that grows from 1 s to 1
+   * min. Another replica can lead in the meantime.
    *
    * @param election the name of the election, which must be the same in all replicas
    * @param work the work to run as the leader
@@ -260,7 +262,8 @@ public final class Incumbent implements AutoCloseable {
    * Signals all work to stop, waits for it to return, and releases the leaderships.
    *
    * <p>This method waits no longer than the remaining leases, and does not wait for work from which
-   * it is called. It is idempotent.
+   * it is called. An interrupt flag that is already set does not shorten the wait, and is restored.
+   * It is idempotent.
    */
   @Override
   public void close() {
@@ -270,7 +273,7 @@ public final class Incumbent implements AutoCloseable {
     if (owned) {
       coordinator.close();
     } else {
-      LastingCandidacy.closeAll(all);
+      Interrupts.deferDuring(() -> LastingCandidacy.closeAll(all));
     }
     timer.shutdownNow();
   }

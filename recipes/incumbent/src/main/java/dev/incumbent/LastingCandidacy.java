@@ -11,11 +11,13 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.MetadataLimit;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.PermissionDeniedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.internal.SelfStopping;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.OverdueWatch;
@@ -118,19 +120,32 @@ final class LastingCandidacy implements Candidacy {
       if (closed) {
         return;
       }
-      begun = coordinator.campaign(config, task);
+      begun = coordinator.campaign(metadata.map(this::configWith).orElse(config), task);
       standing = Optional.of(begun);
     }
-    metadata().ifPresent(begun::updateMetadata);
     config.preference().ifPresent(it -> deferPreference(Duration.ZERO));
     overdue.ifPresent(OverdueWatch::check);
     var unused =
-        begun
-            .finished()
-            .thenAccept(
-                end ->
-                    over(end, rejoins ? Optional.of(Duration.ZERO) : attempt.retry.or(() -> pause)))
-            .exceptionally(this::refused);
+        begun.finished().thenAccept(end -> over(attempt, end)).exceptionally(this::refused);
+  }
+
+  private CampaignConfig configWith(Bytes newest) {
+    return new CampaignConfig(
+        config.election(),
+        config.candidate(),
+        config.priority(),
+        config.revocation(),
+        config.fences(),
+        config.fencing(),
+        newest,
+        config.drainBound(),
+        config.maxTenure(),
+        config.health(),
+        config.preference(),
+        config.onlyIfVacant(),
+        config.campaignAgainAfterLoss(),
+        config.lockDelay(),
+        config.fastFailover());
   }
 
   private synchronized boolean isClosed() {
@@ -156,6 +171,24 @@ final class LastingCandidacy implements Candidacy {
     LOG.log(Level.ERROR, this + " was rejected; rejoining the election in " + text(next), refusal);
     over(lastEnd(), Optional.of(next));
     return null;
+  }
+
+  private void over(Attempt attempt, Optional<EndReason> end) {
+    Optional<Duration> next = rejoins ? Optional.of(Duration.ZERO) : attempt.retry.or(() -> pause);
+    if (next.isEmpty() && attempt.returnedByItself && isContinuous() && !isClosed()) {
+      LOG.log(
+          Level.INFO,
+          this
+              + " has left the election, because its work returned without a stop signal. To rejoin after that, set LeadOptions.again().");
+    }
+    over(end, next);
+  }
+
+  /** Whether nothing shows that the candidacy is meant to end after one leadership. */
+  private boolean isContinuous() {
+    return config.campaignAgainAfterLoss()
+        && !config.onlyIfVacant()
+        && !(work instanceof SelfStopping);
   }
 
   private void over(Optional<EndReason> end, Optional<Duration> next) {
@@ -248,6 +281,10 @@ final class LastingCandidacy implements Candidacy {
   @Override
   public CompletionStage<Void> updateMetadata(Bytes newest) {
     Objects.requireNonNull(newest, "metadata");
+    return MetadataLimit.guard(newest, () -> update(newest));
+  }
+
+  private CompletionStage<Void> update(Bytes newest) {
     Optional<Candidacy> now;
     synchronized (this) {
       metadata = Optional.of(newest);
@@ -333,11 +370,16 @@ final class LastingCandidacy implements Candidacy {
   private final class Attempt {
     private volatile Optional<Duration> retry = Optional.empty();
     private volatile long begunNanos;
+    private volatile boolean returnedByItself;
 
     void started(Leadership leadership) {
       begunNanos = System.nanoTime();
       retry = Optional.empty();
       listeners.tell(it -> it.started(leadership));
+    }
+
+    void returned(Leadership leadership) {
+      returnedByItself = leadership.stopSignal().cause().isEmpty();
     }
 
     void threw(Leadership leadership, Throwable thrown) {
@@ -399,6 +441,7 @@ final class LastingCandidacy implements Candidacy {
       attempt.started(leadership);
       try {
         work.lead(leadership);
+        attempt.returned(leadership);
       } catch (Throwable t) {
         attempt.threw(leadership, t);
       }
@@ -439,6 +482,8 @@ final class LastingCandidacy implements Candidacy {
                 (done, failure) -> {
                   if (failure != null) {
                     attempt.threw(leadership, failure);
+                  } else {
+                    attempt.returned(leadership);
                   }
                   return leadership;
                 });

@@ -10,6 +10,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.session.NodeView;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorSource;
+import dev.incumbent.threads.internal.Interrupts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -204,6 +205,6 @@ public final class Node implements CoordinatorSource, AutoCloseable {
    */
   @Override
   public void close() {
-    runtime.close();
+    Interrupts.deferDuring(runtime::close);
   }
 }

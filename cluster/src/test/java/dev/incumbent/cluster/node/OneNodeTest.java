@@ -57,6 +57,19 @@ class OneNodeTest {
   }
 
   @Test
+  void anEarlierInterruptDoesNotKeepCloseFromReleasingTheDirectory() throws Exception {
+    try (TestCluster cluster = TestCluster.steady(directory, 1)) {
+      cluster.startAll(true);
+
+      Thread.currentThread().interrupt();
+      cluster.stop(0);
+
+      assertThat(Thread.interrupted()).isTrue();
+      Node.start(cluster.config(0).build()).close();
+    }
+  }
+
+  @Test
   void servesASessionAnElectionAndAFencedKey() throws Exception {
     try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);

@@ -7,6 +7,7 @@ import dev.incumbent.jobs.JobDispatcher.Poll;
 import dev.incumbent.jobs.JobDispatcher.Upkeep;
 import dev.incumbent.jobs.JobTable.Reading;
 import dev.incumbent.jobs.internal.JobHold;
+import dev.incumbent.threads.internal.Interrupts;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -329,6 +330,10 @@ final class JobScheduler implements JobDispatcher.Host {
   void finish(Predicate<String> jobs) {
     List<JobCandidate> ending = candidates().filter(it -> jobs.test(it.runner().name())).toList();
     ending.forEach(it -> it.runner().shutDown());
+    Interrupts.deferDuring(() -> awaitOrCancel(ending));
+  }
+
+  private void awaitOrCancel(List<JobCandidate> ending) {
     try {
       try {
         await(ending, settings.shutdownTimeout());
