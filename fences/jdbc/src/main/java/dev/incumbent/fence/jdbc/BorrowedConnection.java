@@ -54,7 +54,11 @@ final class BorrowedConnection implements AutoCloseable {
         requireNothingWritten(connection, dialects.of(connection));
       }
     } catch (SQLException | RuntimeException | Error e) {
-      connection.close();
+      if (e instanceof SQLException error && SqlStates.isConnectionLost(error)) {
+        DriverConnections.discard(connection);
+      } else {
+        connection.close();
+      }
       throw e;
     }
     try {

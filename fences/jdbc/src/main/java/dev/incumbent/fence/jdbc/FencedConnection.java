@@ -92,7 +92,12 @@ final class FencedConnection {
   private InvocationHandler watching(InvocationHandler calls) {
     return (proxy, method, args) -> {
       if (owner == null && transaction.writer() == null && !isThreadWatched()) {
-        return calls.invoke(proxy, method, args);
+        try {
+          return calls.invoke(proxy, method, args);
+        } catch (SQLException e) {
+          watched.evictIfTerminated(e);
+          throw e;
+        }
       }
       watched.enter();
       try {

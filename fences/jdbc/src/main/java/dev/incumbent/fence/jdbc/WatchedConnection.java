@@ -174,6 +174,13 @@ final class WatchedConnection extends FailoverWatch.Waiter {
     server = null;
   }
 
+  /** HikariCP does not know H2's error for a terminated session, and would lend it again. */
+  void evictIfTerminated(SQLException failure) {
+    if (SqlStates.isConnectionLost(failure) && !servers.canFailOver()) {
+      boolean unused = ApplicationPool.evict(connection);
+    }
+  }
+
   private void evictAfter(Throwable failure) {
     Throwable cause = failure;
     for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
@@ -188,6 +195,8 @@ final class WatchedConnection extends FailoverWatch.Waiter {
             && !ApplicationPool.evict(connection)) {
           boolean unused = DriverConnections.abort(connection);
         }
+      } else if (cause instanceof SQLException e) {
+        evictIfTerminated(e);
       }
     }
   }
