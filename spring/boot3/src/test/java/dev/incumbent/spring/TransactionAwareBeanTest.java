@@ -11,8 +11,10 @@ import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.spring.stacks.PackagedApplication.Transfers;
 import dev.incumbent.spring.stacks.StackChecks;
+import jakarta.persistence.EntityManagerFactory;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,12 +24,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The data source bean is a proxy whose target MyBatis and transaction managers ask for. */
 @Tag("spring")
@@ -43,7 +54,14 @@ class TransactionAwareBeanTest {
 
   @ParameterizedTest
   @ValueSource(
-      classes = {OnlyProxy.class, PoolBean.class, ManagerOnPoolBean.class, FencedTarget.class})
+      classes = {
+        OnlyProxy.class,
+        ManagerOnField.class,
+        EarlyManagerOnField.class,
+        PoolBean.class,
+        ManagerOnPoolBean.class,
+        FencedTarget.class
+      })
   void allWritersShareOneFencedTransaction(Class<?> database) throws Exception {
     check(start(database));
   }
@@ -78,13 +96,51 @@ class TransactionAwareBeanTest {
   }
 
   @Test
-  void managerOnAPoolThatIsNoBeanFailsTheStart() {
-    assertThatThrownBy(() -> start(ManagerOnField.class))
-        .hasMessageContaining("Declare the target as a bean");
+  void templateOnAPoolThatIsNoBeanJoinsTheFencedTransaction() {
+    try (Replica replica = start(OnlyProxy.class)) {
+      Transfers transfers = replica.bean(Transfers.class);
+      JdbcTemplate jdbc = new JdbcTemplate(replica.bean(OnlyProxy.class).target);
+      Consumer<String> write = it -> jdbc.update("INSERT INTO entry VALUES (?)", it);
+      assertThat(checks.run(transfers::plain, transfers::locked, write))
+          .isInstanceOf(StaleTokenException.class);
+
+      var inner = new TransactionTemplate(replica.bean(PlatformTransactionManager.class));
+      inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+      Runnable failing =
+          () -> {
+            inner.executeWithoutResult(it -> write.accept("inner"));
+            write.accept("outer");
+            throw new ArithmeticException();
+          };
+      assertThatThrownBy(() -> transfers.plain(failing)).isInstanceOf(ArithmeticException.class);
+      assertThat(checks.takeEntries()).containsExactly("inner");
+      assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {TemplateOnField.class, JpaOnField.class})
+  void beanThatCanBypassTheFenceIsReportedAndStillRollsBack(Class<?> database) {
+    try (Replica replica = Replica.start(List.of(database, Transfers.class), "a", url)) {
+      assertThat(replica.bean(Incumbent.class).coordinator().problems())
+          .anyMatch(it -> it.cause().startsWith("Bean 'direct' can write without the fence"));
+      Runnable failing =
+          () -> {
+            replica.bean(JdbcTemplate.class).update("INSERT INTO entry VALUES ('debit')");
+            new JdbcTemplate(replica.bean(DataSource.class))
+                .update("INSERT INTO entry VALUES ('credit')");
+            throw new ArithmeticException();
+          };
+      assertThatThrownBy(() -> replica.bean(Transfers.class).locked(failing))
+          .isInstanceOf(ArithmeticException.class);
+      assertThat(checks.takeEntries()).isEmpty();
+    }
   }
 
   private void check(Replica replica) throws Exception {
     try (replica) {
+      assertThat(replica.bean(Incumbent.class).coordinator().problems())
+          .noneMatch(it -> it.cause().contains("without the fence"));
       Transfers transfers = replica.bean(Transfers.class);
       JobTester.run(replica.bean(Jobs.class), "bill", Instant.EPOCH);
       assertThat(checks.takeEntries()).containsExactly("bill");
@@ -125,8 +181,47 @@ class TransactionAwareBeanTest {
 
   static class ManagerOnField extends OnlyProxy {
     @Bean
+    @DependsOn("dataSource")
     DataSourceTransactionManager transactionManager() {
       return new DataSourceTransactionManager(target);
+    }
+  }
+
+  static class EarlyManagerOnField extends OnlyProxy {
+    @Bean
+    DataSourceTransactionManager transactionManager() {
+      return new DataSourceTransactionManager(target);
+    }
+
+    @Bean
+    @DependsOn("transactionManager")
+    @Override
+    DataSource dataSource(@Value("${spring.datasource.url}") String url) {
+      return super.dataSource(url);
+    }
+  }
+
+  static class TemplateOnField extends OnlyProxy {
+    @Bean
+    JdbcTemplate direct() {
+      return new JdbcTemplate(target);
+    }
+  }
+
+  static class JpaOnField extends OnlyProxy {
+    @Bean
+    @DependsOn("dataSource")
+    LocalContainerEntityManagerFactoryBean entityManagerFactory() {
+      var factory = new LocalContainerEntityManagerFactoryBean();
+      factory.setDataSource(target);
+      factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+      factory.setManagedTypes(PersistenceManagedTypes.of());
+      return factory;
+    }
+
+    @Bean
+    JpaTransactionManager direct(EntityManagerFactory factory) {
+      return new JpaTransactionManager(factory);
     }
   }
 

@@ -11,11 +11,16 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
@@ -36,7 +41,11 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
   /** Where the calls go of each bean that may become a {@link TransactionAwareBean}'s target. */
   private final Map<String, AtomicReference<DataSource>> targets = new ConcurrentHashMap<>();
 
-  private volatile Runnable startupCheck = () -> {};
+  private final Queue<Runnable> startupChecks = new ConcurrentLinkedQueue<>();
+  private volatile boolean started;
+
+  /** Sees each bean and its name, once the fence has replaced a proxy's target. */
+  private volatile BiConsumer<@Nullable Object, String> targetUsers = (bean, name) -> {};
 
   FencedDataSourcePostProcessor(
       ObjectProvider<ApplicationDatabase> database, ObjectProvider<Counters> counters) {
@@ -46,6 +55,7 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
+    targetUsers.accept(bean, beanName);
     if (!(bean instanceof DataSource pool) || bean instanceof FencedDataSource) {
       return bean;
     }
@@ -77,18 +87,38 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
       shared.get().updateAndGet(it -> fence(it, pool));
     } else if (poolBean.isPresent()) {
       // Other beans may already have the pool, so only the proxy's own connections can be fenced.
-      startupCheck = () -> aware.reportUnfenced(poolBean.get());
+      startupChecks.add(() -> aware.reportUnfenced(poolBean.get()));
       return around(bean);
     } else {
-      proxy.setTargetDataSource(around(pool));
-      startupCheck = () -> aware.requireUnshared(pool);
+      var target = new ReplacedTarget(pool, around(pool));
+      proxy.setTargetDataSource(target.fenced());
+      startupChecks.add(() -> aware.requireUnshared(pool));
+      targetUsers =
+          (user, name) -> {
+            if (target.adopt(user)) {
+              afterStartup(() -> aware.reportBypass(name));
+            }
+          };
+      // Beans that are still being created are post-processed later.
+      Stream.of(aware.beans().getSingletonNames())
+          .filter(aware.beans()::containsSingleton)
+          .forEach(it -> targetUsers.accept(aware.beans().getSingleton(it), it));
     }
     return bean;
   }
 
   @Override
   public void afterSingletonsInstantiated() {
-    startupCheck.run();
+    started = true;
+    startupChecks.forEach(Runnable::run);
+  }
+
+  private void afterStartup(Runnable check) {
+    if (started) {
+      check.run();
+    } else {
+      startupChecks.add(check);
+    }
   }
 
   private DataSource around(DataSource pool) {

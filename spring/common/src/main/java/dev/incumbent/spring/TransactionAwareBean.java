@@ -8,10 +8,7 @@ import javax.sql.DataSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.io.ClassPathResource;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -21,9 +18,6 @@ import org.springframework.util.ClassUtils;
  */
 record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) {
   private static final Class<?> PROXY = TransactionAwareDataSourceProxy.class;
-  private static final boolean HAS_JPA =
-      ClassUtils.isPresent(
-          "org.springframework.orm.jpa.JpaTransactionManager", PROXY.getClassLoader());
 
   /**
    * Whether the bean is yet to be created, and may be such a proxy. Most are declared as {@code
@@ -61,26 +55,19 @@ record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) 
     beans.getBean(LeaderElections.class).misuses().report(name, cause.formatted(name, target));
   }
 
-  /** Throws if the application still uses a target that the fence has replaced. */
+  /** Throws if a target that the fence has replaced is also a bean. */
   void requireUnshared(DataSource target) {
     Optional<String> bean = findBeanOf(target);
-    if (bean.isPresent()
-        || beans.getBeansOfType(PlatformTransactionManager.class, false, false).values().stream()
-            .anyMatch(it -> manages(it, target))) {
+    if (bean.isPresent()) {
       throw new IllegalStateException(
-          "Data source '%s' is a TransactionAwareDataSourceProxy whose target is also used without the fence. %s."
-              .formatted(
-                  name,
-                  bean.map(it -> "Set incumbent.data-source=" + it)
-                      .orElse(
-                          "Declare the target as a bean, and set incumbent.data-source to it")));
+          "Data source '%s' is a TransactionAwareDataSourceProxy whose target is also used without the fence. Set incumbent.data-source=%s."
+              .formatted(name, bean.get()));
     }
   }
 
-  private static boolean manages(Object manager, DataSource source) {
-    return (manager instanceof DataSourceTransactionManager jdbc && jdbc.getDataSource() == source)
-        || (HAS_JPA
-            && manager instanceof JpaTransactionManager jpa
-            && jpa.getDataSource() == source);
+  void reportBypass(String user) {
+    String cause =
+        "Bean '%s' can write without the fence, because it uses the target of the TransactionAwareDataSourceProxy '%s' directly. Declare that target as a bean, and set incumbent.data-source to it.";
+    beans.getBean(LeaderElections.class).misuses().report(name, cause.formatted(user, name));
   }
 }
