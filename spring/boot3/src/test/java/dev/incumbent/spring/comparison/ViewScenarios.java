@@ -22,11 +22,13 @@ final class ViewScenarios extends Scenarios {
     harmlessCopies();
     savedCopies();
     savedChildren();
+    savedResults();
     warnings();
     unsavedCopies();
     doubledChildren();
     lostChangesOfCopies();
     earlierChanges();
+    outdatedResults();
   }
 
   private void lazyLoading() {
@@ -225,6 +227,56 @@ final class ViewScenarios extends Scenarios {
                           order().pay();
                           decline();
                         })));
+  }
+
+  private void savedResults() {
+    run(
+            "save a result after a change that was set back",
+            () -> {
+              var order = pay();
+              body(() -> order().setNote("a"));
+              order.setNote("b");
+              purchases.save(order);
+              tx(() -> order().refund());
+              tx(() -> order().pay());
+              purchases.save(order.mail());
+            })
+        .callerSaves();
+  }
+
+  /** Each scenario undoes another attribute, because a warning is reported once. */
+  private void outdatedResults() {
+    outdatedResult("a later call", "amount", order -> body(() -> order().add()));
+    outdatedResult("the request", "mailed", order -> mail());
+    outdatedResult(
+        "the request, between two saves",
+        "note",
+        order -> {
+          purchases.save(order);
+          tx(() -> order().setNote("a"));
+        });
+    run(
+            "the next call saves an outdated result",
+            () -> {
+              var order = (Purchase) shop.call(REQUIRED, this::order);
+              pay();
+              body(() -> purchases.save(order.mail()));
+            })
+        .differs("[mailed=true]", GUARDS)
+        .warns("undid a change to " + Purchase.class.getName() + ".paid");
+  }
+
+  private void outdatedResult(String writer, String attribute, Consumer<Purchase> change) {
+    run(
+            "a saved result undoes a change by " + writer,
+            () -> {
+              var order = pay();
+              change.accept(order);
+              purchases.save(order);
+            })
+        .differs("[paid=true]", GUARDS)
+        .warns("undid a change to " + Purchase.class.getName() + "." + attribute)
+        .callerSaves();
   }
 
   private void savedChildren() {

@@ -109,7 +109,12 @@ final class BodyActivity {
     events.appendListeners(
         EventType.PRE_COLLECTION_REMOVE,
         e -> dispatch(factory, it -> it.onWrite(e.getCollection())));
-    events.appendListeners(EventType.FLUSH_ENTITY, e -> dispatch(factory, it -> it.onFlush(e)));
+    events.appendListeners(
+        EventType.FLUSH_ENTITY,
+        e -> {
+          dispatch(factory, it -> it.onFlush(e));
+          DetachedCopies.inView(e.getSession(), it -> it.onFlush(e));
+        });
     // First, because the fence can reject the merge's own query.
     events.prependListeners(
         EventType.MERGE,
@@ -117,6 +122,8 @@ final class BodyActivity {
           @Override
           public void onMerge(MergeEvent event) {
             dispatch(factory, it -> it.onMerge(event));
+            DetachedCopies.inView(
+                event.getSession(), it -> it.onMergeIntoView(event.getOriginal()));
           }
 
           @Override
@@ -185,6 +192,8 @@ final class BodyActivity {
         }
       }
     }
+    // A new entity has not been loaded.
+    OpenView.quietly(() -> detached.follow(event.getSession(), event.getEntity()));
     OpenView.quietly(() -> detached.onFlush(event));
   }
 

@@ -38,6 +38,12 @@ final class DetachedCopies implements SessionEventListener {
   private static final String LOST_IN_VIEW =
       "A request's change to %s was never saved, because a transaction under a lock or leadership"
           + " does not flush the request's entities. To store it, save it before the call.";
+  private static final String UNDONE =
+      "A method under a lock or leadership undid its own change to %s, by saving an entity that it"
+          + " had loaded before that change. Load and change an entity in one transaction.";
+  private static final String UNDONE_LATER =
+      "A request undid a change to %s, by saving an entity that a method under a lock or leadership"
+          + " had loaded before that change. Find the entity again before you change it.";
   private static final String TWICE =
       "A new %s was inserted twice under a lock or leadership, because two saves each made a copy"
           + " of it. Continue with the entity that save() returns.";
@@ -58,13 +64,11 @@ final class DetachedCopies implements SessionEventListener {
     @Nullable SessionImplementor mergedInto;
   }
 
-  /** The attributes that a save of this call has set back, such as {@code Order.paid}. */
-  final Set<String> undone = new LinkedHashSet<>();
-
   /** The request's changes from before the latest call, until it saves them. */
   final Set<String> unsavedInView = new LinkedHashSet<>();
 
   private final SessionImplementor view;
+  private final Consumer<String> misuses;
   private final Consumer<String> log;
 
   /** Soft, so that large rows cannot exhaust the memory. */
@@ -73,18 +77,19 @@ final class DetachedCopies implements SessionEventListener {
   private @Nullable SessionImplementor followed;
   private int count;
 
-  private DetachedCopies(SessionImplementor view, Consumer<String> log) {
+  private DetachedCopies(SessionImplementor view, Consumer<String> misuses, Consumer<String> log) {
     this.view = view;
+    this.misuses = misuses;
     this.log = log;
     view.setProperty(PROPERTY, this);
     view.addEventListeners(this);
   }
 
-  static DetachedCopies beginCall(SessionImplementor view, Consumer<String> log) {
+  static DetachedCopies beginCall(
+      SessionImplementor view, Consumer<String> misuses, Consumer<String> log) {
     if (!(view.getProperties().get(PROPERTY) instanceof DetachedCopies known)) {
-      return new DetachedCopies(view, log);
+      return new DetachedCopies(view, misuses, log);
     }
-    known.undone.clear();
     known.unsavedInView.clear();
     known.count = 0;
     if (known.copies().size() > MAX_COPIES) {
@@ -92,6 +97,13 @@ final class DetachedCopies implements SessionEventListener {
     }
     known.copies().values().forEach(it -> it.isOfCurrentCall = false);
     return known;
+  }
+
+  /** Passes on an event of a view that has had a call. Ignores other sessions. */
+  static void inView(SessionImplementor session, Consumer<DetachedCopies> event) {
+    if (session.getProperties().get(PROPERTY) instanceof DetachedCopies known) {
+      OpenView.quietly(() -> event.accept(known));
+    }
   }
 
   /** After a failure or in a scope, an unsaved change is lost without the annotation too. */
@@ -105,6 +117,10 @@ final class DetachedCopies implements SessionEventListener {
   /** This transaction of the view would have stored the changes to a body's result. */
   @Override
   public void transactionCompletion(boolean successful) {
+    // The view outlives its transaction, and its later flushes are not saves of these copies.
+    copies().values().stream()
+        .filter(it -> it.mergedInto == view)
+        .forEach(it -> it.mergedInto = null);
     if (!successful) {
       unsavedInView.clear();
       copies.clear();
@@ -177,6 +193,13 @@ final class DetachedCopies implements SessionEventListener {
     }
   }
 
+  void onMergeIntoView(Object entity) {
+    Copy copy = Hibernate.isInitialized(entity) ? copies().get(Hibernate.unproxy(entity)) : null;
+    if (copy != null && copy.entry != null) {
+      copy.mergedInto = view;
+    }
+  }
+
   /** Stays true after a merge, which gives the id only to its own copy. */
   private boolean isNew(Object entity) {
     Object id = view.getFactory().getPersistenceUnitUtil().getIdentifier(entity);
@@ -240,8 +263,6 @@ final class DetachedCopies implements SessionEventListener {
   /** Ignores versioned entities, because saving an outdated one fails. */
   void onFlush(FlushEntityEvent event) {
     EntityEntry entry = event.getEntityEntry();
-    // A new entity has not been loaded.
-    follow(event.getSession(), event.getEntity());
     int[] changed = event.getDirtyProperties();
     if (changed == null
         || changed.length == 0
@@ -250,9 +271,7 @@ final class DetachedCopies implements SessionEventListener {
       return;
     }
     for (Copy copy : copies().values()) {
-      if (!copy.isOfCurrentCall
-          || copy.entry == null
-          || !copy.entry.getEntityKey().equals(entry.getEntityKey())) {
+      if (copy.entry == null || !copy.entry.getEntityKey().equals(entry.getEntityKey())) {
         continue;
       }
       if (copy == copies().get(event.getEntity())) {
@@ -261,8 +280,11 @@ final class DetachedCopies implements SessionEventListener {
         copy.outdated.forEach(
             (i, outdated) -> {
               var attribute = new EntityAttribute(entry, i);
-              if (isWritten(attribute, changed)) {
-                check(attribute, outdated, event.getPropertyValues()[i]);
+              if (isWritten(attribute, changed)
+                  && isUndone(attribute, outdated, event.getPropertyValues()[i])) {
+                String cause =
+                    copy.isOfCurrentCall && copy.mergedInto != view ? UNDONE : UNDONE_LATER;
+                misuses.accept(cause.formatted(attribute));
               }
             });
         copy.outdated.clear();
@@ -284,15 +306,14 @@ final class DetachedCopies implements SessionEventListener {
         : type.getPropertyUpdateability()[attribute.index()];
   }
 
-  private void check(EntityAttribute attribute, @Nullable Object outdated, @Nullable Object saved) {
+  private static boolean isUndone(
+      EntityAttribute attribute, @Nullable Object outdated, @Nullable Object saved) {
     // A generated value is replaced later, and comparing an @Any would load its target.
-    if (attribute.entry().getPersister().getAttributeMapping(attribute.index()).getGenerator()
+    return attribute.entry().getPersister().getAttributeMapping(attribute.index()).getGenerator()
             == null
         && !attribute.type().isAnyType()
         && !attribute.type().isCollectionType()
         && attribute.isEqual(outdated, saved)
-        && !attribute.isEqual(attribute.known(), saved)) {
-      undone.add(attribute.toString());
-    }
+        && !attribute.isEqual(attribute.known(), saved);
   }
 }

@@ -70,9 +70,6 @@ final class SuspendedSession {
   private static final String DISCARDED =
       "A request's unsaved change to %s was discarded, because a newer value was stored after a"
           + " lock or a @LeaderOnly method. Save the change before the call.";
-  private static final String UNDONE =
-      "A method under a lock or leadership undid its own change to %s, by saving an entity that it"
-          + " had loaded before that change. Load and change an entity in one transaction.";
   private static final String UNFILTERED =
       "The request's Hibernate filter '%s' does not apply under a lock or leadership, where each"
           + " transaction has its own session. Enable it there, or declare it as autoEnabled.";
@@ -107,14 +104,13 @@ final class SuspendedSession {
     warnings = isInScope ? log : misuses;
     context = session.getPersistenceContext();
     unsavedBefore = findUnsaved();
-    body = new BodyActivity(session, DetachedCopies.beginCall(session, log));
+    body = new BodyActivity(session, DetachedCopies.beginCall(session, misuses, log));
   }
 
   void resume(boolean failed) {
     body.stop();
     body.detached.endCall(failed);
     body.missingFilters.forEach(it -> misuses.accept(UNFILTERED.formatted(it)));
-    body.detached.undone.forEach(it -> misuses.accept(UNDONE.formatted(it)));
     Map<EntityAttribute, @Nullable Object> unsaved = findUnsaved();
     unsaved.forEach(
         (it, value) -> {
