@@ -176,7 +176,7 @@ final class LockCall {
     boolean expired = false;
     T result;
     try {
-      result = body.run(lock);
+      result = advised(body).run(lock);
       expired = isExpired();
     } catch (Throwable failure) {
       expired = isExpired();
@@ -195,6 +195,16 @@ final class LockCall {
       throw new LockExpiredException(toString(), result);
     }
     return result;
+  }
+
+  private <T extends @Nullable Object, E extends Exception> LockBody<T, E> advised(
+      LockBody<T, E> body) {
+    for (LockListener listener : config.listeners()) {
+      if (listener instanceof LockAdvice advice) {
+        return lock -> advice.run(body, lock);
+      }
+    }
+    return body;
   }
 
   /**

@@ -2,10 +2,13 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.internal.DsTransactions;
+import dev.incumbent.locks.LockAdvice;
+import dev.incumbent.locks.LockBody;
 import dev.incumbent.locks.LockListener;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.spring.internal.Misuses;
@@ -16,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.transaction.CannotCreateTransactionException;
@@ -133,7 +137,7 @@ public final class ClusterLocks {
   }
 
   /** Suspends an open view during the body, and reports the errors that Spring would hide. */
-  private final class CallerContext implements LockListener {
+  private final class CallerContext implements LockAdvice {
     private static final ThreadLocal<Deque<OpenView>> VIEWS =
         ThreadLocal.withInitial(ArrayDeque::new);
 
@@ -149,6 +153,14 @@ public final class ClusterLocks {
     @Override
     public void acquired(String name, Duration waited) {
       VIEWS.get().push(new OpenView(misuses).suspend());
+    }
+
+    @Override
+    public <T extends @Nullable Object, E extends Exception> T run(
+        LockBody<T, E> body, Leadership lock) throws E {
+      try (var connections = new BodyConnections()) {
+        return connections.finish(body.run(lock));
+      }
     }
 
     @Override

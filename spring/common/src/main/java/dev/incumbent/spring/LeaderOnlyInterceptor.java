@@ -233,7 +233,12 @@ final class LeaderOnlyInterceptor {
         CallerTransaction.find()
             .ifPresent(it -> invocation.setUserAttribute(CALLER_TRANSACTION, it));
       }
-      return leadership.call(call);
+      return leadership.call(
+          () -> {
+            try (var connections = new BodyConnections()) {
+              return Optional.ofNullable(connections.finish(call.call().orElse(null)));
+            }
+          });
     } catch (Exception | Error e) {
       view.markFailed();
       throw e;

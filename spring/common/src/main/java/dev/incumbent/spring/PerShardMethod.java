@@ -5,6 +5,8 @@ import dev.incumbent.shards.NotOwnerException;
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.spring.internal.jpa.OpenView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -43,6 +45,7 @@ final class PerShardMethod {
   private final int maxFailures;
   private final SkippedCalls skipped;
   private final MethodCalls calls;
+  private final Misuses misuses;
   private final Map<Integer, Integer> failuresInARow = new ConcurrentHashMap<>();
   private final Set<Run> running = ConcurrentHashMap.newKeySet();
 
@@ -56,6 +59,7 @@ final class PerShardMethod {
     this.maxFailures = maxFailures;
     skipped = elections.newSkippedCalls();
     calls = elections.watch().calls(new GroupDuty(shards), method);
+    misuses = elections.misuses();
     elections.startWatch();
   }
 
@@ -195,8 +199,8 @@ final class PerShardMethod {
     private void proceed(Shard shard, List<Integer> newlyFailing) throws Exception {
       Run run = new Run(shard.number());
       running.add(run);
-      try {
-        Object unused = invocation.invocableClone().proceed();
+      try (var connections = new BodyConnections()) {
+        Object unused = connections.finish(invocation.invocableClone().proceed());
         failuresInARow.remove(shard.number());
       } catch (Throwable t) {
         if (method.isJob() && shard.stopSignal().cause().isEmpty()) {
@@ -205,6 +209,9 @@ final class PerShardMethod {
         ReflectionUtils.rethrowException(t);
       } finally {
         running.remove(run);
+        if (LeaderOnlyInterceptor.HAS_SPRING_JDBC) {
+          new OpenView(misuses).releaseConnection();
+        }
       }
     }
   }

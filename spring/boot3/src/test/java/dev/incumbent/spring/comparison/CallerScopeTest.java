@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.ClusterLocks;
+import dev.incumbent.spring.PerShard;
 import dev.incumbent.spring.comparison.Entities.Purchase;
 import dev.incumbent.spring.comparison.Shop.Mode;
 import dev.incumbent.testing.Await;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Phaser;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
@@ -51,12 +54,25 @@ class CallerScopeTest {
     void write(int amount);
   }
 
+  static class Sharded {
+    @PerShard("tenants")
+    public void run(Runnable body) {
+      body.run();
+    }
+  }
+
   @BeforeAll
   static void start() throws Exception {
     server = PostgresServer.begin(List.of("fsync=off"));
     for (boolean hasView : List.of(true, false)) {
       String view = "spring.jpa.open-in-view=" + hasView;
-      APPLICATIONS.add(new Scenarios(new Shop(server.url(server.port()), List.of(), view)));
+      APPLICATIONS.add(
+          new Scenarios(
+              new Shop(
+                  server.url(server.port()),
+                  List.of(Sharded.class),
+                  view,
+                  "incumbent.shards.tenants.count=1")));
     }
   }
 
@@ -132,6 +148,44 @@ class CallerScopeTest {
               () -> steps.purchases.save(find(steps).mail()));
       assertThat(outcome).hasToString("[amount=1, mailed=true]");
     }
+  }
+
+  @Test
+  void theCallerWritesAfterTheBodysLeaderWasReplaced() {
+    for (Scenarios steps : APPLICATIONS) {
+      Await.until(() -> !steps.shop.context.getBean(Shards.class).owned().isEmpty());
+      Consumer<Runnable> annotated = body -> steps.call(Methods::bare, body);
+      for (Methods.Choice scope : List.<Methods.Choice>of(Methods::bare, Methods::notSupported)) {
+        writeAfter(steps, scope, Mode.LOCK, annotated);
+        writeAfter(steps, scope, Mode.LEADER, annotated);
+        writeAfter(steps, scope, Mode.PLAIN, steps.shop.context.getBean(Sharded.class)::run);
+      }
+    }
+  }
+
+  private static void writeAfter(
+      Scenarios steps, Methods.Choice scope, Mode mode, Consumer<Runnable> guard) {
+    List<String> elections = new ArrayList<>();
+    Runnable caller =
+        () -> {
+          guard.accept(
+              () -> {
+                elections.add(CurrentLeadership.find().orElseThrow().election().value());
+                steps.tx(steps::count);
+                find(steps);
+                steps.count();
+              });
+          Runnable restore = steps.shop.rows.replaceLeader(elections.get(0));
+          try {
+            steps.count();
+            assertThat(steps.em.find(Purchase.class, 2L)).isNull();
+            steps.mail();
+          } finally {
+            restore.run();
+          }
+        };
+    var request = steps.run("later writes", () -> steps.plain(scope, caller)).request;
+    assertThat(steps.shop.request(mode, 1, request)).hasToString("[customer.total=3, mailed=true]");
   }
 
   @Test
