@@ -483,6 +483,70 @@
           <groupId>dev.incumbent</groupId>
           <artifactId>incumbent-coordinator-kubernetes</artifactId>
           <scope>runtime</scope>
+          <exclusions>
+            <!-- The adapter has its own HTTP client. -->
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-httpclient-vertx</artifactId>
+            </exclusion>
+            <!-- Objects that are neither Leases nor Pods, and that the client starts without: LibraryTest. -->
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-admissionregistration</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-apiextensions</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-discovery</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-events</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-flowcontrol</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-gatewayapi</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-metrics</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-networking</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-node</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-policy</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-rbac</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-resource</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-scheduling</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.fabric8</groupId>
+              <artifactId>kubernetes-model-storageclass</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>dev.incumbent</groupId>

@@ -1,12 +1,12 @@
 package dev.incumbent.coordinators.consul;
 
+import dev.incumbent.client.store.HttpCalls;
 import dev.incumbent.client.store.RetryAfter;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
-import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -22,8 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Sends key-value requests to a Consul agent.
@@ -31,12 +29,9 @@ import java.util.concurrent.TimeoutException;
  * <p>No request is sent twice: the JDK client retries a {@code PUT} only if it could not connect.
  * Redirects are not followed, so the token is never sent elsewhere.
  *
- * <p>Threads: thread-safe. A call blocks up to its timeout. The client's threads are daemons, and
- * exit some time after it becomes unreachable.
+ * <p>Threads: thread-safe. A call blocks up to its timeout.
  */
 final class ConsulAgent {
-  private static final int HTTP_THREADS = 8;
-
   /** Consistent mode: the leader confirms with a quorum that it is still the leader. */
   static final String CONSISTENT = "consistent";
 
@@ -72,18 +67,14 @@ final class ConsulAgent {
 
   private final ConsulAddress address;
   private final AclToken token;
-  private final HttpClient http;
-  private final KeptConnections connections;
+  private final HttpCalls http;
 
   ConsulAgent(ConsulAddress address) {
     this.address = address;
     token = new AclToken(address.token(), address.tokenFile());
-    HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    HttpClient.Builder builder = HttpClient.newBuilder();
     address.trust().ifPresent(builder::sslContext);
-    // With its default executor, one failed thread start closes the HTTP client permanently.
-    builder.executor(Daemon.pool(HTTP_THREADS, work -> Daemon.thread("incumbent-consul", work)));
-    http = builder.build();
-    connections = new KeptConnections(http);
+    http = new HttpCalls(builder, "incumbent-consul");
   }
 
   String label() {
@@ -135,24 +126,25 @@ final class ConsulAgent {
   }
 
   private Reply send(HttpRequest.Builder request, Duration within) throws IOException {
-    connections.begin();
     CompletableFuture<HttpResponse<String>> answer =
-        http.sendAsync(request.build(), BodyHandlers.ofString());
+        http.start(request.build(), BodyHandlers.ofString(), within);
     try {
-      return reply(answer.get(within.toNanos(), TimeUnit.NANOSECONDS));
-    } catch (TimeoutException e) {
-      throw new IOException("no response within " + within.toMillis() + " ms", e);
+      return reply(answer.get());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for the response");
     } catch (ExecutionException e) {
+      String via = proxy().map(it -> " (via the proxy " + it + ")").orElse("");
       throw e.getCause() instanceof ConnectException
-          ? new ConnectException("could not connect")
-          : new IOException(explain(e), e);
+          ? new ConnectException("could not connect" + via)
+          : new IOException(explain(e) + via, e);
     } finally {
       answer.cancel(true);
-      connections.end();
     }
+  }
+
+  private Optional<String> proxy() {
+    return http.proxy(URI.create(address.agent()));
   }
 
   private static Reply reply(HttpResponse<String> response) {
@@ -178,8 +170,7 @@ final class ConsulAgent {
 
   /** Closes the connections that no request is using. */
   void close() {
-    connections.close(
-        () -> request(address.prefix() + "/", "keys&stale&wait=2s&index=" + Long.MAX_VALUE));
+    http.close();
   }
 
   /** Describes an error response for a user-facing message. */
@@ -187,18 +178,25 @@ final class ConsulAgent {
     if (reply.isOk() || reply.status() == 404) {
       return "the response (status "
           + reply.status()
-          + ") is not from Consul, or a proxy has removed its X-Consul-Index header";
+          + ") is not from Consul, or "
+          + proxy().map(it -> "the proxy " + it).orElse("a proxy")
+          + " has removed its X-Consul-Index header";
     }
     String said = reply.body().lines().findFirst().orElse("");
     String cut = said.length() > MAX_MESSAGE ? said.substring(0, MAX_MESSAGE) + "…" : said;
-    return "Consul returned " + reply.status() + (cut.isEmpty() ? "" : " " + cut);
+    String source = proxy().map(it -> "the proxy " + it + " or Consul").orElse("Consul");
+    return source + " returned " + reply.status() + (cut.isEmpty() ? "" : " " + cut);
   }
 
   /** Returns the exception for a request that Consul did not execute. */
   UnavailableException refused(String effect, Reply reply) {
     String message = explain(reply) + " (" + label() + ": " + effect + ")";
     if (reply.isDenied()) {
-      return new StoreDeniedException(message + ". " + remedy());
+      String bypass =
+          proxy().isPresent()
+              ? ". To bypass the proxy, add Consul's host to -Dhttp.nonProxyHosts. If Consul denied it: "
+              : ". ";
+      return new StoreDeniedException(message + bypass + remedy());
     }
     return reply.retryAfter().isPresent()
         ? new StoreThrottledException(message, reply.retryAfter().get())

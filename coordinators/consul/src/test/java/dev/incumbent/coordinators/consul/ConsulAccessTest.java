@@ -94,6 +94,29 @@ final class ConsulAccessTest {
     }
   }
 
+  @Test
+  void anObserverNeedsTheListPolicyWhereConsulEnforcesIt() throws Exception {
+    ConsulServer server =
+        ConsulServer.begin(
+            ACLS.replace("\"enabled\"", "\"enable_key_list_policy\": true, \"enabled\""));
+    String uri = "consul://127.0.0.1:" + server.port() + "?token=";
+    String reads = LEAST.replace("write", "read");
+    String lists = LEAST.replaceFirst("write", "read").replace("write", "list");
+    try (ConsulLeaseStore writer =
+            Stores.open(uri + token(server, "least", LEAST), Stores.PATIENT);
+        ConsulLeaseStore reader = Stores.open(uri + token(server, "reads", reads), Stores.PATIENT);
+        ConsulLeaseStore lister =
+            Stores.open(uri + token(server, "lists", lists), Stores.PATIENT)) {
+      assertThat(writer.compareAndSet(Stores.ORDERS, 0, Stores.record(1, "first"))).isTrue();
+      assertThat(writer.list("", "", 10)).containsExactly(Stores.ORDERS);
+      assertThatThrownBy(() -> reader.list("", "", 10)).isInstanceOf(StoreDeniedException.class);
+      assertThat(lister.list("", "", 10)).containsExactly(Stores.ORDERS);
+      assertThat(lister.read(Stores.ORDERS)).isPresent();
+    } finally {
+      server.stop();
+    }
+  }
+
   /** Makes a token with these rules; returns it. */
   private String token(ConsulServer server, String name, String rules) throws Exception {
     Path file = Files.writeString(directory.resolve(name), rules);

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
@@ -22,6 +25,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,10 +47,13 @@ final class ConsulProxyTest {
   private static ConsulServer server;
 
   private final List<Long> answeredNanos = new CopyOnWriteArrayList<>();
+  private final AtomicInteger throttledListings = new AtomicInteger();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
   private HttpServer proxy;
   private ConsulLeaseStore store;
   private volatile int ownStatus = FORWARD;
   private volatile boolean repeatsWrites;
+  private volatile boolean throttlesListings;
 
   @BeforeAll
   static void start() throws Exception {
@@ -62,6 +71,7 @@ final class ConsulProxyTest {
   void open() throws Exception {
     proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     proxy.createContext("/", this::handle);
+    proxy.setExecutor(threads);
     proxy.start();
     store = Stores.open(proxy.getAddress().getPort(), "p" + UUID.randomUUID(), Stores.PATIENT);
   }
@@ -69,6 +79,7 @@ final class ConsulProxyTest {
   @AfterEach
   void close() {
     proxy.stop(0);
+    threads.shutdownNow();
     store.close();
   }
 
@@ -120,9 +131,28 @@ final class ConsulProxyTest {
         .isGreaterThanOrEqualTo(Duration.ofSeconds(2));
   }
 
+  @Test
+  void aThrottledListingEndsNoLeadership() throws Exception {
+    try (Coordinator ours = Leading.connect("consul://127.0.0.1:" + proxy.getAddress().getPort())) {
+      Leadership leadership = Leading.next(Leading.leaderships(ours, "ours"));
+      throttlesListings = true;
+      var unused = ours.elections().list("", "", 1, Freshness.LINEARIZABLE);
+      Leading.awaitThat("the listing is throttled", () -> throttledListings.get() > 0);
+      Duration longerThanTheLease = Duration.ofSeconds(Leading.TTL_SECONDS + 2);
+      assertThat(leadership.stopSignal().await(longerThanTheLease)).as("stopped").isFalse();
+      assertThat(throttledListings.get()).isEqualTo(1);
+    }
+  }
+
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       byte[] body = exchange.getRequestBody().readAllBytes();
+      if (throttlesListings && exchange.getRequestURI().toString().endsWith("consistent&keys")) {
+        throttledListings.incrementAndGet();
+        exchange.getResponseHeaders().add("Retry-After", "60");
+        exchange.sendResponseHeaders(429, -1);
+        return;
+      }
       if (ownStatus == FORWARD) {
         forward(exchange, body);
         return;

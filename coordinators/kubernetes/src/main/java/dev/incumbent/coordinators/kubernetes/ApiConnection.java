@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -81,21 +82,34 @@ final class ApiConnection {
   }
 
   private KubernetesClient connect(Config with) {
-    int silence = Math.toIntExact(callTimeout.toMillis() * 3 / 4);
-    with.setRequestTimeout(silence);
-    with.setConnectionTimeout(silence);
+    // The times until a response starts, and until it is complete.
+    with.setConnectionTimeout(Math.toIntExact(callTimeout.toMillis() * 3 / 4));
+    with.setRequestTimeout(Math.toIntExact(callTimeout.toMillis() * 9 / 10));
     // A retried write would conflict with its own first attempt, and appear to have lost.
     with.setRequestRetryBackoffLimit(0);
-    with.setWatchReconnectLimit(0);
-    // With HTTP/2, one stalled connection would block all calls.
-    with.setHttp2Disable(true);
+    with.setNoProxy(NoProxyList.normalize(with.getNoProxy(), with.getMasterUrl()));
     // Leave an auth provider's tokens to the library, which fetches them over the network.
     if (with.getOauthToken() == null && with.getAuthProvider() == null) {
       token.set(with.getAutoOAuthToken());
       with.setOauthTokenProvider(token::get);
     }
+    try {
+      return build(with);
+    } catch (KubernetesClientException first) {
+      // The library assumes that a key in PKCS #8 format is an RSA key.
+      with.setClientKeyAlgo("EC");
+      try {
+        return build(with);
+      } catch (KubernetesClientException e) {
+        throw first;
+      }
+    }
+  }
+
+  private KubernetesClient build(Config with) {
     return new KubernetesClientBuilder()
         .withConfig(with)
+        .withHttpClientFactory(ApiHttpClient.factory())
         .withKubernetesSerialization(JSON)
         .withHttpClientBuilderConsumer(
             http -> http.addOrReplaceInterceptor("retry-after", new RetryAfterReader()))
@@ -113,13 +127,21 @@ final class ApiConnection {
     }
   }
 
-  /** Returns the delay that the server requested with this failure, if any. */
-  Optional<Duration> retryAfter(KubernetesClientException failure) {
+  /** Returns the delay that the server requested with this status, if any. */
+  Optional<Duration> retryAfter(int status) {
     String header = retryAfter;
     boolean asked =
-        failure.getCode() == ApiErrors.TOO_MANY_REQUESTS
-            || (ApiErrors.isOverload(failure.getCode()) && !header.isEmpty());
+        status == ApiErrors.TOO_MANY_REQUESTS
+            || (ApiErrors.isOverload(status) && !header.isEmpty());
     return asked ? Optional.of(RetryAfter.parse(header, Instant.now())) : Optional.empty();
+  }
+
+  /** Names the proxy for an error message, with a leading space; empty if there is none. */
+  String via() {
+    return ((ApiHttpClient) client.getHttpClient())
+        .proxy(URI.create(client.getMasterUrl().toString()))
+        .map(it -> " via the proxy " + it)
+        .orElse("");
   }
 
   /** Returns the client with the latest credentials. Do not cache it. */

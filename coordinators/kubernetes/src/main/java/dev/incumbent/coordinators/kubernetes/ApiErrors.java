@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.Locale;
@@ -132,7 +133,11 @@ final class ApiErrors {
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    String message = Optional.ofNullable(root.getMessage()).orElse("");
+    // The message of a URISyntaxException quotes the URI, such as a proxy's with its password.
+    String message =
+        root instanceof URISyntaxException e
+            ? e.getReason()
+            : Optional.ofNullable(root.getMessage()).orElse("");
     return words(root) + (message.isEmpty() ? "" : ": " + message.lines().findFirst().orElse(""));
   }
 

@@ -123,9 +123,17 @@ final class CoordinatorId {
       throw new LeadershipLostException(
           Failure.of(
               FailureCode.LEADERSHIP_LOST,
-              "Lease %s has coordinator id %s, not %s: Leases were deleted and created again. Restart this process; if that does not help, set the annotation %s of Lease %s to %s"
+              ("Lease %s has coordinator id %s, not %s: Leases were recreated or restored. Restart"
+                      + " this process. If that does not help, stop all candidates and give every"
+                      + " Lease the id that your fences know: kubectl annotate --overwrite lease %s"
+                      + " $(kubectl get lease -l %s -o jsonpath='{.items[*].metadata.name}') %s=ID")
                   .formatted(
-                      lease, found, id, LeaseFormat.CLUSTER, LeaseNames.COORDINATOR, found)));
+                      lease,
+                      found,
+                      id,
+                      LeaseNames.COORDINATOR,
+                      LeaseFormat.LABEL,
+                      LeaseFormat.CLUSTER)));
     }
     known = Optional.of(id);
     return id;

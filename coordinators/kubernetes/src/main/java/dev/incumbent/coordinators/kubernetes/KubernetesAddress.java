@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.kubernetes;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.UriSettings;
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.utils.Utils;
 import java.io.File;
 import java.net.URI;
 import java.util.Map;
@@ -84,9 +85,14 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
     }
   }
 
-  /** Rejects the library's default server address, which resolves only inside a cluster. */
+  /** Rejects the library's default server address, unless the user or a pod has chosen it. */
   static Config requireCluster(String label, Config config) {
-    if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL)) {
+    boolean isChosen =
+        config.getFileWithCluster() != null
+            || config.getCaCertFile() != null
+            || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_MASTER_SYSTEM_PROPERTY) != null
+            || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_SERVICE_HOST_PROPERTY) != null;
+    if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL) && !isChosen) {
       throw refused(
           label,
           "no cluster is configured. Run in a pod with a service account, or set"

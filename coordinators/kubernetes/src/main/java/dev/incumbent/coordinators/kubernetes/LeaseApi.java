@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseList;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.ResourceNotFoundException;
 import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
@@ -18,11 +19,17 @@ import io.fabric8.kubernetes.client.dsl.NonNamespaceOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.utils.URLUtils;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Calls to the API server, in one namespace: {@code get}, {@code list}, {@code watch}, {@code
@@ -31,6 +38,9 @@ import java.util.TreeSet;
 final class LeaseApi {
   private static final PatchContext TESTED = PatchContext.of(PatchType.JSON);
   private static final long PAGE = 100;
+
+  /** How long after its expected end a silent watch is aborted. */
+  private static final Duration WATCH_GRACE = Duration.ofSeconds(5);
 
   private final ApiConnection connection;
   private final String namespace;
@@ -45,7 +55,8 @@ final class LeaseApi {
       return new LeaseApi(new ApiConnection(address.config(), callTimeout), address.namespace());
     } catch (KubernetesClientException e) {
       throw KubernetesAddress.refused(
-          address.toString(), "its credentials cannot be used: " + ApiErrors.explain(e));
+          address.toString(),
+          "its credentials or proxy settings cannot be used: " + ApiErrors.explain(e));
     }
   }
 
@@ -54,16 +65,40 @@ final class LeaseApi {
   }
 
   /** Selects the Leases that contain an election record. */
-  FilterWatchListDeletable<Lease, LeaseList, Resource<Lease>> labelled() {
+  private FilterWatchListDeletable<Lease, LeaseList, Resource<Lease>> labelled() {
     return leases().withLabel(LeaseFormat.LABEL, "true");
+  }
+
+  /**
+   * Starts a watch of the Leases that contain a record, which the server ends after {@code time}.
+   * The response has one JSON event per line.
+   */
+  HttpResponse<InputStream> watch(Duration time) throws ExecutionException, InterruptedException {
+    KubernetesClient client = connection.client();
+    String uri =
+        URLUtils.join(
+                client.getMasterUrl().toString(),
+                "apis/coordination.k8s.io/v1/namespaces",
+                namespace,
+                "leases")
+            + ("?watch=true&labelSelector=" + LeaseFormat.LABEL + "%3Dtrue")
+            + ("&timeoutSeconds=" + time.toSeconds());
+    HttpRequest.Builder request = client.getHttpClient().newHttpRequestBuilder().uri(uri);
+    request.timeout(time.plus(WATCH_GRACE).toMillis(), TimeUnit.MILLISECONDS);
+    var response = client.getHttpClient().sendAsync(request.build(), InputStream.class);
+    try {
+      return response.get();
+    } finally {
+      response.cancel(true);
+    }
   }
 
   NonNamespaceOperation<Pod, PodList, io.fabric8.kubernetes.client.dsl.PodResource> pods() {
     return connection.client().pods().inNamespace(namespace);
   }
 
-  Optional<Duration> retryAfter(KubernetesClientException failure) {
-    return connection.retryAfter(failure);
+  Optional<Duration> retryAfter(int status) {
+    return connection.retryAfter(status);
   }
 
   Optional<Lease> get(String name) {
@@ -83,7 +118,7 @@ final class LeaseApi {
 
   private UnavailableException unreadable(String what, KubernetesClientException e) {
     connection.failed(e);
-    return throttled(e).orElseGet(() -> ApiErrors.unreadable(what, e));
+    return throttled(e).orElseGet(() -> ApiErrors.unreadable(what + connection.via(), e));
   }
 
   /** Classifies a failure of {@link #create} or {@link #patch}. */
@@ -92,11 +127,11 @@ final class LeaseApi {
     // After a 503 the write may have been applied; the read that follows is throttled instead.
     return e.getCode() == ApiErrors.TOO_MANY_REQUESTS
         ? throttled(e).orElseThrow()
-        : ApiErrors.unwritten(what, e);
+        : ApiErrors.unwritten(what + connection.via(), e);
   }
 
   private Optional<UnavailableException> throttled(KubernetesClientException e) {
-    return retryAfter(e)
+    return retryAfter(e.getCode())
         .map(
             wait ->
                 new StoreThrottledException(

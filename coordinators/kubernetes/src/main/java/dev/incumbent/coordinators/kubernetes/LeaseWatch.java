@@ -1,18 +1,20 @@
 package dev.incumbent.coordinators.kubernetes;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.threads.internal.Daemon;
-import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.Watch;
-import io.fabric8.kubernetes.client.Watcher;
-import io.fabric8.kubernetes.client.WatcherException;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -21,35 +23,37 @@ import java.util.function.Consumer;
  * silently. Each watch starts with the current state of every Lease, so no change is missed. If
  * watches are denied, retries back off.
  *
- * <p>Threads: the library's threads call the consumer; a dedicated thread starts watches.
+ * <p>Threads: a dedicated daemon thread calls the consumer.
  */
 final class LeaseWatch {
   private static final Logger LOG = System.getLogger(LeaseWatch.class.getName());
   private static final long RETRY_MILLIS = 500;
   private static final long LONGEST_RETRY_MILLIS = 16_000;
-  private static final long LONGEST_SECONDS = 60;
+  private static final Duration LONGEST = Duration.ofMinutes(1);
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final LeaseApi api;
   private final Consumer<ElectionName> changed;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile CountDownLatch ended = closed;
-  private volatile boolean hasHeard;
-  private String said = "";
+  private final Thread thread;
+  private boolean hasHeard;
+  private boolean denied;
 
   private LeaseWatch(LeaseApi api, Consumer<ElectionName> changed) {
     this.api = api;
     this.changed = changed;
+    this.thread = Daemon.thread("incumbent-kubernetes-watch", Daemon.lasting(this::run));
   }
 
   static LeaseWatch start(LeaseApi api, Consumer<ElectionName> changed) {
     LeaseWatch watch = new LeaseWatch(api, changed);
-    Daemon.thread("incumbent-kubernetes-watch", Daemon.lasting(watch::run)).start();
+    watch.thread.start();
     return watch;
   }
 
   void close() {
     closed.countDown();
-    ended.countDown();
+    thread.interrupt();
   }
 
   private void run() {
@@ -69,63 +73,48 @@ final class LeaseWatch {
 
   /** Runs one watch, and returns the delay that the server requested before the next. */
   private Duration watch() throws InterruptedException {
-    CountDownLatch end = new CountDownLatch(1);
-    ended = end;
     try {
-      Watch watch = api.labelled().watch(new Ear(end));
-      said = "";
-      try {
-        boolean hasEnded = closed.getCount() == 0 || end.await(LONGEST_SECONDS, TimeUnit.SECONDS);
-        LOG.log(Level.DEBUG, hasEnded ? "the watch has ended" : "restarting the watch");
-      } finally {
-        watch.close();
+      HttpResponse<InputStream> response = api.watch(LONGEST);
+      try (BufferedReader events =
+          new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+        reportDenial(response.code());
+        if (!response.isSuccessful()) {
+          return api.retryAfter(response.code()).orElse(Duration.ZERO);
+        }
+        String line = events.readLine();
+        while (line != null && deliver(JSON.readTree(line))) {
+          line = events.readLine();
+        }
       }
-    } catch (KubernetesClientException e) {
-      say(e);
-      return api.retryAfter(e).orElse(Duration.ZERO);
-    } catch (IllegalStateException e) {
-      // The library throws this if the client was closed in the meantime.
-      LOG.log(Level.DEBUG, "the watch has ended", e);
+    } catch (IOException | ExecutionException e) {
+      // The store's other calls report an unreachable server.
+      LOG.log(Level.DEBUG, "the watch failed; polling until it is restarted", e);
     }
     return Duration.ZERO;
   }
 
-  /** Logs a denied watch once. The store's other calls report an unreachable server. */
-  private void say(KubernetesClientException e) {
-    String why = ApiErrors.explain(e);
-    if (e.getCode() == ApiErrors.FORBIDDEN && !why.equals(said)) {
+  /** Logs a denied watch once. */
+  private void reportDenial(int status) {
+    if (status == ApiErrors.FORBIDDEN && !denied) {
       LOG.log(
           Level.WARNING,
-          "the Role does not allow watch on all Leases ({0}), so changes are detected by"
-              + " polling",
-          why);
+          "the Role does not allow watch on all Leases (403), so changes are detected by polling");
     }
-    said = why;
+    denied = status == ApiErrors.FORBIDDEN;
   }
 
-  private final class Ear implements Watcher<Lease> {
-    private final CountDownLatch end;
-
-    Ear(CountDownLatch end) {
-      this.end = end;
+  /** Returns false if the event is an error, after which the watch cannot continue. */
+  private boolean deliver(JsonNode event) {
+    if (event.path("type").asText().equals("ERROR")) {
+      return false;
     }
-
-    @Override
-    public void eventReceived(Action action, Lease lease) {
-      hasHeard = true;
-      Optional.ofNullable(lease.getMetadata().getAnnotations())
-          .map((Map<String, String> it) -> it.get(LeaseFormat.ELECTION))
-          .ifPresent(name -> changed.accept(new ElectionName(name)));
+    hasHeard = true;
+    JsonNode name = event.at("/object/metadata/annotations").path(LeaseFormat.ELECTION);
+    try {
+      changed.accept(new ElectionName(name.asText()));
+    } catch (IllegalArgumentException e) {
+      LOG.log(Level.DEBUG, "ignoring a Lease without a valid election name", e);
     }
-
-    @Override
-    public void onClose() {
-      end.countDown();
-    }
-
-    @Override
-    public void onClose(WatcherException cause) {
-      end.countDown();
-    }
+    return true;
   }
 }

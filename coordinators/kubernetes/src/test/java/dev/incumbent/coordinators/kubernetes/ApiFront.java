@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A plain HTTP proxy before the API server that delays requests or answers them; no watches. */
 final class ApiFront implements AutoCloseable {
@@ -26,8 +27,10 @@ final class ApiFront implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
   private final List<Long> watchNanos = new CopyOnWriteArrayList<>();
+  private final AtomicInteger throttledListings = new AtomicInteger();
   private volatile Duration delay = Duration.ZERO;
   private volatile int ownStatus;
+  private volatile boolean throttlesListings;
 
   ApiFront(RealCluster cluster) throws IOException {
     client = cluster.client();
@@ -60,6 +63,15 @@ final class ApiFront implements AutoCloseable {
     ownStatus = status;
   }
 
+  /** Answers every listing with 429 and a {@code Retry-After} of a minute. */
+  void throttleListings() {
+    throttlesListings = true;
+  }
+
+  int throttledListings() {
+    return throttledListings.get();
+  }
+
   /** When each watch was requested. */
   List<Long> watchNanos() {
     return watchNanos;
@@ -71,6 +83,12 @@ final class ApiFront implements AutoCloseable {
       boolean isWatch = exchange.getRequestURI().toString().contains("watch=true");
       if (isWatch) {
         watchNanos.add(System.nanoTime());
+      }
+      if (throttlesListings && exchange.getRequestURI().toString().contains("limit=")) {
+        throttledListings.incrementAndGet();
+        exchange.getResponseHeaders().add("Retry-After", "60");
+        send(exchange, 429, "from the proxy");
+        return;
       }
       int status = isWatch ? 429 : ownStatus;
       if (status == 429) {

@@ -42,11 +42,10 @@ interface Cluster {
   default StoreUnderTest emptyStore() throws Exception {
     String namespace = newNamespace();
     return StoreUnderTest.at(
-            port(),
-            (at, callTimeout) ->
-                KubernetesLeaseStore.open(
-                    KubernetesAddress.of(URI.create(url(at, namespace))), callTimeout))
-        .keepingIdleConnections();
+        port(),
+        (at, callTimeout) ->
+            KubernetesLeaseStore.open(
+                KubernetesAddress.of(URI.create(url(at, namespace))), callTimeout));
   }
 
   /** A client of the library's own. */

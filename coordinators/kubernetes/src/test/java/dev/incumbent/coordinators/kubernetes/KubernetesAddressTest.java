@@ -93,6 +93,20 @@ final class KubernetesAddressTest {
   }
 
   @Test
+  void acceptsTheDefaultServerNameIfAKubeconfigNamesIt() throws IOException {
+    Files.writeString(file, KUBECONFIG.replace("http://127.0.0.1:1", Config.DEFAULT_MASTER_URL));
+    assertThat(of("kubernetes:/?FILE").config().getMasterUrl())
+        .startsWith("https://kubernetes.default.svc");
+  }
+
+  @Test
+  void rejectsAContextWhoseClusterIsMissing() throws IOException {
+    Files.writeString(file, KUBECONFIG.replace("name: here", "name: elsewhere"));
+    assertThatThrownBy(() -> of("kubernetes:/?FILE"))
+        .hasMessageContaining("no cluster is configured");
+  }
+
+  @Test
   void refusesToGuessACluster() {
     assertThatThrownBy(() -> KubernetesAddress.requireCluster("kubernetes:/", Config.empty()))
         .isInstanceOf(IllegalArgumentException.class)

@@ -1,6 +1,5 @@
 package dev.incumbent.coordinators.kubernetes;
 
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
@@ -8,21 +7,18 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.fabric8.mockwebserver.crud.AttributeSet;
 import io.fabric8.mockwebserver.http.MockResponse;
 import io.fabric8.mockwebserver.http.RecordedRequest;
-import io.fabric8.mockwebserver.http.Response;
-import io.fabric8.mockwebserver.http.WebSocket;
-import io.fabric8.mockwebserver.http.WebSocketListener;
 import io.fabric8.zjsonpatch.JsonPatchException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullUnmarked;
 
 /**
  * What the mock API server has. Where the library's falls silent it answers as the real one does: a
- * patch whose test fails is a 422, and a client that goes away within a watch holds nobody up.
+ * patch whose test fails is a 422.
  */
 @NullUnmarked // as what it extends
 final class MockObjects extends KubernetesCrudDispatcher {
@@ -31,12 +27,11 @@ final class MockObjects extends KubernetesCrudDispatcher {
   /** What a watch is told that asks for something too old. */
   private static final String GONE =
       """
-      {"type": "ERROR", "object": {"kind": "Status", "apiVersion": "v1", "metadata": {},
+      {"type": "ERROR", "object": {"kind": "Status", "apiVersion": "v1", "metadata": {},\
        "status": "Failure", "message": "too old resource version", "reason": "Expired", "code": 410}}
       """;
 
   private final Set<String> asked = new ConcurrentSkipListSet<>();
-  private final Set<Watching> watches = ConcurrentHashMap.newKeySet();
   private final List<Long> watchedNanos = new CopyOnWriteArrayList<>();
   private volatile boolean refusesWatches;
   private volatile String accepted = "";
@@ -115,71 +110,16 @@ final class MockObjects extends KubernetesCrudDispatcher {
     }
   }
 
+  /** The mock cannot stream a response, so a watch ends after the current state. */
   @Override
   public MockResponse handleWatch(String path) {
     watchedNanos.add(System.nanoTime());
-    return new MockResponse().withWebSocketUpgrade(new Watching(getKey(path)));
-  }
-
-  @Override
-  public void processEvent(
-      String path,
-      AttributeSet pathAttributes,
-      AttributeSet before,
-      GenericKubernetesResource resource,
-      String next) {
-    String old = before == null ? null : map.get(before);
-    super.processEvent(path, pathAttributes, before, resource, next);
-    Map.Entry<AttributeSet, String> now = findResource(pathAttributes);
-    for (Watching watching : watches) {
-      if (next != null && now != null) {
-        watching.tell(old == null ? "ADDED" : "MODIFIED", now.getKey(), next);
-      } else if (old != null) {
-        watching.tell("DELETED", before, old);
-      }
-    }
-  }
-
-  /** Tells on the server's own thread, which does not wait for the client. */
-  private final class Watching extends WebSocketListener {
-    private final AttributeSet wanted;
-    private volatile WebSocket socket;
-
-    Watching(AttributeSet wanted) {
-      this.wanted = wanted;
-    }
-
-    void tell(String type, AttributeSet key, String object) {
-      if (key.matches(wanted)) {
-        socket.send("{\"type\":\"" + type + "\",\"object\":" + object + "}");
-      }
-    }
-
-    @Override
-    public void onOpen(WebSocket opened, Response response) {
-      socket = opened;
-      if (refusesWatches) {
-        opened.send(GONE);
-        return;
-      }
-      watches.add(this);
-      List.copyOf(map.entrySet()).forEach(it -> tell("ADDED", it.getKey(), it.getValue()));
-    }
-
-    @Override
-    public void onClosing(WebSocket closed, int code, String reason) {
-      watches.remove(this);
-      closed.close(code, reason);
-    }
-
-    @Override
-    public void onClosed(WebSocket closed, int code, String reason) {
-      watches.remove(this);
-    }
-
-    @Override
-    public void onFailure(WebSocket closed, Throwable error, Response response) {
-      watches.remove(this);
-    }
+    AttributeSet wanted = getKey(path);
+    String state =
+        List.copyOf(map.entrySet()).stream()
+            .filter(it -> it.getKey().matches(wanted))
+            .map(it -> "{\"type\":\"ADDED\",\"object\":" + it.getValue() + "}\n")
+            .collect(Collectors.joining());
+    return new MockResponse().setResponseCode(200).setBody(refusesWatches ? GONE : state);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
@@ -69,6 +70,19 @@ final class OverloadTest {
       assertThrottled(() -> store.compareAndSet(Leading.ORDERS, 1, FIRST));
       assertThrottled(() -> store.read(Leading.ORDERS));
       assertThrottled(() -> store.list("", "", 1));
+    }
+  }
+
+  @Test
+  void aThrottledListingEndsNoLeadership() throws Exception {
+    try (Coordinator ours = Leading.connect(url)) {
+      Leadership leadership = Leading.next(Leading.leaderships(ours, "ours"));
+      front.throttleListings();
+      var unused = ours.elections().list("", "", 1, Freshness.LINEARIZABLE);
+      Leading.awaitThat("the listing is throttled", () -> front.throttledListings() > 0);
+      Duration longerThanTheLease = Duration.ofSeconds(Leading.TTL_SECONDS + 2);
+      assertThat(leadership.stopSignal().await(longerThanTheLease)).as("stopped").isFalse();
+      assertThat(front.throttledListings()).isEqualTo(1);
     }
   }
 
