@@ -49,6 +49,9 @@ final class SharedPoolRules {
           "parallel",
           "parallelStream");
 
+  /** They complete their results on the common pool, even if the HTTP client has an executor. */
+  private static final Set<String> HTTP = Set.of("sendAsync", "buildAsync");
+
   private SharedPoolRules() {}
 
   static ArchRule nothingRunsOnSharedThreads(Layout layout) {
@@ -66,6 +69,9 @@ final class SharedPoolRules {
   private static boolean isShared(JavaCodeUnitAccess<?> access) {
     String owner = access.getTargetOwner().getName();
     String method = access.getTarget().getName();
+    if (owner.startsWith("java.net.http.")) {
+      return HTTP.contains(method);
+    }
     boolean isOfFutures = owner.startsWith("java.util.concurrent.Complet");
     return owner.startsWith("java.util.")
         && (ALWAYS.contains(method)

@@ -17,6 +17,7 @@ class SharedPoolRulesTest {
   void detectsExactlyTheSeededViolations() {
     assertThat(
             offenders(SharedPoolRules.nothingRunsOnSharedThreads(SEEDED), Classes.seeded(SEEDED)))
-        .containsExactly("RunsAsync", "StreamsInParallel", "TimesOut");
+        .containsExactly(
+            "OpensWebSocket", "RunsAsync", "SendsAsync", "StreamsInParallel", "TimesOut");
   }
 }
