@@ -181,7 +181,7 @@ public final class RecordCoordinator {
     @Override
     public void failed(StoreEvent.Failed event) {
       // A client that regards the store as unreachable would stop renewing.
-      if ((calls.isPaused() || !event.retryAfter().isZero()) && syncs.anyBinds()) {
+      if ((calls.isPaused() || !event.retryAfter().isZero()) && syncs.anyHasLease()) {
         reachability.answered();
       } else {
         reachability.failed(event.failure());

@@ -100,8 +100,9 @@ final class RecordSyncs implements RecordSync.Listener {
     step.lock().follow(all());
   }
 
-  boolean anyBinds() {
-    return byName.values().stream().anyMatch(RecordSync::binds);
+  boolean anyHasLease() {
+    return byName.values().stream()
+        .anyMatch(it -> it.part().filter(Participation::hasLease).isPresent());
   }
 
   boolean anyActive() {

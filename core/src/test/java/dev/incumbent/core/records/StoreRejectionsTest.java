@@ -95,6 +95,24 @@ final class StoreRejectionsTest {
   }
 
   @Test
+  void l6_reportsThrottlingOnceItHasCostTheLease() {
+    StoreClient leader = join("leader");
+    leader
+        .wire()
+        .rejects(
+            call ->
+                call instanceof StoreAction.Read read
+                    ? Optional.of(new StoreEvent.Failed(read.call(), BUSY, false, PAUSE))
+                    : call instanceof StoreAction.CompareAndSet write
+                        ? Optional.of(new StoreEvent.Failed(write.call(), BUSY, false, PAUSE))
+                        : Optional.empty());
+
+    world.run(2 * TTL_MILLIS);
+
+    assertThat(leader.last(ServerMessage.Leader.class).ready()).isFalse();
+  }
+
+  @Test
   void l9_aThrottledLeaderReleasesWithItsNextRenewal() {
     StoreClient leader = join("leader");
     StoreClient standby = join("standby");
