@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 /**
  * Keeps a write from being sent after it has spent its time in a queue behind a locked row (L-8).
  *
- * <p>A write to a locked row waits for half the call timeout. If the next one's row is locked too,
- * its caller gives up before the database answers. Its outcome is then unknown, which blocks the
- * session's renewals. A write that is late for another reason is still sent, because a slow
+ * <p>A write to a locked row waits for up to half the call timeout. If the next one's row is locked
+ * too, its caller gives up before the database answers. Its outcome is then unknown, which blocks
+ * the session's renewals. A write that is late for another reason is still sent, because a slow
  * database may apply it in time.
  *
  * <p>Threads: thread-safe.

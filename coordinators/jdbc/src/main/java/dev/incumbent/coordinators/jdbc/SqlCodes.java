@@ -38,9 +38,9 @@ final class SqlCodes {
     return Set.of("57014", "70100").contains(state(failure));
   }
 
-  /** Whether PostgreSQL or H2 has stopped waiting for a lock. */
+  /** Whether PostgreSQL has stopped waiting for a lock. */
   static boolean isLockTimeout(SQLException failure) {
-    return Set.of("55P03", "HYT00").contains(state(failure));
+    return state(failure).equals("55P03");
   }
 
   /** Whether PostgreSQL or MySQL has reached its connection limit, overall or for this user. */

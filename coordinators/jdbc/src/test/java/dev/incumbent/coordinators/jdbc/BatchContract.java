@@ -240,21 +240,41 @@ abstract class BatchContract {
     assertThat(writes.get(0).join()).isTrue();
   }
 
-  /** The second write would otherwise get its lock timeout only after its caller has left. */
+  /** The last write would otherwise get its lock timeout only after its caller has left. */
   @Test
   void l8_writeThatWaitedBehindALockedRowIsNotSent() throws Exception {
-    create(2);
+    create(3);
     connect(url, Duration.ofSeconds(8));
     try (Connection other = transaction("UPDATE incumbent_election SET token = 99")) {
-      List<CompletableFuture<Boolean>> writes = each(2, row -> write(row, 1, 2));
+      List<CompletableFuture<Boolean>> writes = each(3, row -> write(row, 1, 2));
 
       assertThatThrownBy(writes.get(0)::join).hasCauseInstanceOf(UnavailableException.class);
-      assertThatThrownBy(writes.get(1)::join)
+      assertThatThrownBy(writes.get(2)::join)
           .hasCauseInstanceOf(UnavailableException.class)
           .hasMessageContaining("behind locked rows");
       other.rollback();
     }
-    assertThat(answers(each(2, row -> write(row, 1, 2)))).containsOnly(true);
+    assertThat(answers(each(3, row -> write(row, 1, 2)))).containsOnly(true);
+  }
+
+  @Test
+  void l8_writeBehindAnotherClientsWaitForTheRowHasAKnownOutcome() throws Exception {
+    create(1);
+    connect(url, Duration.ofSeconds(8));
+    TappedDatabase rivals = new TappedDatabase(url);
+    try (JdbcLeaseStore rival = rivals.open(Duration.ofSeconds(8));
+        Connection other = transaction("UPDATE incumbent_election SET token = 99")) {
+      Stores.connect(rival);
+      var first = rival.compareAndSetLater(name(0), 1, Stores.record(3, ""), Optional.empty());
+      Await.until(
+          "the rival's write is sent singly",
+          () ->
+              rivals.count(UPDATES + " SET version = ?") == 1
+                  || first.toCompletableFuture().isDone());
+
+      assertThatThrownBy(write(0, 1, 2)::join).hasCauseInstanceOf(UnavailableException.class);
+      other.rollback();
+    }
   }
 
   @Test
