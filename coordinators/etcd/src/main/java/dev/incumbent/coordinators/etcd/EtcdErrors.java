@@ -78,7 +78,7 @@ final class EtcdErrors {
         && !Errors.isAlwaysSafeToRetry(Status.fromThrowable(failure));
   }
 
-  private static boolean says(Throwable failure, String text) {
+  static boolean says(Throwable failure, String text) {
     return String.valueOf(Status.fromThrowable(failure).getDescription()).contains(text);
   }
 

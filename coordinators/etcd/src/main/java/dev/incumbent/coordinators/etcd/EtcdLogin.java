@@ -32,6 +32,9 @@ import java.util.concurrent.TimeUnit;
  * <p>The token is not carried over to another connection: after a snapshot restore, etcd does not
  * reject a token from a later Raft index but waits for that index.
  *
+ * <p>While etcd's authentication is disabled, calls have no token. The first that is rejected for
+ * that causes a new login, so that authentication can be enabled under running clients.
+ *
  * <p>Threads: thread-safe; nothing blocks.
  */
 final class EtcdLogin implements ClientInterceptor {
@@ -41,6 +44,8 @@ final class EtcdLogin implements ClientInterceptor {
   /** Makes a member that is cut off from the others fail a call instead of holding it. */
   private static final Metadata.Key<String> REQUIRE_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final String NO_TOKEN = "";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -103,7 +108,11 @@ final class EtcdLogin implements ClientInterceptor {
                 boolean rejected = EtcdErrors.isDenied(failure);
                 retryAtNanos = System.nanoTime() + (rejected ? REJECTION_KEPT.toNanos() : 0);
                 timedOut = EtcdErrors.isLate(failure);
-                token.completeExceptionally(failure);
+                if (rejected && EtcdErrors.says(failure, "authentication is not enabled")) {
+                  token.complete(NO_TOKEN);
+                } else {
+                  token.completeExceptionally(failure);
+                }
               }
 
               @Override
@@ -123,7 +132,12 @@ final class EtcdLogin implements ClientInterceptor {
         super.start(
             new SimpleForwardingClientCallListener<>(listener) {
               @Override
-              public void onClose(Status status, Metadata trailers) {
+              public void onClose(Status closed, Metadata trailers) {
+                Status status =
+                    "etcdserver: user name is empty".equals(closed.getDescription())
+                        ? Status.UNAUTHENTICATED.withDescription(
+                            Errors.INVALID_AUTH_TOKEN_ERROR_MESSAGE)
+                        : closed;
                 // jetcd then retries the call, which etcd has not executed.
                 if (Errors.isAlwaysSafeToRetry(status)) {
                   expire(credentials.used);
@@ -154,7 +168,9 @@ final class EtcdLogin implements ClientInterceptor {
               (token, failure) -> {
                 if (failure == null) {
                   Metadata headers = new Metadata();
-                  headers.put(TOKEN, token);
+                  if (!token.equals(NO_TOKEN)) {
+                    headers.put(TOKEN, token);
+                  }
                   applier.apply(headers);
                 } else {
                   applier.fail(statusOf(failure));

@@ -103,6 +103,27 @@ final class EtcdLoginTest {
   }
 
   @Test
+  void aLoginWorksBeforeAndAfterAuthenticationIsEnabled() throws Exception {
+    start(6);
+    addUser("readwrite");
+    server.ctl("auth", "disable");
+    try (EtcdLeaseStore store = EtcdStores.open(uri("app:secret"));
+        EtcdLeaseStore wrong = EtcdStores.open(uri("app:not-this"))) {
+      assertThat(store.compareAndSet(Leading.ORDERS, 0, EtcdStores.record(1, "x"))).isTrue();
+      assertThat(wrong.read(Leading.ORDERS)).isPresent();
+
+      server.ctl("auth", "enable");
+      assertThat(store.compareAndSet(Leading.ORDERS, 1, EtcdStores.record(2, "x"))).isTrue();
+      assertThatThrownBy(() -> wrong.read(Leading.ORDERS))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageStartingWith("etcdserver: authentication failed");
+
+      server.ctl("auth", "disable");
+      assertThat(store.compareAndSet(Leading.ORDERS, 2, EtcdStores.record(3, "x"))).isTrue();
+    }
+  }
+
+  @Test
   void aLoginMayTakeLongerThanACall() throws Exception {
     // etcd gives a request, here hashing the password, 5 s and two election timeouts.
     start(List.of("--bcrypt-cost=13", "--election-timeout=10000"));
