@@ -87,18 +87,21 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
 
   /** Rejects the library's default server address, unless the user or a pod has chosen it. */
   static Config requireCluster(String label, Config config) {
-    boolean isChosen =
-        config.getFileWithCluster() != null
-            || config.getCaCertFile() != null
-            || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_MASTER_SYSTEM_PROPERTY) != null
-            || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_SERVICE_HOST_PROPERTY) != null;
-    if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL) && !isChosen) {
+    if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL) && !namesCluster(config)) {
       throw refused(
           label,
           "no cluster is configured. Run in a pod with a service account, or set"
               + " $KUBECONFIG to a kubeconfig that has the context");
     }
     return config;
+  }
+
+  /** The last method is missing in fabric8 6.13, which an application's BOM may select. */
+  private static boolean namesCluster(Config config) {
+    return config.getCaCertFile() != null
+        || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_MASTER_SYSTEM_PROPERTY) != null
+        || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_SERVICE_HOST_PROPERTY) != null
+        || config.getFileWithCluster() != null;
   }
 
   private static String require(String label, String what, String value, Pattern form) {
