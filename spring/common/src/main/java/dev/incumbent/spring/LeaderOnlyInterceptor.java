@@ -223,6 +223,7 @@ final class LeaderOnlyInterceptor {
     return call.call();
   }
 
+  @SuppressWarnings("NullAway") // It ignores that the result's type argument is nullable.
   private Optional<Object> callOutermost(Leadership leadership, GuardedCall call) throws Exception {
     if (!HAS_SPRING_JDBC) {
       return leadership.call(call);
