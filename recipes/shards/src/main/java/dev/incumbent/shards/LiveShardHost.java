@@ -13,6 +13,7 @@ import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.HealthConfig;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.Read;
 import dev.incumbent.fencing.Claim;
@@ -20,6 +21,7 @@ import dev.incumbent.fencing.Fence;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -31,6 +33,7 @@ final class LiveShardHost implements ShardHost {
   private final ShardLoop loop;
   private volatile List<Fence> fences = List.of();
   private volatile boolean fastFailover;
+  private volatile Optional<HealthConfig> health = Optional.empty();
 
   /**
    * @param options the application's, for the shards' campaigns
@@ -46,7 +49,8 @@ final class LiveShardHost implements ShardHost {
     CampaignConfig chosen = campaign.build();
     fences = chosen.fences();
     fastFailover = chosen.fastFailover();
-    return campaign.drainBound(config.drainTimeout()).finishAfterLoss();
+    health = chosen.health();
+    return campaign.withoutHealth().drainBound(config.drainTimeout()).finishAfterLoss();
   }
 
   /** A slot has the revocation of the shards, so that a crash ends it together with them. */
@@ -99,6 +103,13 @@ final class LiveShardHost implements ShardHost {
   @Override
   public CompletionStage<Void> close(Candidacy candidacy) {
     return loop.close(candidacy);
+  }
+
+  @Override
+  public Optional<HealthConfig> findHealthConfig() {
+    // Options are functions, and this applies them.
+    var unused = options.fences();
+    return health;
   }
 
   @Override

@@ -20,7 +20,8 @@ import java.util.Optional;
  * after it noticed the last unclean end of such a slot or shard. By then, no former member can
  * still consider its slot valid and start a shard that the read missed.
  *
- * <p>Threads: {@link #isAdmitted} by any thread, the rest on the member's loop.
+ * <p>Threads: {@link #isAdmitted} and {@link #findConflict} by any thread, the rest on the member's
+ * loop.
  */
 final class ShardAdmission {
   /** Members that keep arriving hold up the first assignment for at most this many delays. */
@@ -38,6 +39,7 @@ final class ShardAdmission {
   /** The slot under which it was admitted. */
   private volatile Optional<MemberSlots.Held> admitted = Optional.empty();
 
+  private volatile Optional<String> conflict = Optional.empty();
   private boolean needsShards;
   private long peerCount = -1;
   private long membershipNanos;
@@ -91,7 +93,6 @@ final class ShardAdmission {
       return;
     }
     List<Slot> conflicts = roster.conflicts(config);
-    logConflict(conflicts);
     MemberSlots.Held slot = slots.held().orElse(null);
     if (slot != null && conflicts.isEmpty() && roster.askedNanos() - slot.sinceNanos() > 0) {
       if (roster.hasAdmittedPeer(config)
@@ -163,13 +164,33 @@ final class ShardAdmission {
     return other.report().orElseThrow().state() != State.JOINING || other.number() < own.number();
   }
 
-  private void logConflict(List<Slot> conflicts) {
-    Optional<MemberReport> other = conflicts.stream().findFirst().flatMap(Slot::report);
+  /** The conflict with another count, unless that is the expected previous one. */
+  Optional<String> findConflict() {
+    return conflict;
+  }
+
+  /**
+   * A member that does not join reports one too, because it maps keys to the wrong shards. It
+   * ignores members that are not at work, whose count may be the wrong one.
+   */
+  void reportConflict(ShardRoster roster, boolean joins) {
+    Optional<MemberReport> other =
+        roster.conflicts(config).stream()
+            .filter(it -> !isAdmitted() && (joins || !it.isSuspect()))
+            .flatMap(it -> it.report().stream())
+            .filter(it -> joins || it.state() != State.JOINING)
+            .findFirst();
+    Optional<String> text =
+        other.map(
+            it ->
+                config.countConflict(it)
+                    + (joins
+                        ? " This member owns nothing until all members with that count have left."
+                        : " This member cannot route keys to their owners. Use the same count."));
+    boolean isExpected = other.filter(config::expects).isPresent();
+    conflict = text.filter(it -> !isExpected);
     if (other.isPresent() && other.get().count() != loggedCount) {
-      host.log(
-          config.expects(other.get()) ? Level.INFO : Level.ERROR,
-          config.countConflict(other.get())
-              + " This member owns nothing until all members with that count have left.");
+      host.log(isExpected ? Level.INFO : joins ? Level.ERROR : Level.WARNING, text.orElseThrow());
     }
     loggedCount = other.map(MemberReport::count).orElse(0);
   }

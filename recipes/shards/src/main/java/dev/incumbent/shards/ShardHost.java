@@ -4,9 +4,11 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Elections;
+import dev.incumbent.election.HealthConfig;
 import dev.incumbent.election.Observation;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -68,6 +70,11 @@ interface ShardHost {
    * Closes the candidacy without blocking. Completes when its work has returned or is abandoned.
    */
   CompletionStage<Void> close(Candidacy candidacy);
+
+  /** The application's health check. The campaigns of this host do not run it. */
+  default Optional<HealthConfig> findHealthConfig() {
+    return Optional.empty();
+  }
 
   boolean isClosed();
 

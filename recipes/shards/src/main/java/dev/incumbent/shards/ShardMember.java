@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ final class ShardMember {
   private final MemberSlots slots;
   private final ShardCandidacies candidacies;
   private final ShardAdmission admission;
+  private final MemberHealth health;
   private final ObservedElections inheritable;
   private final UnownedShards unowned;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -61,6 +63,7 @@ final class ShardMember {
     this.host = host;
     slots = new MemberSlots(config, host, () -> host.run(this::read));
     admission = new ShardAdmission(config, host, slots, this::read);
+    health = new MemberHealth(config.group(), host);
     candidacies =
         new ShardCandidacies(
             config, host, work, admission::isAdmitted, it -> fail(it, "its work keeps failing"));
@@ -84,6 +87,11 @@ final class ShardMember {
     return status;
   }
 
+  /** Why this member can neither own nor route shards. */
+  Stream<String> obstacles() {
+    return Stream.concat(health.findProblem().stream(), admission.findConflict().stream());
+  }
+
   Optional<ShardOwner> findOtherOwner(int shard) {
     return peers.stream()
         .filter(it -> it.shards().get(shard))
@@ -96,6 +104,7 @@ final class ShardMember {
         () -> {
           wanted = true;
           drained.complete(null);
+          health.start();
         });
   }
 
@@ -215,8 +224,13 @@ final class ShardMember {
         Optional.ofNullable(roster).filter(it -> nowNanos - rosterNanos < ttlNanos);
     BitSet serving = candidacies.serving();
     measure(current, serving, nowNanos);
+    current.ifPresent(it -> admission.reportConflict(it, wanted));
+    health.step(nowNanos);
     try {
-      if (wanted) {
+      if (health.isUnfit()) {
+        slots.leave();
+      }
+      if (wanted && !health.isUnfit()) {
         current.ifPresent(it -> admission.enter(it, nowNanos));
         current.ifPresent(it -> slots.reap(it, admission.isAdmitted()));
       } else {
@@ -237,6 +251,7 @@ final class ShardMember {
     if (!wanted && candidacies.areClosed()) {
       slots.leave();
       if (slots.hasLeft()) {
+        health.stop();
         drained.complete(null);
       }
     }

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +71,12 @@ public final class Shards implements AutoCloseable {
   }
 
   private List<WorkProblem> problems() {
-    return member.candidacies().findError().stream()
-        .map(it -> new WorkProblem(WorkProblem.Kind.FAILING, name(), it))
+    return Stream.concat(
+            member.candidacies().findError().stream()
+                .map(it -> new WorkProblem(WorkProblem.Kind.FAILING, name(), it)),
+            member
+                .obstacles()
+                .map(it -> new WorkProblem(WorkProblem.Kind.CANNOT_START, name(), it)))
         .toList();
   }
 
@@ -412,8 +417,9 @@ public final class Shards implements AutoCloseable {
     }
 
     /**
-     * Sets other options of the shards' campaigns, such as fencing actions or a health check. The
-     * candidate name and {@link CampaignConfig#drainBound} are replaced.
+     * Sets other options of the shards' campaigns, such as fencing actions. A health check runs
+     * once a period for the whole member. The candidate name and {@link CampaignConfig#drainBound}
+     * are replaced.
      */
     public Builder options(LeadOptions value) {
       if (value.period().isPresent()) {
