@@ -19,6 +19,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Preference;
 import dev.incumbent.error.PermissionDeniedException;
 import dev.incumbent.internal.PreferenceWait;
+import dev.incumbent.internal.SelfStopping;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.spring.internal.Misuses;
 import dev.incumbent.threads.internal.Daemon;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: thread-safe; no user code runs under its lock.
  */
-final class ElectionCampaign implements AsyncLeaderTask {
+final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
   private static final int GUEST_PRIORITY = -CampaignConfig.MAX_PRIORITY;
   private static final long POLL_MILLIS = 100;

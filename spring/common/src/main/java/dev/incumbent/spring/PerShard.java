@@ -22,6 +22,10 @@ import java.lang.annotation.Target;
  * startup listener catch up on shards that arrive after their latest call. As with
  * {@code @Transactional}, a call from within the same bean bypasses the annotation.
  *
+ * <p>A job or a leader that calls the method covers only its own replica's shards, which is
+ * reported. The call of a {@link ClusterJob} throws {@link IllegalStateException} unless that
+ * replica owns all of them.
+ *
  * <p>Guarantees: those of {@link dev.incumbent.shards.Shards#call}. NOT guaranteed: one run per
  * shard and tick. A shard that is moving can miss a tick or get it twice, so process whatever is
  * pending.

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -45,6 +46,7 @@ final class PerShardMethod {
   private final int maxFailures;
   private final SkippedCalls skipped;
   private final MethodCalls calls;
+  private final PerShardCallers callers;
   private final Misuses misuses;
   private final Map<Integer, Integer> failuresInARow = new ConcurrentHashMap<>();
   private final Set<Run> running = ConcurrentHashMap.newKeySet();
@@ -60,6 +62,7 @@ final class PerShardMethod {
     skipped = elections.newSkippedCalls();
     calls = elections.watch().calls(new GroupDuty(shards), method);
     misuses = elections.misuses();
+    callers = new PerShardCallers(method.name(), shards, elections.misuses());
     elections.startWatch();
   }
 
@@ -87,6 +90,7 @@ final class PerShardMethod {
   }
 
   void invoke(ProxyMethodInvocation invocation) throws Throwable {
+    callers.check(shards.owned().size());
     Call call = new Call(invocation);
     if (method.catchUp() != CatchUp.NEVER) {
       latest.put(call.bean, call);
@@ -94,6 +98,7 @@ final class PerShardMethod {
     }
     call.run();
     calls.clearError();
+    callers.check(call.visited.size());
   }
 
   /** Starts the catch-up calls that are due, and warns about runs that hold up other shards. */
@@ -113,6 +118,7 @@ final class PerShardMethod {
     private final ProxyMethodInvocation invocation;
     private final Object bean;
     private final Set<Integer> visited = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> moved = new ConcurrentSkipListSet<>();
     private volatile boolean busy = true;
 
     Call(ProxyMethodInvocation invocation) {
@@ -153,6 +159,7 @@ final class PerShardMethod {
         }
       }
       busy = false;
+      warnOfMissed();
       if (!newlyFailing.isEmpty()) {
         LOG.log(
             Level.WARNING,
@@ -165,6 +172,16 @@ final class PerShardMethod {
       }
       if (first != null) {
         throw first;
+      }
+    }
+
+    /** The new owner of a shard repeats only the calls that catch up. */
+    private void warnOfMissed() {
+      if (method.catchUp() == CatchUp.NEVER && !moved.isEmpty()) {
+        LOG.log(
+            Level.WARNING,
+            "%s did not run for %s shards of '%s' that moved during the call: %s. Their new owners do not repeat it. See docs/guides/shards.md#nightly-work-on-every-shard."
+                .formatted(method.name(), moved.size(), shards.name(), moved));
       }
     }
 
@@ -193,6 +210,7 @@ final class PerShardMethod {
         if (begun.get()) {
           throw e;
         }
+        moved.add(shard);
       }
     }
 
