@@ -1,4 +1,5 @@
 # Alert rules for the metrics of applications and of `incumbent run --http`. See docs/operations/monitoring.md.
+# The labels cluster, namespace and job tell installations apart.
 groups:
   - name: incumbent-candidates
     rules:
@@ -10,11 +11,13 @@ groups:
         annotations:
           summary: 'The candidates of {{ $labels.instance }} cannot lead.'
           elections: &elections >-
-            {{ range query (printf "topk(8, count by (election) (last_over_time(incumbent_leading{instance=%q}[1d])))"
-            $labels.instance) | sortByLabel "election" }}[{{ .Labels.election }}]{{ end }}
+            {{ $replica := printf "cluster=%q, namespace=%q, job=%q, instance=%q"
+            $labels.cluster $labels.namespace $labels.job $labels.instance -}}
+            {{ range query (printf "topk(8, count by (election) (last_over_time(incumbent_leading{%s}[1d])))" $replica)
+            | sortByLabel "election" }}[{{ .Labels.election }}]{{ end }}
       - alert: IncumbentReplicaDown
         expr: >-
-          up == 0 and on (job, instance)
+          up == 0 and on (cluster, namespace, job, instance)
           (last_over_time(incumbent_can_lead[1d]) or last_over_time(incumbent_coordinator_available[1d]))
         for: 5m
         labels:
@@ -34,7 +37,7 @@ groups:
             Its health names the cause.
       # A hand-over between two scrapes briefly shows two leaders.
       - alert: IncumbentTwoLeaders
-        expr: sum by (election) (incumbent_leading) > 1
+        expr: sum by (cluster, namespace, job, election) (incumbent_leading) > 1
         for: 2m
         labels:
           severity: critical
@@ -59,7 +62,7 @@ groups:
         expr: >-
           sum without (instance, pod) (
             (incumbent_lock_timeouts_total unless incumbent_lock_timeouts_total offset 5m
-              and on (job, instance) up offset 5m == 1)
+              and on (cluster, namespace, job, instance) up offset 5m == 1)
             or increase(incumbent_lock_timeouts_total[5m])) >= 5
         for: 1m
         labels:

@@ -1,4 +1,5 @@
 # Alert rules for the metrics of `incumbent exporter`. See docs/operations/monitoring.md.
+# The labels cluster, namespace and job tell installations apart.
 groups:
   - name: incumbent-elections
     rules:
@@ -6,9 +7,10 @@ groups:
       - record: last:incumbent_election_problem
         expr: >-
           incumbent_election_problem
-          or (last:incumbent_election_problem and on (job, instance) incumbent_exporter_coordinator_up == 0)
+          or (last:incumbent_election_problem
+            and on (cluster, namespace, job, instance) incumbent_exporter_coordinator_up == 0)
           or (last:incumbent_election_problem{election=~"job/.*", problem=~"overdue|unreadable|failed|retrying|slow"}
-            and on (job, instance) incumbent_exporter_job_table_up == 0)
+            and on (cluster, namespace, job, instance) incumbent_exporter_job_table_up == 0)
       - alert: IncumbentJobOverdue
         expr: last:incumbent_election_problem{problem="overdue"}
         for: 1m
@@ -17,8 +19,10 @@ groups:
         annotations:
           summary: 'Job {{ $labels.election }} was due and has not succeeded.'
           error: &error >-
-            {{ with query (printf "incumbent_election_error{election=%q} or incumbent_election_error{group=%q, group!=''}"
-            $labels.election $labels.group) }}{{ . | first | label "cause" }}{{ end }}
+            {{ $errors := printf "incumbent_election_error{cluster=%q, namespace=%q, job=%q, instance=%q"
+            $labels.cluster $labels.namespace $labels.job $labels.instance -}}
+            {{ with query (printf "%s, election=%q} or %s, group=%q, group!=''}"
+            $errors $labels.election $errors $labels.group) }}{{ . | first | label "cause" }}{{ end }}
       - alert: IncumbentJobUnreadable
         expr: last:incumbent_election_problem{problem="unreadable"}
         for: 1m
@@ -141,7 +145,10 @@ groups:
         annotations:
           summary: 'The exporter at {{ $labels.instance }} cannot read the elections. Their alerts stay as they were.'
       - alert: IncumbentExporterMissing
-        expr: absent(incumbent_exporter_coordinator_up)
+        expr: >-
+          group by (cluster, namespace, job) (last_over_time(incumbent_exporter_coordinator_up[1d]))
+          unless group by (cluster, namespace, job) (incumbent_exporter_coordinator_up)
+          or absent_over_time(incumbent_exporter_coordinator_up[1d])
         for: 5m
         labels:
           severity: critical

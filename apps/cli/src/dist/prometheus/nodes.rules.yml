@@ -1,10 +1,14 @@
-# Alert rules for the nodes of one built-in cluster, scraped as the job "incumbent".
+# Alert rules for the nodes of the built-in cluster, scraped as the job "incumbent".
 # See docs/operations/monitoring.md.
+# The labels cluster, namespace and job tell installations apart.
 groups:
   - name: incumbent-nodes
     rules:
       - alert: IncumbentNoQuorum
-        expr: (max(incumbent_node_leading) or vector(0)) < 1
+        expr: >-
+          group by (cluster, namespace, job) (last_over_time(incumbent_node_leading[1d]))
+          unless group by (cluster, namespace, job) (incumbent_node_leading == 1)
+          or absent_over_time(incumbent_node_leading[1d])
         for: 30s
         labels:
           severity: critical
@@ -43,7 +47,7 @@ groups:
         annotations:
           summary: 'Over 10% of the commits of Raft leader {{ $labels.instance }} take more than 500 ms.'
       - alert: IncumbentTokensRunOut
-        expr: min(incumbent_node_tokens_left) < 2 ^ 40
+        expr: min by (cluster, namespace, job) (incumbent_node_tokens_left) < 2 ^ 40
         labels:
           severity: warning
         annotations:

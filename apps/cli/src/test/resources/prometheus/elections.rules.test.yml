@@ -2,6 +2,8 @@
 rule_files:
   - ../../../dist/prometheus/elections.rules.yml
   - ../../../dist/prometheus/candidates.rules.yml
+  - ../../../dist/prometheus/nodes.rules.yml
+  - standby.rules.yml
 evaluation_interval: 30s
 tests:
   - name: a failed job fires after a minute, and ends with the problem
@@ -172,3 +174,89 @@ tests:
           - exp_labels: {name: new, severity: warning}
             exp_annotations: {summary: 'Calls of lock new are timing out, so their work does not run.'}
       - {eval_time: 17m, alertname: IncumbentLockTimeouts}
+  - name: only the leaders of one installation are two leaders
+    interval: 1m
+    input_series:
+      - {series: 'incumbent_leading{namespace="live",job="shop",instance="a",election="mail"}', values: 1x5}
+      - {series: 'incumbent_leading{namespace="live",job="shop",instance="b",election="mail"}', values: 1x5}
+      - {series: 'incumbent_leading{namespace="live",job="shop",instance="a",election="outbox"}', values: 1x5}
+      - {series: 'incumbent_leading{namespace="test",job="shop",instance="a",election="outbox"}', values: 1x5}
+      - {series: 'incumbent_leading{namespace="live",job="billing",instance="c",election="outbox"}', values: 1x5}
+      - {series: 'incumbent_leading{cluster="eu",namespace="live",job="shop",instance="d",election="outbox"}', values: 1x5}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: IncumbentTwoLeaders
+        exp_alerts:
+          - exp_labels: {namespace: live, job: shop, election: mail, severity: critical}
+            exp_annotations: {summary: Election mail has two leaders. Check that all replicas use one coordinator.}
+  - name: a healthy installation hides no missing exporter or quorum of another
+    interval: 1m
+    input_series:
+      - {series: 'incumbent_exporter_coordinator_up{namespace="live",instance="x"}', values: 1 1 stale}
+      - {series: 'incumbent_exporter_coordinator_up{namespace="test",instance="x"}', values: 1 1 stale}
+      - {series: 'incumbent_exporter_coordinator_up{namespace="test",instance="restarted"}', values: _ _ 1x10}
+      - {series: 'incumbent_node_leading{namespace="live",instance="a"}', values: 0x12}
+      - {series: 'incumbent_node_leading{namespace="down",instance="a"}', values: 1 1 stale}
+      - {series: 'incumbent_node_leading{namespace="test",instance="a"}', values: 1x12}
+      - {series: 'incumbent_node_leading{namespace="test",instance="b"}', values: 0x12}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: IncumbentExporterMissing
+        exp_alerts:
+          - exp_labels: {namespace: live, severity: critical}
+            exp_annotations: {summary: No Incumbent exporter is being scraped.}
+      - eval_time: 10m
+        alertname: IncumbentNoQuorum
+        exp_alerts:
+          - exp_labels: {namespace: live, severity: critical}
+            exp_annotations: {summary: 'The cluster has no Raft leader, so no lease can be renewed.'}
+          - exp_labels: {namespace: down, severity: critical}
+            exp_annotations: {summary: 'The cluster has no Raft leader, so no lease can be renewed.'}
+  - name: an exporter or a node that was never scraped is missing
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: IncumbentExporterMissing
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: No Incumbent exporter is being scraped.}
+      - eval_time: 6m
+        alertname: IncumbentNoQuorum
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: 'The cluster has no Raft leader, so no lease can be renewed.'}
+  - name: an alert takes its error, elections and outage only from its own installation
+    interval: 1m
+    input_series:
+      - {series: 'incumbent_election_problem{namespace="live",instance="x",election="outbox",problem="no-leader"}', values: 1x4 stale}
+      - {series: 'incumbent_election_error{namespace="test",instance="x",election="outbox",cause="a test"}', values: 1x9}
+      - {series: 'incumbent_exporter_coordinator_up{namespace="test",instance="x"}', values: 0x9}
+      - {series: 'incumbent_can_lead{namespace="live",instance="a"}', values: 0x9}
+      - {series: 'incumbent_leading{namespace="live",instance="a",election="outbox"}', values: 0x9}
+      - {series: 'incumbent_leading{namespace="test",instance="a",election="trial"}', values: 0x9}
+      - {series: 'up{namespace="other",instance="a"}', values: 0x9}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: IncumbentElectionNoLeader
+        exp_alerts:
+          - exp_labels: {namespace: live, instance: x, election: outbox, problem: no-leader, severity: critical}
+            exp_annotations: {summary: Election outbox has no leader., error: ''}
+      - {eval_time: 8m, alertname: IncumbentElectionNoLeader}
+      - {eval_time: 8m, alertname: IncumbentReplicaDown}
+      - eval_time: 8m
+        alertname: IncumbentCannotLead
+        exp_alerts:
+          - exp_labels: {namespace: live, instance: a, severity: warning}
+            exp_annotations: {summary: The candidates of a cannot lead., elections: '[outbox]'}
+  - name: the manual's rule finds a killed standby
+    interval: 1m
+    input_series:
+      - {series: 'incumbent_leading{namespace="live",instance="a",election="outbox"}', values: 1x30}
+      - {series: 'incumbent_leading{namespace="live",instance="b",election="outbox"}', values: 0x14 stale}
+      - {series: 'incumbent_leading{namespace="test",instance="c",election="outbox"}', values: 1x30}
+      - {series: 'incumbent_leading{namespace="test",instance="d",election="outbox"}', values: 0x30}
+    alert_rule_test:
+      - {eval_time: 24m, alertname: OutboxNoStandby}
+      - eval_time: 26m
+        alertname: OutboxNoStandby
+        exp_alerts:
+          - exp_labels: {namespace: live, election: outbox, severity: warning}

@@ -108,6 +108,14 @@ class ExporterTest {
   }
 
   @Test
+  void theManualShowsTheTestedRuleForAKilledStandby() throws Exception {
+    String tested = Files.readString(Path.of("src/test/resources/prometheus/standby.rules.yml"));
+
+    assertThat(Files.readString(Path.of("../../docs/operations/monitoring.md")))
+        .containsIgnoringWhitespaces(tested.substring(tested.indexOf("- alert")));
+  }
+
+  @Test
   void troubleshootingHasASectionForEachAlert() throws Exception {
     String page = Files.readString(Path.of("../../docs/operations/troubleshooting.md"));
     for (String file : List.of("elections", "nodes", "candidates")) {
