@@ -95,6 +95,9 @@
          the second JDK they have it. The sizes spare them full collections, which stop every node and client of a
          test at once: on a busy machine for longer than an election timeout. -->
     <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms1g -Xmn128m</test.jvm.quick>
+    <!-- The modules that write SQL set this to the next one, a locale whose digits are not ASCII. -->
+    <test.jvm.locale />
+    <test.jvm.arabic>-Duser.language=ar -Duser.country=SA</test.jvm.arabic>
     <!-- How many test classes run at once in a module's JVM. ./verify raises it for suites, which mostly wait. -->
     <tests.at.once>2</tests.at.once>
     <!-- What tests log goes to target/surefire-reports. ./verify prints it if they fail. -->
@@ -637,7 +640,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <argLine>${test.jvm.options} ${test.jvm.quick}</argLine>
+            <argLine>${test.jvm.options} ${test.jvm.quick} ${test.jvm.locale}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${tests.only}</groups>
             <excludedGroups>${tests.left.out}</excludedGroups>
@@ -1037,6 +1040,18 @@
     </profile>
 
     <!-- mvn verify -Dnewest.jvm=/path/to/jdk/bin/java: runs the tests a second time, on that JDK. -->
+    <!-- The suites keep the machine's locale, because they run other people's frameworks and tools. -->
+    <profile>
+      <id>suite</id>
+      <activation>
+        <property>
+          <name>tests.only</name>
+        </property>
+      </activation>
+      <properties>
+        <test.jvm.arabic />
+      </properties>
+    </profile>
     <profile>
       <id>newest-jvm</id>
       <activation>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>dev.incumbent.fence.jdbc</module.name>
+    <test.jvm.locale>${test.jvm.arabic}</test.jvm.locale>
     <hikari.version>7.1.0</hikari.version>
     <!-- The last that needs no newer Java than 17. -->
     <jooq.version>3.19.40</jooq.version>

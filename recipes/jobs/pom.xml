@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>dev.incumbent.jobs</module.name>
+    <test.jvm.locale>${test.jvm.arabic}</test.jvm.locale>
     <!-- Its tests wait for real databases: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
     <!-- The reference for cron expressions, in tests only. -->
