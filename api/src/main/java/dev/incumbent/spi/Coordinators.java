@@ -106,7 +106,9 @@ public final class Coordinators {
   private static String whyUnknown(CoordinatorUri uri) {
     Optional<String> artifact = missingArtifact(uri.scheme());
     if (artifact.isPresent()) {
-      return "needs dev.incumbent:" + artifact.get() + " on the class path; currently";
+      return "needs dev.incumbent:"
+          + artifact.get()
+          + " on the class path. If a fat jar contains it, merge the service files in META-INF/services. Currently";
     }
     if (uri.text().matches("(?s)[\\p{Pi}\\p{Pf}„\"'].*")) {
       return "starts with a quotation mark: remove it, or use plain quotes in the shell;";

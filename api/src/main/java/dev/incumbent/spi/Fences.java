@@ -41,7 +41,7 @@ public final class Fences {
     FenceProvider provider = providers.get(uri.scheme() + ":");
     if (provider == null) {
       throw new IllegalArgumentException(
-          "fence '%s' has no known scheme. The fences on the class path support: %s"
+          "fence '%s' has no known scheme. If a fat jar contains its artifact, merge the service files in META-INF/services. The fences on the class path support: %s"
               .formatted(
                   uri, providers.isEmpty() ? "none" : String.join(", ", providers.keySet())));
     }

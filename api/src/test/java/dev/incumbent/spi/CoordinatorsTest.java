@@ -26,7 +26,8 @@ final class CoordinatorsTest {
   void namesTheArtifactToAdd(String uri, String artifact) {
     assertThatThrownBy(() -> Coordinators.connect(uri, CONFIG))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("'" + uri + "' needs dev.incumbent:" + artifact);
+        .hasMessageContaining("'" + uri + "' needs dev.incumbent:" + artifact)
+        .hasMessageContaining("merge the service files in META-INF/services");
   }
 
   @ParameterizedTest

@@ -279,7 +279,7 @@ record JdbcAddress(
                 refused(
                     label,
                     "no JDBC driver on the class path accepts it: the driver is missing,"
-                        + " or the URL is malformed"));
+                        + " the URL is malformed, or a fat jar has not merged the service files in META-INF/services"));
   }
 
   private static Stream<Driver> drivers(String url) {

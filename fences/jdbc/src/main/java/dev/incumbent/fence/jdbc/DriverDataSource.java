@@ -62,7 +62,7 @@ public class DriverDataSource implements DataSource {
               + CoordinatorUri.of(url)
               + "' has no driver: expected jdbc:postgresql:, jdbc:h2: or jdbc:sqlite:, or "
               + "jdbc:mariadb: or jdbc:mysql: with mariadb-java-client.jar next to incumbent.jar."
-              + " In an application, add the driver to the class path");
+              + " In an application, add the driver to the class path. A fat jar must merge the service files in META-INF/services");
     }
     this.user = user;
     this.password = password;
