@@ -207,7 +207,11 @@ final class ChangeAttempt implements Callable<RowDecision> {
     mayHaveRaised = true;
     try (Statement statement = UnnamedStatements.create(connection)) {
       underWay = statement;
-      dialect.makeDurable(statement);
+      if (change instanceof FenceCheckUp) {
+        dialect.makeSetUpDurable(statement);
+      } else {
+        dialect.makeDurable(statement);
+      }
     } finally {
       underWay = null;
     }

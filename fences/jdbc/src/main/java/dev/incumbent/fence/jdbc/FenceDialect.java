@@ -228,6 +228,14 @@ sealed interface FenceDialect
   void makeDurable(Statement statement) throws SQLException;
 
   /**
+   * Like {@link #makeDurable}, for the set-up and the pre-flight checks. Every start runs them, so
+   * they avoid a write that change data capture would deliver. The table must exist.
+   */
+  default void makeSetUpDurable(Statement statement) throws SQLException {
+    makeDurable(statement);
+  }
+
+  /**
    * Terminates the sessions that hold the fence row for which session {@code waiting} waits, if the
    * committed token is lower than {@code token}. Where the database allows it, one statement does
    * both the check and the termination.

@@ -145,6 +145,13 @@ final class PostgresFenceDialect implements FenceDialect {
   private static final String COMMIT_ANEW =
       "SELECT pg_logical_emit_message(true, 'incumbent', ''), " + SYNCHRONOUS;
 
+  /**
+   * A row lock is a write to the WAL too, but logical decoding ignores it. This mode conflicts with
+   * neither a claim nor a fenced transaction. A commit that has locked no row waits for nothing.
+   */
+  private static final String LOCK_ANY_ROW =
+      "SELECT " + SYNCHRONOUS + " FROM {table} LIMIT 1 FOR KEY SHARE SKIP LOCKED";
+
   /** Tries the {@link FenceQueue} before the row, like every other statement. Waits for neither. */
   private static final String RAISE_IF_FREE =
       """
@@ -549,6 +556,21 @@ final class PostgresFenceDialect implements FenceDialect {
   public void makeDurable(Statement statement) throws SQLException {
     statement.execute(COMMIT_ANEW);
     requireDurable(statement);
+  }
+
+  @Override
+  public void makeSetUpDurable(Statement statement) throws SQLException {
+    try (ResultSet rows = statement.executeQuery(table.sql(LOCK_ANY_ROW))) {
+      if (rows.next()) {
+        requireDurable(statement);
+        return;
+      }
+    } catch (SQLException e) {
+      if (!SqlStates.isDenied(e)) {
+        throw e;
+      }
+    }
+    makeDurable(statement);
   }
 
   @Override

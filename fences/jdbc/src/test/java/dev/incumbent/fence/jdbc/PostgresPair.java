@@ -25,6 +25,7 @@ final class PostgresPair implements Database {
             List.of(
                 "synchronous_standby_names=" + STANDBY,
                 "synchronous_commit=on",
+                "wal_level=logical",
                 "client_min_messages=error"));
     standby = primary.standby(STANDBY);
   }

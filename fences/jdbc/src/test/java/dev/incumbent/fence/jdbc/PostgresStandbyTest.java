@@ -11,6 +11,8 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.FutureTask;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,6 +129,69 @@ final class PostgresStandbyTest {
     }
     pair.bringStandbyBack();
     assertThat(scene.fence().createScope(Scene.SPACE)).isFalse();
+  }
+
+  @Test
+  void aStartWritesNoLogicalMessage() throws Exception {
+    pair.run("CREATE SCHEMA fresh");
+    pair.run("SELECT pg_create_logical_replication_slot('capture', 'test_decoding')");
+    FencedDataSource fenced = FencedDataSource.builder(pair.dataSource()).schema("fresh").build();
+
+    for (int start = 0; start < 2; start++) {
+      fenced.create();
+      fenced.fence().rehearse();
+    }
+
+    try (Connection connection = pair.dataSource().getConnection()) {
+      String changes = "SELECT data FROM pg_logical_slot_get_changes('capture', NULL, NULL)";
+      assertThat(UnnamedStatements.column(connection, changes))
+          .anyMatch(it -> it.startsWith("table fresh.incumbent_fence: INSERT"))
+          .noneMatch(it -> it.startsWith("message"));
+    } finally {
+      pair.run("SELECT pg_drop_replication_slot('capture')");
+    }
+  }
+
+  /** Only the first can lock a row. In each case, nothing but the confirmation writes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ordinary", "without_row", "without_privilege", "locked_row"})
+  void aSetUpWaitsForTheStandby(String name) throws Exception {
+    pair.run("CREATE ROLE %1$s LOGIN; CREATE SCHEMA AUTHORIZATION %1$s".formatted(name));
+    DataSource user = new Database.Address(pair.address().url(), name, "").dataSource();
+    FencedDataSource.of(user).create();
+    try (Connection other = user.getConnection()) {
+      other.setAutoCommit(!name.equals("locked_row"));
+      UnnamedStatements.execute(
+          other,
+          switch (name) {
+            case "without_row" -> "DELETE FROM incumbent_fence";
+            case "without_privilege" -> "REVOKE UPDATE ON incumbent_fence FROM " + name;
+            default -> "SELECT FROM incumbent_fence FOR UPDATE";
+          });
+      JdbcFence fence = JdbcFence.of(user, "scope", "ledger");
+      pair.cutStandbyOff();
+
+      FutureTask<Void> cancelled = creating(fence);
+      Await.until("it waits", () -> cancelled.isDone() || pair.cancelWaits() > 0);
+      assertThatThrownBy(cancelled::get).hasCauseInstanceOf(OutcomeUnknownException.class);
+
+      FutureTask<Void> confirmed = creating(fence);
+      Await.until("it waits again", pair::isAnybodyWaiting);
+      assertThat(confirmed).isNotDone();
+      pair.bringStandbyBack();
+      confirmed.get();
+    }
+  }
+
+  private static FutureTask<Void> creating(JdbcFence fence) {
+    FutureTask<Void> creation =
+        new FutureTask<>(
+            () -> {
+              fence.create();
+              return null;
+            });
+    new Thread(creation).start();
+    return creation;
   }
 
   private static void create(Scene scene) {
