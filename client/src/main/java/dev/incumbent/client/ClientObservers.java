@@ -68,6 +68,11 @@ final class ClientObservers {
     return with(action.observation(), it -> it.connected(action.connected()));
   }
 
+  /** Tells every observer that its view is no longer current. */
+  void disconnect() {
+    byId.values().forEach(it -> it.connected(false));
+  }
+
   /** Stops all notifications, because the client is closed. */
   void close() {
     byId.values().forEach(ObserverThread::stop);

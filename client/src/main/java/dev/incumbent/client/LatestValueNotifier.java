@@ -1,5 +1,6 @@
 package dev.incumbent.client;
 
+import dev.incumbent.threads.internal.Daemon;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -22,7 +23,7 @@ final class LatestValueNotifier<T> {
   /**
    * @param name the thread's name during a delivery
    * @param told the value that the receiver already knows or assumes
-   * @param receiver must not throw
+   * @param receiver is called again after a pause if it throws
    */
   LatestValueNotifier(TaskExecutor executor, String name, T told, Consumer<T> receiver) {
     this.executor = executor;
@@ -34,9 +35,11 @@ final class LatestValueNotifier<T> {
 
   synchronized void set(T value) {
     newest = value;
-    if (!running && !ended && !newest.equals(told)) {
+    if (running) {
+      executor.startIfNeeded();
+    } else if (!ended && !newest.equals(told)) {
+      executor.execute(name, Daemon.lasting(this::run));
       running = true;
-      executor.execute(name, this::run);
     }
   }
 
@@ -71,10 +74,12 @@ final class LatestValueNotifier<T> {
           notifyAll();
           return;
         }
-        told = newest;
         value = newest;
       }
       receiver.accept(value);
+      synchronized (this) {
+        told = value;
+      }
     }
   }
 }

@@ -131,10 +131,13 @@ final class ObserverThread implements Observation {
         call = waiting.remove();
         calling = true;
       }
-      tell(call);
-      synchronized (this) {
-        calling = false;
-        notifyAll();
+      try {
+        tell(call);
+      } finally {
+        synchronized (this) {
+          calling = false;
+          notifyAll();
+        }
       }
     }
   }

@@ -7,12 +7,10 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,18 +22,20 @@ import java.util.function.LongFunction;
  * Tracks users' calls until their replies arrive.
  *
  * <p>Futures complete on callback threads or on the threads that wait for them, never in the
- * protocol's event loop (C-2; see {@link CallFuture}). Thread-safe.
+ * protocol's event loop (C-2; see {@link CallFuture}). Thread-safe, and without a lock, because the
+ * event loop must not queue behind a virtual thread that waits for a carrier.
  */
 final class PendingCalls {
   private static final int CALLBACK_THREADS = 8;
   private static final long IDLE_MILLIS = 2_000;
 
-  private final TreeMap<Long, CallFuture<OperationResult, ?>> changes = new TreeMap<>();
-  private final TreeMap<Long, CallFuture<ServerMessage.ReadAnswer, ?>> reads = new TreeMap<>();
+  private final Map<Long, CallFuture<OperationResult, ?>> changes = new ConcurrentSkipListMap<>();
+  private final Map<Long, CallFuture<ServerMessage.ReadAnswer, ?>> reads =
+      new ConcurrentSkipListMap<>();
   private final AtomicLong lastCall = new AtomicLong();
   private final Executor callbacks;
   private final Consumer<ClientEvent> tell;
-  private boolean closed;
+  private volatile Optional<Failure> closed = Optional.empty();
 
   PendingCalls(String label, Consumer<ClientEvent> tell) {
     this(callbackThreads(label), tell);
@@ -98,15 +98,28 @@ final class PendingCalls {
 
   /** Fails all pending and future calls. */
   void close() {
-    List<CallFuture<?, ?>> left;
-    synchronized (this) {
-      closed = true;
-      left = new ArrayList<>(changes.values());
-      left.addAll(reads.values());
-      changes.clear();
-      reads.clear();
-    }
-    left.forEach(it -> it.failed(closedFailure()));
+    close(closedFailure(), closedFailure());
+  }
+
+  /** The same, if pending changes may have been sent. */
+  void abort(Failure failure) {
+    String unknown = "the change was applied either once or not at all: " + failure.message();
+    close(failure, Failure.of(FailureCode.OUTCOME_UNKNOWN, unknown));
+  }
+
+  private void close(Failure failure, Failure ofChanges) {
+    closed = Optional.of(failure);
+    failAll(changes, ofChanges);
+    failAll(reads, failure);
+  }
+
+  /** Removes each call last, so that an attempt without memory can be repeated. */
+  private static <A> void failAll(Map<Long, CallFuture<A, ?>> pending, Failure failure) {
+    pending.forEach(
+        (call, answer) -> {
+          answer.failed(failure);
+          pending.remove(call);
+        });
   }
 
   static Failure closedFailure() {
@@ -118,17 +131,17 @@ final class PendingCalls {
       LongFunction<ClientEvent> event,
       CallFuture<A, T> answer) {
     long call = lastCall.incrementAndGet();
-    synchronized (this) {
-      if (closed) {
-        return CompletableFuture.failedFuture(closedFailure().toException());
-      }
-      pending.put(call, answer);
+    // Added before the check, so that a concurrent close finds it.
+    pending.put(call, answer);
+    if (closed.isPresent()) {
+      pending.remove(call);
+      return CompletableFuture.failedFuture(closed.get().toException());
     }
     tell.accept(event.apply(call));
     return answer;
   }
 
-  private synchronized <A> Optional<CallFuture<A, ?>> remove(
+  private static <A> Optional<CallFuture<A, ?>> remove(
       Map<Long, CallFuture<A, ?>> pending, long call) {
     return Optional.ofNullable(pending.remove(call));
   }

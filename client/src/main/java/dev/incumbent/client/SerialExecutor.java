@@ -87,6 +87,8 @@ final class SerialExecutor implements Executor {
     while (work.isPresent()) {
       try {
         work.get().run();
+      } catch (OutOfMemoryError e) {
+        executor.reportOutOfMemory(e);
       } catch (RuntimeException | Error e) { // Otherwise, the queued tasks would never run.
         Daemon.report(LOG, "a task of " + name + " failed; continuing with the next one", e);
       }

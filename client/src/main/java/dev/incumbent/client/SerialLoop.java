@@ -4,11 +4,12 @@ import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event loop that handles one event at a time, whichever thread submits it. Handling one event
@@ -16,10 +17,13 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Only one thread takes turns at a time. That is either the loop's own thread, which runs the
  * timers, or a thread that submits an event, such as a network thread or a user's calling thread.
- * Handling the event directly saves a thread switch. No user code runs in a turn (C-2).
+ * Handling the event directly saves a thread switch. A virtual thread only queues its event,
+ * because it could lose its carrier during a turn. No user code runs in a turn (C-2).
  *
  * <p>If a turn fails, the error is logged and the loop continues, because the other leases must
- * still be renewed. A node uses a different loop, because it must stop on its first fault.
+ * still be renewed. An {@link OutOfMemoryError} can leave the handler's state half changed at any
+ * point, so it aborts the loop. A node uses a different loop, because it must stop on its first
+ * fault.
  *
  * <p>The inbox itself is unbounded; the handler's callers limit the work in progress.
  *
@@ -35,6 +39,12 @@ public final class SerialLoop<E> {
 
   /** The most turns in a row for a submitting thread, which has other work to do. */
   private static final int MAX_TURNS = 64;
+
+  private static final long ABORTED_REST_NANOS = 250_000_000;
+
+  /** Java 17 has no {@code Thread.isVirtual}. */
+  private static final Predicate<Thread> IS_VIRTUAL =
+      it -> it.getClass().getName().equals("java.lang.VirtualThread");
 
   /** Handles the loop's events and timers. */
   public interface Handler<E> {
@@ -58,6 +68,12 @@ public final class SerialLoop<E> {
     /** Called on the loop's own thread after each sleep, outside a turn. */
     default void rested() {}
 
+    /**
+     * Replaces all turns once the loop is aborted. It is repeated until {@link #isOver}, because it
+     * may itself run out of memory.
+     */
+    default void abort(OutOfMemoryError cause) {}
+
     /** Called on the loop's own thread just before it ends. */
     default void ended() {}
   }
@@ -66,12 +82,20 @@ public final class SerialLoop<E> {
   private final ReentrantLock turns = new ReentrantLock();
   private final Handler<E> handler;
   private final Clocks clocks;
-  private volatile Optional<Thread> thread = Optional.empty();
+  private final Predicate<Thread> onlyQueues;
+  private volatile @Nullable Thread thread;
+  private volatile @Nullable OutOfMemoryError abortCause;
+  private volatile boolean hasEnded;
 
   /** When the loop's own thread wakes at the latest. Guarded by {@link #turns}. */
   private long lookAtNanos;
 
   public SerialLoop(Handler<E> handler, Clocks clocks) {
+    this(handler, clocks, IS_VIRTUAL);
+  }
+
+  SerialLoop(Handler<E> handler, Clocks clocks, Predicate<Thread> onlyQueues) {
+    this.onlyQueues = onlyQueues;
     this.handler = handler;
     this.clocks = clocks;
     lookAtNanos = clocks.nanos();
@@ -81,13 +105,21 @@ public final class SerialLoop<E> {
   public void start(String name, E first) {
     inbox.add(first);
     Thread started = Daemon.thread(name, ThreadStarts.retrying(Daemon.lasting(this::run)));
-    thread = Optional.of(started);
+    thread = started;
     ThreadStarts.soon(started::start);
   }
 
   /** Submits an event. The caller handles it, unless another thread is taking turns. */
   public void tell(E event) {
-    inbox.add(event);
+    try {
+      inbox.add(event);
+    } catch (OutOfMemoryError e) {
+      abort(e); // The handler would wait for the lost event forever.
+    }
+    if (!hasEnded && onlyQueues.test(Thread.currentThread())) {
+      LockSupport.unpark(thread);
+      return;
+    }
     // The lock's holder checks the inbox again after unlocking.
     if (turns.isHeldByCurrentThread() || !turns.tryLock()) {
       return;
@@ -96,23 +128,38 @@ public final class SerialLoop<E> {
     try {
       takeTurns();
       wanted = handler.isOver() || dueNanos() - lookAtNanos < 0;
+    } catch (OutOfMemoryError e) {
+      wanted = true;
     } finally {
       turns.unlock();
     }
     if (wanted || !inbox.isEmpty()) {
-      thread.ifPresent(LockSupport::unpark);
+      LockSupport.unpark(thread);
+    }
+  }
+
+  /** Permanently stops handling events and timers. Any thread may call it; it needs no memory. */
+  public void abort(OutOfMemoryError cause) {
+    if (abortCause == null) {
+      abortCause = cause;
+      LockSupport.unpark(thread);
     }
   }
 
   private void run() {
     long due = clocks.nanos();
     while (!handler.isOver()) {
-      ThreadStarts.park(this, inbox.isEmpty() ? due - clocks.nanos() : 0);
+      long restNanos = inbox.isEmpty() ? due - clocks.nanos() : 0;
+      ThreadStarts.park(this, abortCause == null ? restNanos : ABORTED_REST_NANOS);
       due = takeOwnTurns();
       handler.rested();
       if (Thread.interrupted()) {
         LOG.log(Level.DEBUG, "{0} was interrupted and continues", Thread.currentThread().getName());
       }
+    }
+    hasEnded = true;
+    while (!inbox.isEmpty()) {
+      long unused = takeOwnTurns();
     }
     handler.ended();
   }
@@ -122,7 +169,7 @@ public final class SerialLoop<E> {
     turns.lock();
     try {
       takeTurns();
-      OptionalLong due = handler.wakeAtNanos();
+      OptionalLong due = findTimer();
       if (due.isPresent() && due.getAsLong() - clocks.nanos() <= 0) {
         turn(handler::wake, "a timer");
       }
@@ -134,16 +181,22 @@ public final class SerialLoop<E> {
   }
 
   private void takeTurns() {
-    for (int i = 0; i < MAX_TURNS && !inbox.isEmpty(); i++) {
-      E event = inbox.remove();
-      turn(() -> handler.take(event), event.getClass());
+    for (int i = 0; i < MAX_TURNS && abortCause == null && !inbox.isEmpty(); i++) {
+      turn(() -> handler.take(inbox.remove()), inbox.element().getClass());
+    }
+    OutOfMemoryError cause = abortCause;
+    if (cause != null) {
+      inbox.clear();
+      turn(() -> handler.abort(cause), cause);
     }
   }
 
   /** Logs an internal error, which must not stop the renewals of every candidacy. */
-  private static void turn(Runnable turn, Object what) {
+  private void turn(Runnable turn, Object what) {
     try {
       turn.run();
+    } catch (OutOfMemoryError e) {
+      abort(e);
     } catch (RuntimeException | Error e) {
       Daemon.report(LOG, "the event loop failed while handling " + what, e);
     }
@@ -152,7 +205,11 @@ public final class SerialLoop<E> {
   /** When the loop must wake if no event arrives. */
   private long dueNanos() {
     long bound = clocks.nanos() + handler.restNanos();
-    OptionalLong due = handler.wakeAtNanos();
+    OptionalLong due = findTimer();
     return due.isPresent() && due.getAsLong() - bound < 0 ? due.getAsLong() : bound;
+  }
+
+  private OptionalLong findTimer() {
+    return abortCause == null ? handler.wakeAtNanos() : OptionalLong.empty();
   }
 }

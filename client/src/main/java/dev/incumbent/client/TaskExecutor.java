@@ -1,9 +1,13 @@
 package dev.incumbent.client;
 
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.ArrayDeque;
-import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * That thread starts the next one, if needed, before it runs its own task. All tasks run with the
  * context class loader of the thread that created this executor.
  *
- * <p>Thread-safe. No user code runs under its lock.
+ * <p>Thread-safe. It has no lock, because the event loop must not queue behind a virtual thread
+ * that waits for a carrier.
  */
 final class TaskExecutor {
   private static final long IDLE_MILLIS = 5_000;
@@ -24,10 +29,12 @@ final class TaskExecutor {
   private record Task(String name, Runnable work) {}
 
   private final Consumer<Thread> starter;
-  private final ArrayDeque<Task> waiting = new ArrayDeque<>();
+  private final Queue<Task> waiting = new ConcurrentLinkedQueue<>();
+  private final Semaphore unclaimed = new Semaphore(0);
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
-  private int idle;
-  private boolean starting;
+  private final AtomicInteger idle = new AtomicInteger();
+  private final AtomicBoolean starting = new AtomicBoolean();
+  private volatile Consumer<OutOfMemoryError> onOutOfMemory = error -> {};
 
   TaskExecutor() {
     this(Thread::start);
@@ -46,11 +53,18 @@ final class TaskExecutor {
    * @param work must not throw
    */
   void execute(String name, Runnable work) {
-    synchronized (this) {
-      waiting.add(new Task(name, work));
-      notify();
-    }
+    waiting.add(new Task(name, work));
+    unclaimed.release();
     startIfNeeded();
+  }
+
+  /** Sets the listener for a task that runs out of memory, and so may have lost its result. */
+  void onOutOfMemory(Consumer<OutOfMemoryError> listener) {
+    onOutOfMemory = listener;
+  }
+
+  void reportOutOfMemory(OutOfMemoryError error) {
+    onOutOfMemory.accept(error);
   }
 
   /**
@@ -58,11 +72,8 @@ final class TaskExecutor {
    * start failed. Otherwise, a leadership would be renewed whose work never runs.
    */
   void startIfNeeded() {
-    synchronized (this) {
-      if (starting || waiting.size() <= idle) {
-        return;
-      }
-      starting = true;
+    if (unclaimed.availablePermits() <= idle.get() || !starting.compareAndSet(false, true)) {
+      return;
     }
     try {
       // Does not inherit the thread-local values of earlier work.
@@ -70,46 +81,38 @@ final class TaskExecutor {
       thread.setDaemon(true);
       starter.accept(thread);
     } catch (OutOfMemoryError e) {
-      started();
-      LOG.log(Level.ERROR, "cannot start a thread: application work is waiting for one", e);
+      starting.set(false);
+      Daemon.report(LOG, "cannot start a thread: application work is waiting for one", e);
     }
-  }
-
-  private synchronized void started() {
-    starting = false;
   }
 
   private void run() {
-    started();
-    Optional<Task> task = next();
-    while (task.isPresent()) {
-      startIfNeeded();
-      Thread.currentThread().setName(task.get().name);
-      Thread.currentThread().setContextClassLoader(loader);
-      task.get().work.run();
+    starting.set(false);
+    while (awaitTask()) {
+      Task task = waiting.remove();
+      try {
+        Thread.currentThread().setName(task.name);
+        Thread.currentThread().setContextClassLoader(loader);
+        task.work.run();
+      } catch (OutOfMemoryError e) {
+        reportOutOfMemory(e);
+      }
       // An interrupt was meant for the work that has returned.
       var unused = Thread.interrupted();
-      task = next();
     }
   }
 
-  /** Waits for a task; empty after the idle timeout. */
-  private synchronized Optional<Task> next() {
-    long end = System.nanoTime() + IDLE_MILLIS * 1_000_000;
-    while (waiting.isEmpty()) {
-      long left = (end - System.nanoTime()) / 1_000_000;
-      if (left <= 0) {
-        return Optional.empty();
-      }
-      idle++;
-      try {
-        wait(left);
-      } catch (InterruptedException e) {
-        LOG.log(Level.DEBUG, "an idle thread was interrupted and continues", e);
-      } finally {
-        idle--;
-      }
+  /** Claims one of the waiting tasks, or returns false after the idle timeout or an interrupt. */
+  private boolean awaitTask() {
+    idle.incrementAndGet();
+    try {
+      return unclaimed.tryAcquire(IDLE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      return false;
+    } finally {
+      idle.decrementAndGet();
+      // A submitter may have counted on this thread.
+      startIfNeeded();
     }
-    return Optional.of(waiting.remove());
   }
 }

@@ -55,6 +55,9 @@ public interface Transport {
     return List.of();
   }
 
+  /** Sets the listener for an error that the transport cannot recover from. Called once, first. */
+  default void onOutOfMemory(Consumer<OutOfMemoryError> listener) {}
+
   /** Called when the client is closed. No further calls follow, except {@link #awaitClosed}. */
   default void close() {}
 

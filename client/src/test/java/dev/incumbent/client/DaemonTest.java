@@ -2,6 +2,7 @@ package dev.incumbent.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.threads.internal.Daemon;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -27,6 +28,22 @@ class DaemonTest {
     thread.start();
     thread.join();
     assertThat(begun).hasValue(3);
+  }
+
+  @Test
+  void aPeriodicTaskContinuesAfterAnOutOfMemoryError() {
+    AtomicInteger runs = new AtomicInteger();
+    var timer = Daemon.timer(it -> Daemon.thread("test", it));
+    Runnable task =
+        () -> {
+          runs.incrementAndGet();
+          throw new OutOfMemoryError("injected");
+        };
+
+    var unused = timer.scheduleWithFixedDelay(task, 0, 1, TimeUnit.MILLISECONDS);
+
+    Await.until("it runs again", () -> runs.get() > 1);
+    timer.shutdownNow();
   }
 
   @Test

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -95,11 +98,50 @@ class SerialLoopTest {
     Await.until("its thread has ended", () -> timed.ended);
   }
 
+  @Test
+  void handlesNoEventAfterAnOutOfMemoryErrorAndRepeatsAFailedAbort() {
+    Timed timed = new Timed();
+    SerialLoop<String> loop = new SerialLoop<>(timed, Clocks.ofSystem());
+    loop.start("test-loop", "out of memory");
+    loop.tell("next");
+
+    Await.until("its thread has ended", () -> timed.ended);
+
+    assertThat(timed.taken).containsExactly("out of memory");
+  }
+
+  /** Java 17 has no virtual threads, so the test's own thread takes that role there. */
+  @Test
+  void aVirtualThreadTakesATurnOnlyAfterTheLoopsThreadHasEnded() throws Exception {
+    Timed timed = new Timed();
+    Thread test = Thread.currentThread();
+    boolean isReal = Runtime.version().feature() >= 21;
+    SerialLoop<String> loop =
+        isReal
+            ? new SerialLoop<>(timed, Clocks.ofSystem())
+            : new SerialLoop<>(timed, Clocks.ofSystem(), test::equals);
+    Executor virtual =
+        isReal
+            ? (Executor) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null)
+            : Runnable::run;
+
+    CompletableFuture.runAsync(() -> loop.tell("queued"), virtual).get();
+    assertThat(timed.taken).isEmpty();
+
+    loop.start("test-loop", "first");
+    CompletableFuture.runAsync(() -> loop.tell("end"), virtual).get();
+    Await.until("its thread has ended", () -> timed.ended);
+    CompletableFuture.runAsync(() -> loop.tell("late"), virtual).get();
+
+    assertThat(timed.taken).containsExactly("queued", "first", "end", "late");
+  }
+
   /** Takes what it is told, and does what that says. */
   private static final class Timed implements SerialLoop.Handler<String> {
     private final Queue<String> taken = new ConcurrentLinkedQueue<>();
     private volatile boolean over;
     private volatile boolean ended;
+    private int aborts;
     private OptionalLong wakeAt = OptionalLong.empty();
 
     @Override
@@ -107,10 +149,19 @@ class SerialLoopTest {
       taken.add(event);
       switch (event) {
         case "throw" -> throw new IllegalStateException("as it was told");
+        case "out of memory" -> throw new OutOfMemoryError("injected");
         case "wake soon" -> wakeAt = OptionalLong.of(System.nanoTime() + 20_000_000);
         case "end" -> over = true;
         default -> {}
       }
+    }
+
+    @Override
+    public void abort(OutOfMemoryError cause) {
+      if (++aborts < 3) {
+        throw cause;
+      }
+      over = true;
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.MetadataLimit;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.PermissionDeniedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
@@ -158,12 +159,14 @@ final class LastingCandidacy implements Candidacy {
 
   /**
    * Handles a candidacy that the coordinator rejected, for example because the election is full.
-   * Only a missing permission is permanent.
+   * Only a missing permission is permanent, and a client that has stopped by itself.
    */
   private @Nullable Void refused(Throwable refusal) {
-    if (refusal.getCause() instanceof PermissionDeniedException denial) {
-      LOG.log(Level.ERROR, this + " has left the election: " + denial.getMessage());
-      finished.completeExceptionally(denial);
+    if (refusal.getCause() instanceof IncumbentException cause
+        && (cause instanceof PermissionDeniedException
+            || (!isClosed() && isClient(CoordinatorHealth.State.CLOSED)))) {
+      LOG.log(Level.ERROR, this + " has left the election: " + cause.getMessage());
+      finished.completeExceptionally(cause);
       over(lastEnd(), Optional.empty());
       return null;
     }

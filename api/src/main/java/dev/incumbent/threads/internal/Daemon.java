@@ -93,12 +93,12 @@ public final class Daemon {
       work.run();
       return true;
     } catch (RuntimeException | Error e) {
-      report(
-          LOG,
-          "thread "
-              + Thread.currentThread().getName()
-              + " caught an unexpected error and continues",
-          e);
+      try {
+        String name = Thread.currentThread().getName();
+        LOG.log(Level.ERROR, "thread " + name + " caught an unexpected error and continues", e);
+      } catch (RuntimeException | Error again) {
+        // Without heap, even building the message fails.
+      }
       return false;
     }
   }

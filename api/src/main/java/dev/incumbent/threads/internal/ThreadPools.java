@@ -137,13 +137,24 @@ final class ThreadPools {
     @Override
     public ScheduledFuture<?> scheduleAtFixedRate(
         Runnable work, long first, long period, TimeUnit unit) {
-      return queue(() -> super.scheduleAtFixedRate(work, first, period, unit));
+      return queue(() -> super.scheduleAtFixedRate(surviving(work), first, period, unit));
     }
 
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(
         Runnable work, long first, long delay, TimeUnit unit) {
-      return queue(() -> super.scheduleWithFixedDelay(work, first, delay, unit));
+      return queue(() -> super.scheduleWithFixedDelay(surviving(work), first, delay, unit));
+    }
+
+    /** The JDK silently cancels a periodic task that throws. */
+    private static Runnable surviving(Runnable work) {
+      return () -> {
+        try {
+          work.run();
+        } catch (OutOfMemoryError e) {
+          // The next period tries again.
+        }
+      };
     }
 
     @SuppressWarnings("unchecked") // QUEUED holds the future that this call would have returned.

@@ -7,6 +7,7 @@ import dev.incumbent.jobs.JobDispatcher.Poll;
 import dev.incumbent.jobs.JobDispatcher.Upkeep;
 import dev.incumbent.jobs.JobTable.Reading;
 import dev.incumbent.jobs.internal.JobHold;
+import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.Interrupts;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.lang.System.Logger;
@@ -213,9 +214,16 @@ final class JobScheduler implements JobDispatcher.Host {
   private void loop() {
     Observation reporting = settings.coordinator().reportProblems(this::problems);
     try (reporting) {
+      Daemon.lasting(this::pollUntilStopped).run();
+    }
+  }
+
+  private void pollUntilStopped() {
+    try {
       while (!stopped) {
-        if (coordinatorState() == CoordinatorHealth.State.CLOSED) {
-          LOG.log(Level.WARNING, "No job runs here any more, because the Incumbent was closed.");
+        CoordinatorHealth health = settings.coordinator().health();
+        if (health.state() == CoordinatorHealth.State.CLOSED) {
+          LOG.log(Level.WARNING, "No job runs here any more, because " + health.why() + ".");
           return;
         }
         wakeUps.drainPermits();
