@@ -42,10 +42,6 @@ public final class SerialLoop<E> {
 
   private static final long ABORTED_REST_NANOS = 250_000_000;
 
-  /** Java 17 has no {@code Thread.isVirtual}. */
-  private static final Predicate<Thread> IS_VIRTUAL =
-      it -> it.getClass().getName().equals("java.lang.VirtualThread");
-
   /** Handles the loop's events and timers. */
   public interface Handler<E> {
     /** Handles one event. */
@@ -91,7 +87,7 @@ public final class SerialLoop<E> {
   private long lookAtNanos;
 
   public SerialLoop(Handler<E> handler, Clocks clocks) {
-    this(handler, clocks, IS_VIRTUAL);
+    this(handler, clocks, SerialLoop::isVirtual);
   }
 
   SerialLoop(Handler<E> handler, Clocks clocks, Predicate<Thread> onlyQueues) {
@@ -207,6 +203,11 @@ public final class SerialLoop<E> {
     long bound = clocks.nanos() + handler.restNanos();
     OptionalLong due = findTimer();
     return due.isPresent() && due.getAsLong() - bound < 0 ? due.getAsLong() : bound;
+  }
+
+  /** Java 17 has no {@code Thread.isVirtual}. */
+  private static boolean isVirtual(Thread thread) {
+    return thread.getClass().getName().equals("java.lang.VirtualThread");
   }
 
   private OptionalLong findTimer() {
