@@ -4,6 +4,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.FenceState;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -21,6 +25,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -49,6 +54,10 @@ final class FenceTopic implements AutoCloseable {
   private final TopicPartition partition;
   private final Consumer<String, String> reader;
   private @Nullable Producer<String, String> writer;
+
+  /** Leads further clients to the broker that answered the last read, because others may hang. */
+  private Map<String, Object> route = Map.of();
+
   private long appendedBefore;
   private long recordsRead;
 
@@ -73,6 +82,11 @@ final class FenceTopic implements AutoCloseable {
     long first = Objects.requireNonNull(reader.beginningOffsets(only).get(partition));
     long end =
         Math.max(appendedBefore, Objects.requireNonNull(reader.endOffsets(only).get(partition)));
+    for (PartitionInfo info : reader.partitionsFor(topic)) {
+      if (info.partition() == 0 && info.leader() != null && !info.leader().isEmpty()) {
+        route = Map.of("bootstrap.servers", info.leader().host() + ":" + info.leader().port());
+      }
+    }
     for (long count = FIRST_READ; ; count *= 4) {
       long start = Math.max(first, end - count);
       NavigableMap<Long, FenceEntry> entries = entries(start, end);
@@ -117,10 +131,32 @@ final class FenceTopic implements AutoCloseable {
     return entries;
   }
 
+  /**
+   * Opens producers until one hears from a broker. A producer keeps the user's timeouts and
+   * bootstrap servers, of which it picks one at random, so it would wait long for a silent one.
+   */
+  <K, V> Producer<K, V> connect(Supplier<Producer<K, V>> opener)
+      throws ExecutionException, InterruptedException {
+    for (long waitMillis = KafkaClients.SILENCE_MILLIS; ; waitMillis += 1_000) {
+      Producer<K, V> producer = opener.get();
+      try {
+        FutureTask<?> lookup = new FutureTask<>(() -> producer.partitionsFor(topic));
+        Daemon.start("incumbent-kafka-connect", lookup);
+        lookup.get(waitMillis, TimeUnit.MILLISECONDS);
+        return producer;
+      } catch (java.util.concurrent.TimeoutException e) {
+        LeadershipProducer.close(producer);
+      } catch (Throwable e) {
+        LeadershipProducer.close(producer);
+        throw e;
+      }
+    }
+  }
+
   /** Returns when all in-sync replicas have the entry. */
   void append(FenceEntry entry) throws ExecutionException, InterruptedException {
     if (writer == null) {
-      writer = clients.topicWriter();
+      writer = clients.topicWriter(route);
     }
     appendedBefore =
         writer.send(new ProducerRecord<>(topic, 0, null, entry.encode())).get().offset() + 1;
@@ -128,7 +164,7 @@ final class FenceTopic implements AutoCloseable {
 
   /** Ends the producers of these holders. On return, their transactions are complete or aborted. */
   void fence(List<FenceState> holders) throws ExecutionException, InterruptedException {
-    Admin admin = clients.admin();
+    Admin admin = clients.admin(route);
     try {
       // One call for each id: within a call, the client backs off between ids, for up to 1 s.
       List<KafkaFuture<Void>> calls =
@@ -145,7 +181,7 @@ final class FenceTopic implements AutoCloseable {
 
   /** Creates the topic, or checks that an existing one keeps its records. */
   void createTopic() throws ExecutionException, InterruptedException {
-    Admin admin = clients.admin();
+    Admin admin = clients.admin(route);
     try {
       if (!reader.partitionsFor(topic).isEmpty() || !create(admin)) {
         requireRetention(admin);

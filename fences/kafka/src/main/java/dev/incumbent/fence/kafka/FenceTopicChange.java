@@ -29,6 +29,11 @@ final class FenceTopicChange {
     T run(FenceTopic topic) throws ExecutionException, InterruptedException;
   }
 
+  /** Opens the producer of a claim or a resumption, which the caller then owns. */
+  interface Opener {
+    Producer<?, ?> open(FenceTopic topic) throws ExecutionException, InterruptedException;
+  }
+
   private final KafkaClients clients;
   private final String scope;
   private final Supplier<Duration> remaining;
@@ -59,10 +64,9 @@ final class FenceTopicChange {
    * stands. A successor's entry therefore follows the initialization, and so does its fencing. With
    * one transactional id for all leaders, a late claim would fence the true leader instead.
    *
-   * @return false if the grant had already claimed the fence, and the producer was not used
+   * @return false if the grant had already claimed the fence, and no producer was opened
    */
-  boolean claim(Claim claim, Producer<?, ?> producer, FenceState claimed)
-      throws InterruptedException {
+  boolean claim(Claim claim, Opener producer, FenceState claimed) throws InterruptedException {
     return run(
         topic -> {
           FenceTopicView view = read(topic);
@@ -84,7 +88,7 @@ final class FenceTopicChange {
    * <p>The initialization undoes any fencing of the holder's id, so the topic is read afterwards.
    * The repeated entry changes nothing, but a read that includes it cannot be out of date.
    */
-  void resume(WriterIdentity holder, Producer<?, ?> producer) throws InterruptedException {
+  void resume(WriterIdentity holder, Opener producer) throws InterruptedException {
     var unused =
         run(
             topic -> {
@@ -104,10 +108,10 @@ final class FenceTopicChange {
     return state;
   }
 
-  private FenceTopicView initialize(FenceTopic topic, Producer<?, ?> producer, FenceState claimed)
+  private FenceTopicView initialize(FenceTopic topic, Opener producer, FenceState claimed)
       throws ExecutionException, InterruptedException {
     requireTime();
-    producer.initTransactions();
+    producer.open(topic).initTransactions();
     append(topic, new FenceEntry(Kind.CLAIM, claimed));
     return read(topic);
   }

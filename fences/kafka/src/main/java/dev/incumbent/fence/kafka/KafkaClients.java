@@ -26,6 +26,9 @@ final class KafkaClients {
   /** A request that fences a producer passes its timeout on as a transaction timeout. */
   private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
+  /** How long a new client waits for a bootstrap server before it tries another. */
+  static final int SILENCE_MILLIS = 2_000;
+
   private final Map<String, Object> producer = new HashMap<>();
   private final Map<String, Object> connection = new HashMap<>();
   private final int timeoutMillis;
@@ -73,8 +76,10 @@ final class KafkaClients {
     return new KafkaProducer<>(with(producer, Map.of(TRANSACTIONAL_ID, transactionalId)));
   }
 
-  Admin admin() {
-    return Admin.create(with(connection, Map.of("default.api.timeout.ms", timeoutMillis)));
+  /** Opens an admin client; {@code route} may replace the bootstrap servers. */
+  Admin admin(Map<String, Object> route) {
+    return Admin.create(
+        with(with(connection, route), Map.of("default.api.timeout.ms", timeoutMillis)));
   }
 
   Consumer<String, String> topicReader() {
@@ -88,6 +93,10 @@ final class KafkaClients {
             false,
             "default.api.timeout.ms",
             timeoutMillis,
+            "request.timeout.ms",
+            Math.min(timeoutMillis, SILENCE_MILLIS),
+            "socket.connection.setup.timeout.ms",
+            SILENCE_MILLIS,
             "fetch.max.wait.ms",
             10);
     return new KafkaConsumer<>(
@@ -95,7 +104,7 @@ final class KafkaClients {
   }
 
   /** Not idempotent, which saves a request: a repeated entry has no effect. */
-  Producer<String, String> topicWriter() {
+  Producer<String, String> topicWriter(Map<String, Object> route) {
     Map<String, Object> writer =
         Map.of(
             "acks",
@@ -109,7 +118,7 @@ final class KafkaClients {
             "delivery.timeout.ms",
             timeoutMillis);
     return new KafkaProducer<>(
-        with(connection, writer), new StringSerializer(), new StringSerializer());
+        with(with(connection, route), writer), new StringSerializer(), new StringSerializer());
   }
 
   private static Map<String, Object> with(Map<String, Object> base, Map<String, Object> more) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -149,39 +150,47 @@ public final class KafkaFence<K, V> implements ManagedFence {
             claim.grant().toString(),
             Optional.empty());
     String id = FenceTopic.transactionalId(claimed);
-    Producer<K, V> producer = openProducer(id);
+    CompletableFuture<Producer<K, V>> producer = new CompletableFuture<>();
     boolean isInUse = false;
     try {
       isInUse =
           new FenceTopicChange(clients.get(), topic, claim.remaining(), FailureCode.LEADERSHIP_LOST)
-              .claim(claim, producer, claimed);
+              .claim(claim, opener(id, producer), claimed);
     } finally {
       if (!isInUse) {
-        LeadershipProducer.close(producer);
+        var unused = producer.thenAccept(LeadershipProducer::close);
       }
     }
     if (isInUse) {
       Owner owner = new Owner(claim.space(), claim.token(), claim.grant());
-      var held = new LeadershipProducer<>(producer, writer -> resume(writer, id));
+      var held = new LeadershipProducer<>(producer.join(), writer -> resume(writer, id));
       Optional.ofNullable(producers.put(owner, held)).ifPresent(LeadershipProducer::release);
     }
   }
 
   private Producer<K, V> resume(WriterIdentity writer, String transactionalId)
       throws InterruptedException {
-    Producer<K, V> producer = openProducer(transactionalId);
+    CompletableFuture<Producer<K, V>> producer = new CompletableFuture<>();
     try {
       new FenceTopicChange(clients.get(), topic, writer.remaining(), FailureCode.LEADERSHIP_LOST)
-          .resume(writer, producer);
-      return producer;
+          .resume(writer, opener(transactionalId, producer));
+      return producer.join();
     } catch (OutcomeUnknownException e) {
-      LeadershipProducer.close(producer);
+      var unused = producer.thenAccept(LeadershipProducer::close);
       // It concerns an entry that changes nothing, and not the caller's records.
       throw KafkaErrors.notApplied("the transaction was not started", e);
     } catch (RuntimeException | InterruptedException e) {
-      LeadershipProducer.close(producer);
+      var unused = producer.thenAccept(LeadershipProducer::close);
       throw e;
     }
+  }
+
+  /** A change that has timed out may still complete {@code opened}. */
+  private FenceTopicChange.Opener opener(String id, CompletableFuture<Producer<K, V>> opened) {
+    return fenceTopic -> {
+      opened.complete(fenceTopic.connect(() -> openProducer(id)));
+      return opened.join();
+    };
   }
 
   private Producer<K, V> openProducer(String transactionalId) {

@@ -13,6 +13,7 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.kit.fence.TestClaims;
+import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,6 +54,22 @@ final class KafkaFenceTest {
   @AfterEach
   void close() {
     scope.close();
+  }
+
+  /** A claim opens four clients, each of which would pick the silent server half of the time. */
+  @Test
+  void claimsGetPastABootstrapServerThatNeverAnswers() throws Exception {
+    lead();
+    try (TcpProxy silent = new TcpProxy(scope.broker.port)) {
+      silent.fallSilent();
+      String servers = "127.0.0.1:" + silent.port() + ",127.0.0.1:" + scope.broker.port;
+      var successor = scope.open(scope.broker.port, Map.of("bootstrap.servers", servers));
+      for (long token = 2; token <= 3; token++) {
+        successor.claim(TestClaims.of(token));
+        scope.send(successor, token, "of " + token);
+      }
+    }
+    assertThat(scope.committedUpTo("of 3")).endsWith("of 2", "of 3");
   }
 
   private void lead() throws Exception {
