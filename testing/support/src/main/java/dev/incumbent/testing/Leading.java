@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Candidates in the election {@link #ORDERS}, each of which leads until its stop signal is set. */
@@ -116,5 +117,19 @@ public final class Leading {
       TimeUnit.MILLISECONDS.sleep(20);
     }
     throw new AssertionError("not within " + TIMEOUT_SECONDS + " s: " + what);
+  }
+
+  /** Waits until the deadline moves, and fails if the leadership ends first. */
+  public static void awaitRenewal(Leadership leadership) {
+    AtomicReference<Duration> least = new AtomicReference<>(leadership.remaining());
+    Await.until(
+        "the leadership is renewed",
+        () -> {
+          Duration remaining = leadership.remaining();
+          if (remaining.isZero()) {
+            throw new AssertionError("the leadership ended before it was renewed");
+          }
+          return remaining.compareTo(least.getAndSet(remaining)) > 0;
+        });
   }
 }

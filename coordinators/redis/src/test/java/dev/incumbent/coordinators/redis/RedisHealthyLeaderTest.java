@@ -1,0 +1,14 @@
+package dev.incumbent.coordinators.redis;
+
+import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.testing.HealthyLeaderContract;
+import dev.incumbent.testing.ServerProgram;
+import org.junit.jupiter.api.Tag;
+
+@Tag("redis")
+final class RedisHealthyLeaderTest extends HealthyLeaderContract {
+  @Override
+  protected StoreServer begin() throws Exception {
+    return RedisServer.started(ServerProgram.REDIS);
+  }
+}
