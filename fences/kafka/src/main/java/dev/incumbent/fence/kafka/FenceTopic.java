@@ -43,6 +43,9 @@ final class FenceTopic implements AutoCloseable {
   /** Limits how much of a data topic is read if it is named by mistake. */
   private static final int MAX_FOREIGN_RECORDS = 1_000;
 
+  /** Short, because a promotion may take only one TTL. */
+  private static final long CONNECT_STEP_MILLIS = 400;
+
   private static final Duration POLL = Duration.ofMillis(100);
 
   /** With other values, Kafka would delete the fence's entries. */
@@ -57,6 +60,9 @@ final class FenceTopic implements AutoCloseable {
 
   /** Leads further clients to the broker that answered the last read, because others may hang. */
   private Map<String, Object> route = Map.of();
+
+  /** How long the last read took to get its offsets. The first one includes connecting. */
+  private long offsetsMillis;
 
   private long appendedBefore;
   private long recordsRead;
@@ -79,9 +85,11 @@ final class FenceTopic implements AutoCloseable {
     }
     Set<TopicPartition> only = Set.of(partition);
     reader.assign(only);
+    long startNanos = System.nanoTime();
     long first = Objects.requireNonNull(reader.beginningOffsets(only).get(partition));
     long end =
         Math.max(appendedBefore, Objects.requireNonNull(reader.endOffsets(only).get(partition)));
+    offsetsMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     for (PartitionInfo info : reader.partitionsFor(topic)) {
       if (info.partition() == 0 && info.leader() != null && !info.leader().isEmpty()) {
         route = Map.of("bootstrap.servers", info.leader().host() + ":" + info.leader().port());
@@ -137,7 +145,9 @@ final class FenceTopic implements AutoCloseable {
    */
   <K, V> Producer<K, V> connect(Supplier<Producer<K, V>> opener)
       throws ExecutionException, InterruptedException {
-    for (long waitMillis = KafkaClients.SILENCE_MILLIS; ; waitMillis += 1_000) {
+    for (long waitMillis = CONNECT_STEP_MILLIS + 2 * offsetsMillis;
+        ;
+        waitMillis += CONNECT_STEP_MILLIS) {
       Producer<K, V> producer = opener.get();
       try {
         FutureTask<?> lookup = new FutureTask<>(() -> producer.partitionsFor(topic));

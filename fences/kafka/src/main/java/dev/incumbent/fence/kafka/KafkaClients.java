@@ -26,8 +26,8 @@ final class KafkaClients {
   /** A request that fences a producer passes its timeout on as a transaction timeout. */
   private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
-  /** How long a new client waits for a bootstrap server before it tries another. */
-  static final int SILENCE_MILLIS = 2_000;
+  /** How long the topic's reader waits for a server before it tries another. */
+  private static final int SILENCE_MILLIS = 2_000;
 
   private final Map<String, Object> producer = new HashMap<>();
   private final Map<String, Object> connection = new HashMap<>();
