@@ -26,7 +26,7 @@ final class KafkaClients {
   /** A request that fences a producer passes its timeout on as a transaction timeout. */
   private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
-  /** How long the topic's reader waits for a server before it tries another. */
+  /** How long the topic's reader waits for a server before it tries another, by default. */
   private static final int SILENCE_MILLIS = 2_000;
 
   private final Map<String, Object> producer = new HashMap<>();
@@ -94,7 +94,7 @@ final class KafkaClients {
             "default.api.timeout.ms",
             timeoutMillis,
             "request.timeout.ms",
-            Math.min(timeoutMillis, SILENCE_MILLIS),
+            producer.getOrDefault("request.timeout.ms", Math.min(timeoutMillis, SILENCE_MILLIS)),
             "socket.connection.setup.timeout.ms",
             SILENCE_MILLIS,
             "fetch.max.wait.ms",
