@@ -49,8 +49,11 @@ final class SharedPoolRules {
           "parallel",
           "parallelStream");
 
-  /** They complete their results on the common pool, even if the HTTP client has an executor. */
-  private static final Set<String> HTTP = Set.of("sendAsync", "buildAsync");
+  /**
+   * They complete their results on the common pool, even if the HTTP client has an executor. The
+   * last does so in newer JDKs, such as 25.
+   */
+  private static final Set<String> HTTP = Set.of("sendAsync", "buildAsync", "fromSubscriber");
 
   private SharedPoolRules() {}
 

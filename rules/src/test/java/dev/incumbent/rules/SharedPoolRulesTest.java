@@ -18,6 +18,11 @@ class SharedPoolRulesTest {
     assertThat(
             offenders(SharedPoolRules.nothingRunsOnSharedThreads(SEEDED), Classes.seeded(SEEDED)))
         .containsExactly(
-            "OpensWebSocket", "RunsAsync", "SendsAsync", "StreamsInParallel", "TimesOut");
+            "AdaptsSubscriber",
+            "OpensWebSocket",
+            "RunsAsync",
+            "SendsAsync",
+            "StreamsInParallel",
+            "TimesOut");
   }
 }

@@ -17,7 +17,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -67,7 +67,7 @@ final class ApiHttpClient
     BodyHandler<Void> handler =
         info -> {
           head.complete(new StreamedResponse(request, info, body));
-          return BodySubscribers.fromSubscriber(body);
+          return body;
         };
     Duration within = Objects.requireNonNullElse(request.getTimeout(), DEFAULT_TIMEOUT);
     CompletableFuture<?> call = calls.start(convert(request), handler, within);
@@ -187,9 +187,12 @@ final class ApiHttpClient
   }
 
   /** Delivers nothing until fabric8 asks for it: it discards the body of a request it repeats. */
-  private static final class StreamedBody implements AsyncBody, Flow.Subscriber<List<ByteBuffer>> {
+  private static final class StreamedBody implements AsyncBody, BodySubscriber<Void> {
     private final AsyncBody.Consumer<List<ByteBuffer>> consumer;
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
+    private final CompletableFuture<Void> received = new CompletableFuture<>();
+
+    /** Completes with the call, whose connection is then ready for the next one. */
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
     StreamedBody(AsyncBody.Consumer<List<ByteBuffer>> consumer) {
@@ -227,12 +230,17 @@ final class ApiHttpClient
 
     @Override
     public void onError(Throwable failure) {
-      // The call's result completes done().
+      received.completeExceptionally(failure);
     }
 
     @Override
     public void onComplete() {
-      // The call's result completes done().
+      received.complete(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> getBody() {
+      return received;
     }
   }
 }
