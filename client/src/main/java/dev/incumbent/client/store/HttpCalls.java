@@ -2,11 +2,13 @@ package dev.incumbent.client.store;
 
 import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -46,7 +48,8 @@ public final class HttpCalls {
   private static final int CALLERS = 16;
 
   private static final int IO_THREADS = 8;
-  private static final long DISCARD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final Duration DISCARD_TIMEOUT = Duration.ofMillis(250);
+  private static final long CLOSE_MILLIS = 500;
 
   private final HttpClient http;
   private final ExecutorService callers;
@@ -143,14 +146,17 @@ public final class HttpCalls {
    * request whose body is missing, without waiting for the server.
    */
   private void discardIdle(HttpRequest example) throws InterruptedException {
-    HttpRequest.Builder broken =
+    HttpRequest broken =
         HttpRequest.newBuilder(example, (header, value) -> true)
             .uri(example.uri().resolve("/"))
-            .method("GET", BodyPublishers.ofInputStream(() -> null));
-    long endNanos = System.nanoTime() + DISCARD_NANOS;
-    for (long left = DISCARD_NANOS; left > 0 && takeIdle(); left = endNanos - System.nanoTime()) {
+            .method("GET", BodyPublishers.ofInputStream(() -> null))
+            .timeout(DISCARD_TIMEOUT)
+            .build();
+    while (takeIdle()) {
       try {
-        http.send(broken.timeout(Duration.ofNanos(left)).build(), BodyHandlers.discarding());
+        http.send(broken, BodyHandlers.discarding());
+      } catch (ConnectException | HttpConnectTimeoutException noneLeft) {
+        idle.set(0);
       } catch (IOException expected) {
         // Its connection is closed.
       }
@@ -180,7 +186,7 @@ public final class HttpCalls {
               return example;
             });
     try {
-      task.get(2 * DISCARD_NANOS, TimeUnit.NANOSECONDS);
+      task.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

@@ -123,9 +123,10 @@ final class CoordinatorId {
       throw new LeadershipLostException(
           Failure.of(
               FailureCode.LEADERSHIP_LOST,
-              ("Lease %s has coordinator id %s, not %s: Leases were recreated or restored. Restart"
-                      + " this process. If that does not help, stop all candidates and give every"
-                      + " Lease the id that your fences know: kubectl annotate --overwrite lease %s"
+              ("Lease %s has coordinator id %s, not %s: Leases were deleted and created again, or"
+                      + " restored. Restart this process. If that does not help, stop all candidates"
+                      + " and give every Lease the id that your fences know:"
+                      + " kubectl annotate --overwrite lease %s"
                       + " $(kubectl get lease -l %s -o jsonpath='{.items[*].metadata.name}') %s=ID")
                   .formatted(
                       lease,
