@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.CacheNamespace;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.cursor.Cursor;
@@ -36,6 +37,7 @@ import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -224,6 +226,7 @@ class CallerConnectionTest {
     inScope(
         () ->
             assertThatThrownBy(() -> guard.run(stale))
+                .isInstanceOf(DataAccessException.class)
                 .hasRootCauseInstanceOf(StaleTokenException.class),
         () -> shiftTokens(-1),
         sessions::flushStatements);
@@ -249,10 +252,24 @@ class CallerConnectionTest {
     assertThat(checks.takeEntries()).containsExactly("own");
   }
 
-  @Test
-  void theCallerReadsAReturnedStreamOrCursor() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void t1_aBodyReadsWhatTheLastOneWroteDespiteASecondLevelCache(ExecutorType type)
+      throws Exception {
+    SqlSessionTemplate sessions = sessions(type);
+    sessions.getConfiguration().addMapper(CachedEntries.class);
+    CachedEntries entries = sessions.getMapper(CachedEntries.class);
+    assertThat(entries.count()).isZero();
+    Runnable call = () -> Guard.CLUSTER_LOCK.run(() -> entries.add("n" + entries.count()));
+    inScope(call, call, call);
+    assertThat(checks.takeEntries()).containsExactly("n0", "n1", "n2");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SIMPLE", "REUSE"})
+  void theCallerReadsAReturnedStreamOrCursor(ExecutorType type) throws Exception {
     resizePool(2);
-    Entries entries = sessions(ExecutorType.SIMPLE).getMapper(Entries.class);
+    Entries entries = sessions(type).getMapper(Entries.class);
     add("a");
     inScope(
         () -> {
@@ -339,6 +356,15 @@ class CallerConnectionTest {
 
     @Select("SELECT what FROM entry")
     Cursor<String> open();
+  }
+
+  @CacheNamespace
+  interface CachedEntries {
+    @Insert("INSERT INTO entry VALUES (#{what})")
+    void add(String what);
+
+    @Select("SELECT count(*) FROM entry")
+    int count();
   }
 
   static class Claims {

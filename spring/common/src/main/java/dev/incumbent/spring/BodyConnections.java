@@ -7,9 +7,11 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
+import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -36,6 +38,7 @@ final class BodyConnections implements AutoCloseable {
           "org.mybatis.spring.SqlSessionUtils$");
 
   private final Set<Object> ofCaller = Collections.newSetFromMap(new IdentityHashMap<>());
+  private boolean hasFinished;
   private boolean hasOpenResult;
 
   BodyConnections() {
@@ -47,17 +50,39 @@ final class BodyConnections implements AutoCloseable {
     hasOpenResult = result instanceof AutoCloseable;
     for (Object holder : holders()) {
       if (isBodysSession(holder)) {
-        try {
-          // The caller may have opted out of the fence.
-          var unused =
-              FencedDataSource.withFence(
-                  ((SqlSessionHolder) holder).getSqlSession()::flushStatements);
-        } catch (Exception e) {
-          ReflectionUtils.rethrowRuntimeException(e);
-        }
+        runBatch((SqlSessionHolder) holder);
       }
     }
+    hasFinished = true;
     return result;
+  }
+
+  private static void runBatch(SqlSessionHolder holder) {
+    if (holder.getExecutorType() != ExecutorType.BATCH) {
+      return;
+    }
+    try {
+      // The caller may have opted out of the fence.
+      var unused = FencedDataSource.withFence(holder.getSqlSession()::flushStatements);
+    } catch (RuntimeException e) {
+      var translator = holder.getPersistenceExceptionTranslator();
+      throw translator == null ? e : DataAccessUtils.translateIfNecessary(e, translator);
+    } catch (Exception e) {
+      ReflectionUtils.rethrowRuntimeException(e);
+    }
+  }
+
+  /**
+   * Only a commit evicts what the body has changed from the second-level caches. It leaves the
+   * connection alone, but would run a failed body's batch, or close a cursor's reused statement.
+   */
+  private void updateCaches(SqlSessionHolder holder) {
+    ExecutorType type = holder.getExecutorType();
+    if (type == ExecutorType.BATCH
+        ? hasFinished
+        : (type == ExecutorType.SIMPLE || !hasOpenResult)) {
+      holder.getSqlSession().commit();
+    }
   }
 
   @Override
@@ -66,6 +91,7 @@ final class BodyConnections implements AutoCloseable {
     List<AutoCloseable> inUse = new ArrayList<>();
     for (Object holder : ofBody) {
       if (!(holder instanceof ConnectionHolder)) {
+        updateCaches((SqlSessionHolder) holder);
         SqlSession session = ((SqlSessionHolder) holder).getSqlSession();
         if (hasOpenResult) {
           inUse.add(session);

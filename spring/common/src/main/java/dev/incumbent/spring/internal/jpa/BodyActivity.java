@@ -113,7 +113,10 @@ final class BodyActivity {
         EventType.FLUSH_ENTITY,
         e -> {
           dispatch(factory, it -> it.onFlush(e));
-          DetachedCopies.inView(e.getSession(), it -> it.onFlush(e));
+          // Finding the view copies the session's properties, so skip unchanged entities.
+          if (e.getDirtyProperties() != null) {
+            DetachedCopies.inView(e.getSession(), it -> it.onFlush(e));
+          }
         });
     // First, because the fence can reject the merge's own query.
     events.prependListeners(
