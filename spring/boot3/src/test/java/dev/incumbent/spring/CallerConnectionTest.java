@@ -288,6 +288,23 @@ class CallerConnectionTest {
   }
 
   @Test
+  void aLaterBodyDoesNotCloseACursorThatIsBeingRead() throws Exception {
+    resizePool(3);
+    DataSource database = replica.bean(DataSource.class);
+    Entries entries = sessions(ExecutorType.SIMPLE).getMapper(Entries.class);
+    List.of("a", "b", "c").forEach(CallerConnectionTest::add);
+    List<String> read = new ArrayList<>();
+    inScope(
+        () -> {
+          for (String row : Guard.CLUSTER_LOCK.call(entries::open)) {
+            read.add(row);
+            Guard.CLUSTER_LOCK.run(() -> DataSourceUtils.getConnection(database));
+          }
+        });
+    assertThat(read).containsExactlyInAnyOrder("a", "b", "c");
+  }
+
+  @Test
   void aLoopOfBodiesThatKeepTheirConnectionNeedsOnlyTwo() {
     resizePool(2);
     DataSource database = replica.bean(DataSource.class);

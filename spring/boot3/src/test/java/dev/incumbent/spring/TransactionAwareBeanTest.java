@@ -106,9 +106,13 @@ class TransactionAwareBeanTest {
 
       var inner = new TransactionTemplate(replica.bean(PlatformTransactionManager.class));
       inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+      var other =
+          new TransactionTemplate(
+              new DataSourceTransactionManager(new DriverManagerDataSource(url)));
       Runnable failing =
           () -> {
             inner.executeWithoutResult(it -> write.accept("inner"));
+            other.executeWithoutResult(it -> write.accept("beside"));
             write.accept("outer");
             throw new ArithmeticException();
           };

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import org.apache.ibatis.cursor.Cursor;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class BodyConnections implements AutoCloseable {
 
   private final Set<Object> ofCaller = Collections.newSetFromMap(new IdentityHashMap<>());
   private boolean hasFinished;
-  private boolean hasOpenResult;
+  private @Nullable AutoCloseable openResult;
 
   BodyConnections() {
     holders().forEach(it -> ofCaller.add(identity(it)));
@@ -47,7 +48,7 @@ final class BodyConnections implements AutoCloseable {
 
   /** Runs the batches of a body that has returned. Those of a failed one are discarded. */
   <T extends @Nullable Object> T finish(T result) {
-    hasOpenResult = result instanceof AutoCloseable;
+    openResult = result instanceof AutoCloseable open ? open : null;
     for (Object holder : holders()) {
       if (isBodysSession(holder)) {
         runBatch((SqlSessionHolder) holder);
@@ -80,7 +81,7 @@ final class BodyConnections implements AutoCloseable {
     ExecutorType type = holder.getExecutorType();
     if (type == ExecutorType.BATCH
         ? hasFinished
-        : (type == ExecutorType.SIMPLE || !hasOpenResult)) {
+        : (type == ExecutorType.SIMPLE || openResult == null)) {
       holder.getSqlSession().commit();
     }
   }
@@ -93,7 +94,7 @@ final class BodyConnections implements AutoCloseable {
       if (!(holder instanceof ConnectionHolder)) {
         updateCaches((SqlSessionHolder) holder);
         SqlSession session = ((SqlSessionHolder) holder).getSqlSession();
-        if (hasOpenResult) {
+        if (openResult != null) {
           inUse.add(session);
         } else {
           session.close();
@@ -109,7 +110,7 @@ final class BodyConnections implements AutoCloseable {
       unbind(ofBody);
     }
     if (!inUse.isEmpty()) {
-      OpenResults.replaceWith(inUse);
+      OpenResults.keep(new Leftover(openResult, inUse));
     }
   }
 
@@ -171,25 +172,17 @@ final class BodyConnections implements AutoCloseable {
         : List.of();
   }
 
-  /**
-   * What a body has left open, such as a stream's connection, until the caller returns. Only the
-   * latest are kept, so that a loop cannot exhaust the pool.
-   */
-  private record OpenResults(List<AutoCloseable> resources) implements TransactionSynchronization {
-    static void replaceWith(List<AutoCloseable> latest) {
-      for (var callback : TransactionSynchronizationManager.getSynchronizations()) {
-        if (callback instanceof OpenResults earlier) {
-          earlier.afterCompletion(STATUS_UNKNOWN);
-          earlier.resources.clear();
-          earlier.resources.addAll(latest);
-          return;
-        }
-      }
-      TransactionSynchronizationManager.registerSynchronization(new OpenResults(latest));
+  /** What a body has left open for its result, such as a stream's connection. */
+  private record Leftover(@Nullable AutoCloseable result, List<AutoCloseable> resources) {
+    /** Closing such a cursor would end the caller's loop without an error. */
+    boolean isBeingRead() {
+      // By name, because the library may be absent.
+      return result != null
+          && result.getClass().getName().equals("org.apache.ibatis.cursor.defaults.DefaultCursor")
+          && ((Cursor<?>) result).isOpen();
     }
 
-    @Override
-    public void afterCompletion(int status) {
+    void close() {
       for (AutoCloseable resource : resources) {
         try {
           resource.close();
@@ -197,6 +190,30 @@ final class BodyConnections implements AutoCloseable {
           System.getLogger(LeaderOnly.class.getName()).log(Level.DEBUG, "Could not close", e);
         }
       }
+    }
+  }
+
+  /**
+   * Closes the leftovers when the caller returns. Each new one closes the earlier ones, so that a
+   * loop cannot exhaust the pool.
+   */
+  private record OpenResults(List<Leftover> kept) implements TransactionSynchronization {
+    static void keep(Leftover latest) {
+      for (var callback : TransactionSynchronizationManager.getSynchronizations()) {
+        if (callback instanceof OpenResults earlier) {
+          earlier.kept.stream().filter(it -> !it.isBeingRead()).forEach(Leftover::close);
+          earlier.kept.removeIf(it -> !it.isBeingRead());
+          earlier.kept.add(latest);
+          return;
+        }
+      }
+      TransactionSynchronizationManager.registerSynchronization(
+          new OpenResults(new ArrayList<>(List.of(latest))));
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      kept.forEach(Leftover::close);
     }
   }
 }

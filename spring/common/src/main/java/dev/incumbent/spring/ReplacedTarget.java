@@ -5,6 +5,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -59,43 +60,54 @@ record ReplacedTarget(DataSource pool, DataSource fenced) implements Transaction
   public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
     Object holder = TransactionSynchronizationManager.getResource(fenced);
     if (failure == null
-        && holder != null
+        && holder instanceof ConnectionHolder own
         && TransactionSynchronizationManager.isSynchronizationActive()
         && !TransactionSynchronizationManager.hasResource(pool)) {
-      var binding = new PoolBinding(pool, holder);
+      var binding = new PoolBinding(this, own);
       binding.resume();
       TransactionSynchronizationManager.registerSynchronization(binding);
     }
   }
 
   private static final class PoolBinding implements TransactionSynchronization {
-    private final DataSource pool;
-    private @Nullable Object holder;
+    private final ReplacedTarget target;
+    private final ConnectionHolder holder;
+    private boolean isCompleted;
 
-    PoolBinding(DataSource pool, Object holder) {
-      this.pool = pool;
+    PoolBinding(ReplacedTarget target, ConnectionHolder holder) {
+      this.target = target;
       this.holder = holder;
     }
 
+    /** Another manager's transaction suspends this callback too, but not its transaction. */
     @Override
     public void suspend() {
-      if (holder != null) {
-        TransactionSynchronizationManager.unbindResource(pool);
-      }
+      bind(
+          new ConnectionHolder(holder::getConnection) {
+            @Override
+            public boolean isVoid() {
+              return TransactionSynchronizationManager.getResource(target.fenced) != holder;
+            }
+          });
     }
 
     @Override
     public void resume() {
-      if (holder != null) {
-        TransactionSynchronizationManager.bindResource(pool, holder);
+      bind(holder);
+    }
+
+    private void bind(ConnectionHolder next) {
+      if (!isCompleted) {
+        TransactionSynchronizationManager.unbindResourceIfPossible(target.pool);
+        TransactionSynchronizationManager.bindResource(target.pool, next);
       }
     }
 
     /** Not later, because a listener's new transaction does not suspend this one's callbacks. */
     @Override
     public void beforeCompletion() {
-      suspend();
-      holder = null;
+      TransactionSynchronizationManager.unbindResourceIfPossible(target.pool);
+      isCompleted = true;
     }
   }
 }
