@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.client.Clocks;
 import dev.incumbent.client.SessionClient;
 import dev.incumbent.client.SessionCoordinator;
+import dev.incumbent.client.Transport;
 import dev.incumbent.core.session.ClientSettings;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.CampaignConfig;
@@ -27,12 +28,15 @@ import dev.incumbent.kit.store.MemoryRecords;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +53,7 @@ final class OutOfMemoryTest {
   private record Fault(String method, Error error) {}
 
   private final AtomicReference<Optional<Fault>> fault = new AtomicReference<>(Optional.empty());
+  private final AtomicBoolean failsToSend = new AtomicBoolean();
   private final InMemoryLeaseStore store = new InMemoryLeaseStore(new MemoryRecords(), true);
   private final Coordinator client = connect(new Clocks(this::nanos, System::currentTimeMillis));
 
@@ -66,10 +71,23 @@ final class OutOfMemoryTest {
             new ClientSettings(config.timings(), "test", addresses, none, none, false),
             clocks,
             random::nextLong,
-            tell -> StoreNode.start(setup, tell)),
+            tell -> failingToSend(StoreNode.start(setup, tell))),
         () -> BackendReport.unknown(""),
         config,
         false);
+  }
+
+  private Transport failingToSend(Transport real) {
+    InvocationHandler calls =
+        (self, method, arguments) -> {
+          if (method.getName().equals("send") && failsToSend.getAndSet(false)) {
+            throw new OutOfMemoryError("Cannot reserve direct buffer memory");
+          }
+          return method.invoke(real, arguments);
+        };
+    return (Transport)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {Transport.class}, calls);
   }
 
   private long nanos() {
@@ -153,6 +171,20 @@ final class OutOfMemoryTest {
     fault.set(Optional.of(new Fault("ProtocolTurns.take", new AssertionError("injected"))));
     var unused = client.elections().find(held.election(), Freshness.LINEARIZABLE);
     Await.until("it was thrown", () -> fault.get().isEmpty());
+
+    assertThat(client.elections().find(held.election(), Freshness.LINEARIZABLE).join()).isNotNull();
+    assertThat(held.stopSignal().cause()).isEmpty();
+  }
+
+  @Test
+  void continuesIfOnlyAMessageCannotBeSent() {
+    Work work = new Work();
+    client.campaign(config("orders"), work);
+    Leadership held = work.began.join();
+
+    failsToSend.set(true);
+    var unused = client.elections().find(held.election(), Freshness.LINEARIZABLE);
+    Await.until("it was thrown", () -> !failsToSend.get());
 
     assertThat(client.elections().find(held.election(), Freshness.LINEARIZABLE).join()).isNotNull();
     assertThat(held.stopSignal().cause()).isEmpty();
