@@ -92,7 +92,11 @@ final class OutOfMemoryTest {
 
   private long nanos() {
     Optional<Fault> now = fault.get();
-    if (now.isPresent() && isIn(now.get().method) && fault.compareAndSet(now, Optional.empty())) {
+    // Work that has just begun reads the clock too, and its error would be an ordinary failure.
+    if (now.isPresent()
+        && isIn(now.get().method)
+        && !isIn("Work.lead")
+        && fault.compareAndSet(now, Optional.empty())) {
       throw now.get().error;
     }
     return System.nanoTime();
