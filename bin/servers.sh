@@ -81,6 +81,7 @@ need_servers() {
       postgresql | spring)
         need_postgres
         from_debian pgbouncer pgbouncer
+        [ "$needing" != spring ] || from_debian pgpool pgpool2
         ;;
       frameworks) has_program initdb || from_debian '/usr/lib/postgresql/*/bin/initdb' postgresql ;;
       mariadb)
