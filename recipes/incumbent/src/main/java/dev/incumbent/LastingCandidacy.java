@@ -11,6 +11,7 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.AsyncCloseable;
 import dev.incumbent.election.internal.MetadataLimit;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: thread-safe; no user code runs under its lock.
  */
-final class LastingCandidacy implements Candidacy {
+final class LastingCandidacy implements Candidacy, AsyncCloseable {
   private static final Logger LOG = System.getLogger(Incumbent.class.getName());
   private static final int CLOSED_AT_ONCE = 1_000;
   private static final Duration MAX_DELAY = Duration.ofDays(365);
@@ -306,6 +307,14 @@ final class LastingCandidacy implements Candidacy {
   public void close() {
     standNoMore();
     standing().ifPresent(Candidacy::close);
+  }
+
+  @Override
+  public void closeAsync() {
+    standNoMore();
+    if (standing().orElse(null) instanceof AsyncCloseable closeable) {
+      closeable.closeAsync();
+    }
   }
 
   /**

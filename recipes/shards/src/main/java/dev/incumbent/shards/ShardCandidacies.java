@@ -5,6 +5,8 @@ import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.shards.MemberReport.State;
 import java.util.BitSet;
@@ -153,6 +155,15 @@ final class ShardCandidacies {
 
   void close(int shard) {
     Optional.ofNullable(entries.get(shard)).ifPresent(Entry::close);
+  }
+
+  /** Gives the running work this cause, instead of that of the close that follows. */
+  void signalStop(StopSignal.Cause cause) {
+    for (Shard shard : started.values()) {
+      if (shard.leadership() instanceof FencedLeadership leadership) {
+        leadership.signalStop(cause);
+      }
+    }
   }
 
   void closeAll() {

@@ -1,6 +1,7 @@
 package dev.incumbent.shards;
 
 import dev.incumbent.election.Candidacy;
+import dev.incumbent.election.internal.AsyncCloseable;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.time.Duration;
@@ -79,7 +80,11 @@ final class ShardLoop {
     var unused = timer.schedule(thenStep, nanos, TimeUnit.NANOSECONDS);
   }
 
+  /** The work is stopped now, even if hung work occupies every closer. */
   CompletionStage<Void> close(Candidacy candidacy) {
+    if (candidacy instanceof AsyncCloseable closeable) {
+      closeable.closeAsync();
+    }
     return CompletableFuture.runAsync(candidacy::close, closers);
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.shards;
 
+import dev.incumbent.election.StopSignal;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.shards.MemberReport.State;
 import dev.incumbent.shards.ShardRoster.Slot;
@@ -228,6 +229,7 @@ final class ShardMember {
     health.step(nowNanos);
     try {
       if (health.isUnfit()) {
+        candidacies.signalStop(StopSignal.Cause.UNHEALTHY);
         slots.leave();
       }
       if (wanted && !health.isUnfit()) {

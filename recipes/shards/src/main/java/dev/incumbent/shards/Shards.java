@@ -418,8 +418,8 @@ public final class Shards implements AutoCloseable {
 
     /**
      * Sets other options of the shards' campaigns, such as fencing actions. A health check runs
-     * once a period for the whole member. The candidate name and {@link CampaignConfig#drainBound}
-     * are replaced.
+     * once a period for the whole member, which resigns its shards when it is unhealthy. The
+     * candidate name and {@link CampaignConfig#drainBound} are replaced.
      */
     public Builder options(LeadOptions value) {
       if (value.period().isPresent()) {

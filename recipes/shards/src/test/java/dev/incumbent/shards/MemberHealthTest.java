@@ -6,13 +6,18 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.HealthCheck;
 import dev.incumbent.election.HealthConfig;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +82,26 @@ class MemberHealthTest {
     Await.until(() -> problems().isEmpty());
     assertThat(Duration.ofNanos(System.nanoTime() - repairedNanos)).isGreaterThanOrEqualTo(hold);
     Balance.await(member, other);
+  }
+
+  @Test
+  void stopsAllShardsAsUnhealthyEvenIfTheirWorkHangs() {
+    Queue<StopSignal.Cause> causes = new ConcurrentLinkedQueue<>();
+    Queue<Leadership> hung = new ConcurrentLinkedQueue<>();
+    AsyncShardWork hangs =
+        shard -> {
+          if (shard.leadership() instanceof FencedLeadership leadership) {
+            // Called when the client begins the drain, and so starts its time limit.
+            leadership.onStop(cause -> hung.add(shard.leadership()));
+          }
+          return shard.stopSignal().asStage().thenAccept(causes::add).thenCompose(it -> released);
+        };
+    Balance.await(member(health()).count(200).drainTimeout(Duration.ofHours(1)).startAsync(hangs));
+
+    fails = true;
+
+    Await.until(() -> causes.size() == 200 && hung.stream().distinct().count() == 200);
+    assertThat(causes).containsOnly(StopSignal.Cause.UNHEALTHY);
   }
 
   @Test
