@@ -270,9 +270,10 @@ final class ViewScenarios extends Scenarios {
     run(
             "a saved result undoes a change by " + writer,
             () -> {
-              var order = pay();
+              var order = (Purchase) shop.call(REQUIRED, this::order);
               change.accept(order);
-              purchases.save(order);
+              // An enhanced entity is written only if it has a change of its own.
+              purchases.save(order.pay());
             })
         .differs("[paid=true]", GUARDS)
         .warns("undid a change to " + Purchase.class.getName() + "." + attribute)
