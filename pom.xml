@@ -175,6 +175,12 @@
     <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
     <zookeeper.snappy.version>1.1.10.5</zookeeper.snappy.version>
 
+    <!-- What the adapters' clients bring to an application. .ci/install-check reports when one changes. -->
+    <resolved.checker-qual.version>3.33.0</resolved.checker-qual.version>
+    <resolved.gson.version>2.13.2</resolved.gson.version>
+    <resolved.netty.version>4.2.19.Final</resolved.netty.version>
+    <resolved.vertx.version>4.5.28</resolved.vertx.version>
+
     <!-- Gates -->
     <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>

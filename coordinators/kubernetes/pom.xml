@@ -24,6 +24,12 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- As an application resolves it, so that the tests use the same. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${resolved.vertx.version}</version>
+      </dependency>
       <!-- The version that the command line bundles. -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

@@ -21,6 +21,17 @@
     <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- As an application resolves it, so that the tests use the same. -->
+      <dependency>
+        <groupId>org.checkerframework</groupId>
+        <artifactId>checker-qual</artifactId>
+        <version>${resolved.checker-qual.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>dev.incumbent</groupId>
