@@ -170,6 +170,11 @@ abstract class WorkTable {
         () -> problems(replica).stream().anyMatch(it -> it.contains(text)));
   }
 
+  /** Work that has just lost its leadership counts as abandoned until it has returned. */
+  static void awaitNoProblem(Replica replica) {
+    Await.until(() -> "no problem, but " + problems(replica), () -> problems(replica).isEmpty());
+  }
+
   static ElectionView view(Replica reader, String election) {
     Elections elections = reader.bean(Incumbent.class).coordinator().elections();
     var read = elections.find(new ElectionName(election), Freshness.LINEARIZABLE).join();

@@ -37,7 +37,7 @@ class WorkTableStartupLoopTest extends WorkTable {
 
     awaitWarning(loop.getSimpleName() + ".follow() has ended after its stop signal");
     assertThat(warnings("follow()")).singleElement().asString().contains("Incumbent.lead");
-    assertThat(problems(a)).isEmpty();
+    awaitNoProblem(a);
   }
 
   @Test
