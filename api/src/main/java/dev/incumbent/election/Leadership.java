@@ -56,7 +56,8 @@ public interface Leadership {
    *
    * <p>The result is computed on each call. It becomes false again when a renewal is acknowledged.
    * It is also false once the deadline has passed or the leadership has ended; use {@link
-   * #remaining} to detect that.
+   * #remaining} to detect that. With {@link CampaignConfig.Builder#surviveOutages}, the fences'
+   * confirmation counts as a renewal.
    */
   boolean inJeopardy();
 

@@ -40,7 +40,9 @@ public record WorkProblem(Kind kind, String name, String cause) {
     /** A job has run at an instant that its schedule lacks by this process's time zone data. */
     ZONE_MISMATCH,
     /** The application's code or configuration loses work, or leaves a write unfenced. */
-    MISUSE;
+    MISUSE,
+    /** The work continues without the coordinator, and only its fences confirm it (L-11). */
+    SURVIVING_OUTAGE;
 
     /** Returns the name in health details and metrics, such as {@code cannot-claim}. */
     public String label() {

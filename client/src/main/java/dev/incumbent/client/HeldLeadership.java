@@ -2,6 +2,7 @@ package dev.incumbent.client;
 
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
+import dev.incumbent.core.session.RenewedLease;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
@@ -35,6 +36,8 @@ import java.util.function.Supplier;
  * <p>Thread-safe. No method blocks on the coordinator.
  */
 final class HeldLeadership implements Leadership, FencedLeadership {
+  static final String EXPIRED = "its deadline has passed";
+
   private final ClientAction.Grant granted;
   private final Collection<Fence> fences;
   private final Clocks clocks;
@@ -73,6 +76,20 @@ final class HeldLeadership implements Leadership, FencedLeadership {
     synchronized (replacing) {
       lease = lease.frozen();
     }
+  }
+
+  /**
+   * Extends a lease that belongs to this leadership alone (L-11). Called by the protocol thread,
+   * and never after {@link #freeze}.
+   *
+   * @return false if it has been seen to expire, which the protocol is then told
+   */
+  boolean extend(RenewedLease later) {
+    boolean isExtended = lease.move(later);
+    if (!isExtended) {
+      onGiveUp.accept(EXPIRED);
+    }
+    return isExtended;
   }
 
   /** Sets the stop signal. {@code LOST} also ends the validity immediately. */

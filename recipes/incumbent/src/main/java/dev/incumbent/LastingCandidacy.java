@@ -147,7 +147,8 @@ final class LastingCandidacy implements Candidacy, AsyncCloseable {
         config.onlyIfVacant(),
         config.campaignAgainAfterLoss(),
         config.lockDelay(),
-        config.fastFailover());
+        config.fastFailover(),
+        config.maxOutage());
   }
 
   private synchronized boolean isClosed() {

@@ -37,6 +37,11 @@ public interface SqlFence {
    */
   Optional<String> findIdleLimitCause();
 
+  /** Whether this fence is known to use the pool of that {@code DataSource}. Does not block. */
+  default boolean uses(Object dataSource) {
+    return false;
+  }
+
   /**
    * On PostgreSQL, returns the check as a query for a {@code MATERIALIZED} common table expression.
    * Its parameters are the election, the token and the grant id. It returns a row, which it has

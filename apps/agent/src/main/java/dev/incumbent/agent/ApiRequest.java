@@ -81,6 +81,10 @@ final class ApiRequest {
     private Body(JsonObject fields, String... allowed) {
       this.fields = fields;
       for (String name : fields.keySet()) {
+        if (name.startsWith("surviveOutages")) {
+          throw new IllegalArgumentException(
+              "the agent cannot survive outages, because an application's effects may bypass the fence: remove the field, and raise --ttl instead");
+        }
         if (!List.of(allowed).contains(name)) {
           throw new IllegalArgumentException(
               "'%.40s' is unknown: expected only %s".formatted(name, List.of(allowed)));

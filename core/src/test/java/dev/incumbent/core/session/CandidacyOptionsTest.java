@@ -144,6 +144,7 @@ final class CandidacyOptionsTest {
                 0,
                 OptionalLong.of(millis * MILLI),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     rig.grant(1);
     rig.tell(new ClientEvent.Claimed(1, ONE));

@@ -39,7 +39,8 @@ class ExplorationTest {
           Optional.of(
               new HealthSettings(
                   300 * ClientRig.MILLI, 200 * ClientRig.MILLI, 2, 1, 500 * ClientRig.MILLI)),
-          Optional.of(new PreferenceSettings(0, 1_000 * ClientRig.MILLI)));
+          Optional.of(new PreferenceSettings(0, 1_000 * ClientRig.MILLI)),
+          Optional.empty());
 
   @Test
   void keepsTheRulesOfOrderForEverySeed() {

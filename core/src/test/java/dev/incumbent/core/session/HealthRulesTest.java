@@ -272,6 +272,7 @@ final class HealthRulesTest {
         0,
         OptionalLong.empty(),
         Optional.of(CHECKED),
+        Optional.empty(),
         Optional.empty());
   }
 

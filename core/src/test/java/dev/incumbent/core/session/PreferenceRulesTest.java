@@ -143,7 +143,8 @@ final class PreferenceRulesTest {
             0,
             OptionalLong.empty(),
             Optional.empty(),
-            Optional.of(new PreferenceSettings(afterMillis * MILLI, intervalMillis * MILLI))));
+            Optional.of(new PreferenceSettings(afterMillis * MILLI, intervalMillis * MILLI)),
+            Optional.empty()));
   }
 
   private static void noted(ClientRig rig, long token) {

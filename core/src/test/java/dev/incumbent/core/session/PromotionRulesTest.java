@@ -96,6 +96,7 @@ final class PromotionRulesTest {
         30_000 * ClientRig.MILLI,
         OptionalLong.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -41,6 +41,8 @@ import java.util.concurrent.TimeUnit;
  *   <tr><td>{@value #LEADING}</td><td>gauge: 1 while this candidate leads, otherwise 0</td></tr>
  *   <tr><td>{@value #LEASE_LEFT}</td><td>gauge, in seconds: the time until the leadership ends
  *       unless it is renewed; 0 without a leadership</td></tr>
+ *   <tr><td>{@value #SURVIVING_OUTAGE}</td><td>gauge: 1 while it leads without the coordinator,
+ *       because its fences confirm it</td></tr>
  *   <tr><td>{@value #GRANTS}</td><td>counter: leaderships whose work has started</td></tr>
  *   <tr><td>{@value #ENDS}</td><td>counter: leaderships that have ended; the tag {@code reason} is
  *       an {@link EndReason} in lower case, such as {@code handed-over}</td></tr>
@@ -63,6 +65,9 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
 
   /** Gauge: the remaining time of the lease. */
   public static final String LEASE_LEFT = "incumbent.lease.left";
+
+  /** Gauge: whether a candidate leads although only its fences confirm it (L-11). */
+  public static final String SURVIVING_OUTAGE = "incumbent.surviving.outage";
 
   /** Counter: the number of leaderships that have started. */
   public static final String GRANTS = "incumbent.grants";
@@ -220,10 +225,22 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
                 .description("Time until the leadership ends unless its lease is renewed")
                 .tags(it.tags())
                 .register(registry);
+            Gauge.builder(
+                    SURVIVING_OUTAGE, its, state -> state.leading() > 0 && survives(it) ? 1 : 0)
+                .description("1 while this candidate leads and only its fences confirm it")
+                .tags(it.tags())
+                .register(registry);
             grants(it);
             electionTime(it);
             return its;
           });
+    }
+
+    private boolean survives(Candidate candidate) {
+      return !coordinator.health().canLead()
+          && coordinator.problems().stream()
+              .filter(it -> it.kind() == WorkProblem.Kind.SURVIVING_OUTAGE)
+              .anyMatch(it -> it.name().equals(candidate.election().value()));
     }
 
     private Counter grants(Candidate candidate) {

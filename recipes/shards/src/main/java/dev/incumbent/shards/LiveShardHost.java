@@ -47,6 +47,10 @@ final class LiveShardHost implements ShardHost {
 
   private CampaignConfig.Builder forAll(CampaignConfig.Builder campaign) {
     CampaignConfig chosen = campaign.build();
+    if (!chosen.maxOutage().isZero()) {
+      throw new IllegalArgumentException(
+          "Shards cannot survive outages, because the coordinator assigns them. Pass options with surviveOutages(Duration.ZERO).");
+    }
     fences = chosen.fences();
     fastFailover = chosen.fastFailover();
     health = chosen.health();

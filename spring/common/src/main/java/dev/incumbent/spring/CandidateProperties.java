@@ -13,21 +13,24 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties with the prefix {@code incumbent} that decide which replica leads. They are the
- * defaults of every {@link LeadOptions} bean.
+ * The properties with the prefix {@code incumbent} that decide which replica leads. All but {@code
+ * surviveOutages} are the defaults of every {@link LeadOptions} bean.
  *
  * @param priority a replica with a higher priority is elected first; −1,000 to 1,000
  * @param preferAfter how long this replica campaigns before it takes over from a lower priority; by
  *     default it never does
  * @param preferInterval how long it must also have seen that leader; by default 5 min
  * @param revocation when a silent leader of fenced work is replaced
+ * @param surviveOutages for how long the leader of {@link LeaderOnly} methods and bound components
+ *     keeps working without the coordinator, while its fence confirms it; up to 1 h
  */
 @ConfigurationProperties("incumbent")
 record CandidateProperties(
     @DefaultValue("0") int priority,
     @Nullable Duration preferAfter,
     @Nullable Duration preferInterval,
-    @DefaultValue("on-suspicion") Revocation revocation) {
+    @DefaultValue("on-suspicion") Revocation revocation,
+    @Nullable Duration surviveOutages) {
 
   CandidateProperties {
     if (priority < -CampaignConfig.MAX_PRIORITY || priority > CampaignConfig.MAX_PRIORITY) {
@@ -61,6 +64,16 @@ record CandidateProperties(
     }
     LeadOptions options = LeadOptions.defaults().campaign(this::applyTo);
     return Optional.ofNullable(properties.candidate()).map(options::candidate).orElse(options);
+  }
+
+  /** Adds {@link #surviveOutages} to the options of one election, and checks the result. */
+  LeadOptions withOutages(LeadOptions options) {
+    if (surviveOutages == null) {
+      return options;
+    }
+    LeadOptions chosen = options.surviveOutages(surviveOutages);
+    IncumbentProperties.check("incumbent.survive-outages", chosen::fences);
+    return chosen;
   }
 
   /** {@code ON_SUSPICION} is left to the builder, which chooses it only for fenced work. */

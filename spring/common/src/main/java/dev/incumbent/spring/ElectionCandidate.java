@@ -381,6 +381,11 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   private void handOver(ElectionCampaign leading, DueHandOver due, long nowNanos) {
     LeaderOnlyMethod method = due.method();
+    if (leading.health() != CoordinatorHealth.State.AVAILABLE) {
+      // Nobody could be elected, and this leadership may outlast the outage (L-11).
+      postponed.putIfAbsent(method, due);
+      return;
+    }
     leading.seekSuccessor(
         successor -> {
           if (!failures.isOverLimit(method.name())) {

@@ -6,6 +6,7 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.shards.ShardMetrics;
 import dev.incumbent.shards.Shards;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,7 @@ public class IncumbentShardsAutoConfiguration {
           beans
               .getBean(LeadOptions.class)
               .priority(0)
+              .surviveOutages(Duration.ZERO)
               .campaign(it -> elections.hasUnfenced() ? it.revocation(Revocation.AFTER_LEASE) : it);
       try {
         Shards.Builder builder = Shards.of(beans.getBean(Incumbent.class), name).options(options);

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
@@ -245,11 +246,12 @@ final class LeaderElections
       Incumbent connected = incumbent();
       LeadOptions shared = options();
       String application = applicationName();
-      fences.forEach(
-          (election, named) -> {
-            LeadOptions its = FenceBeans.addTo(shared, named);
-            candidate(election).start(new Environment(connected, its, application, misuses, timer));
-          });
+      Map<String, LeadOptions> chosen = new TreeMap<>();
+      fences.forEach((election, named) -> chosen.put(election, complete(shared, named)));
+      chosen.forEach(
+          (election, its) ->
+              candidate(election)
+                  .start(new Environment(connected, its, application, misuses, timer)));
       keepAlive();
     }
     startWatch();
@@ -312,7 +314,24 @@ final class LeaderElections
       }
       return given.fastFailover();
     }
-    return hasUnfenced ? given.campaign(it -> it.revocation(Revocation.AFTER_LEASE)) : given;
+    return given;
+  }
+
+  /** A test without a fence has no outage to survive. */
+  private LeadOptions complete(LeadOptions shared, List<Fence> named) {
+    LeadOptions its = FenceBeans.addTo(shared, named);
+    if (!properties.isUnfencedTest()) {
+      its = beans.getBean(CandidateProperties.class).withOutages(its);
+    }
+    return hasUnfenced ? its.campaign(LeaderElections::afterLease) : its;
+  }
+
+  private static CampaignConfig.Builder afterLease(CampaignConfig.Builder campaign) {
+    if (!campaign.build().maxOutage().isZero()) {
+      throw new IllegalStateException(
+          "Surviving outages could run an @Unfenced method on two replicas at once. Remove the annotation, or incumbent.survive-outages and surviveOutages().");
+    }
+    return campaign.revocation(Revocation.AFTER_LEASE);
   }
 
   @Override

@@ -88,8 +88,15 @@ public final class CandidateOptions {
               + "Default: 30s.")
   private Duration healthHold = Duration.ofSeconds(30);
 
+  @Option(names = "--survive-outages", arity = "0..1", hidden = true)
+  private @Nullable String surviveOutages;
+
   /** Applies the options to the campaign. */
   void applyTo(CampaignConfig.Builder campaign) {
+    if (surviveOutages != null) {
+      throw new IllegalArgumentException(
+          "'run' cannot survive outages, because a command's effects may bypass the fence. Remove --survive-outages, and raise --ttl instead.");
+    }
     campaign.priority(priority).metadata(Bytes.utf8(metadata)).lockDelay(lockDelay);
     if (preferAfter != null) {
       campaign.preferred(preferAfter, preferInterval);

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
       "If it is the current leadership, it ends immediately. The next leader does not "
           + "fence it.",
       "Verify this first: a process that is still running could write to a resource "
-          + "that has no fence."
+          + "that has no fence.",
+      RevokeCommand.SURVIVORS
     })
 public final class ConfirmDeadCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
           + "not fence them.",
       "The name can be reused, but no token is ever granted twice.",
       "On a compare-and-set store, it first checks whether the holder and the waiters "
-          + "are dead, which takes up to one TTL each."
+          + "are dead, which takes up to one TTL each.",
+      RevokeCommand.SURVIVORS
     })
 public final class DeleteElectionCommand implements Runnable {
   /** More than twice the longest TTL on a store: once for the holder, once for the waiters. */

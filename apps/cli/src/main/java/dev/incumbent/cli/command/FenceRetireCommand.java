@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Confirms that nothing can write through a fence any longer.",
       "Leaders stop claiming it on behalf of their predecessors. A candidate that "
-          + "registers the fence still claims it."
+          + "registers the fence still claims it.",
+      RevokeCommand.SURVIVORS
     })
 public final class FenceRetireCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

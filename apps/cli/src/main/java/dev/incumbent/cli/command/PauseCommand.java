@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
     name = "pause",
     description = {
       "Pauses an election: no new leader is elected until it is resumed.",
-      "The current leader continues until its leadership ends, unless you pass --revoke."
+      "The current leader continues until its leadership ends, unless you pass --revoke.",
+      RevokeCommand.SURVIVORS
     },
     footer = "With --revoke, waits indefinitely by default, and exits with 4 if --timeout expires.")
 public final class PauseCommand implements Runnable {

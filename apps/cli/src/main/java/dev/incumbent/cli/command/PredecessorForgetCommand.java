@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
     name = "forget",
     description = {
       "Confirms that an ended leadership can no longer write.",
-      "Later leaders do not claim its fences or act against its processes."
+      "Later leaders do not claim its fences or act against its processes.",
+      RevokeCommand.SURVIVORS
     })
 public final class PredecessorForgetCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

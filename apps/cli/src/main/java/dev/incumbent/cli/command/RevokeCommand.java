@@ -19,10 +19,15 @@ import picocli.CommandLine.Parameters;
     description = {
       "Revokes the leadership with the given token, and waits until it has ended.",
       "The leader is asked to stop. If it does not respond, the leadership ends after a "
-          + "full TTL."
+          + "full TTL.",
+      RevokeCommand.SURVIVORS
     },
     footer = "Waits indefinitely by default. Exits with 4 if --timeout expires.")
 public final class RevokeCommand implements Runnable {
+  /** The limit of every command that ends or forgets a leadership (L-11). */
+  static final String SURVIVORS =
+      "This can succeed while a leader that survives outages is cut off and still works. To stop such a leader, use 'fence move'.";
+
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";
 

@@ -170,6 +170,11 @@ sealed interface FenceDialect
     return false;
   }
 
+  /** An SQL condition that is false on a standby. */
+  default String isPrimary() {
+    return "1 = 1";
+  }
+
   /** The database's id for the connection's session. */
   int sessionId(Connection connection) throws SQLException;
 

@@ -264,6 +264,11 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
+  public String isPrimary() {
+    return IS_WRITABLE;
+  }
+
+  @Override
   public boolean isGenuine(String version) {
     return OTHERS.stream().noneMatch(version::contains);
   }

@@ -207,7 +207,8 @@ public final class SimApplication {
             : Optional.empty(),
         shape.preferred() && number == 0
             ? Optional.of(new PreferenceSettings(ttlNanos, ttlNanos))
-            : Optional.empty());
+            : Optional.empty(),
+        Optional.empty());
   }
 
   Revocation revocation(long candidacy) {
