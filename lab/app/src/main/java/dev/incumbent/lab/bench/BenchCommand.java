@@ -248,12 +248,20 @@ public final class BenchCommand implements Callable<Integer> {
       Thread cleanup = new Thread(benchmark::close, "bench-stop");
       Runtime.getRuntime().addShutdownHook(cleanup);
       MachineDescription machine = MachineDescription.now(benchmark.directory());
-      BurstReport report = benchmark.run(bursts);
+      BurstReport report = benchmark.run(bursts, this::printTable);
       Runtime.getRuntime().removeShutdownHook(cleanup);
       JsonObject json = report.json();
       json.add("machine", machine.toJson());
-      output.answer(() -> report.text(machine.toString()), () -> json);
+      output.answer(() -> "\n" + machine + "\n" + report.verdict(), () -> json);
       return report.violations().isEmpty() ? ExitCode.DONE : ExitCode.NO;
+    }
+  }
+
+  /** JSON is one object, which is printed at the end. */
+  private void printTable(String table) {
+    Output output = options.output();
+    if (!output.isJson()) {
+      output.answer(() -> table, JsonObject::new);
     }
   }
 
@@ -276,11 +284,11 @@ public final class BenchCommand implements Callable<Integer> {
       Thread cleanup = new Thread(benchmark::close, "bench-stop");
       Runtime.getRuntime().addShutdownHook(cleanup);
       MachineDescription machine = MachineDescription.now(benchmark.directory());
-      LocksReport report = benchmark.run(plan);
+      LocksReport report = benchmark.run(plan, this::printTable);
       Runtime.getRuntime().removeShutdownHook(cleanup);
       JsonObject json = report.json();
       json.add("machine", machine.toJson());
-      output.answer(() -> report.text(machine.toString()), () -> json);
+      output.answer(() -> "\n" + machine + "\n" + report.verdict(), () -> json);
       return report.violations().isEmpty() ? ExitCode.DONE : ExitCode.NO;
     }
   }

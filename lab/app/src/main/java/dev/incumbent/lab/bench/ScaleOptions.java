@@ -25,7 +25,7 @@ final class ScaleOptions {
   private static final int SPREAD_JOBS = 21;
   private static final int MAX_JOBS = 10_000;
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(150);
+  private static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(30);
   static final Duration DEFAULT_LIMIT = Duration.ofSeconds(90);
 
   @Option(
@@ -55,7 +55,7 @@ final class ScaleOptions {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "How long each system warms up. Range: 0s to 10m. Default: 150s for locks;"
+          "How long each system warms up. Range: 0s to 10m. Default: 30s for locks;"
               + " 90s for writes, cycles and renewals.")
   private @Nullable Duration warmUp;
 

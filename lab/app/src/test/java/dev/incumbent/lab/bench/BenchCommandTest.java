@@ -9,10 +9,13 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.driver.Comparison;
 import dev.incumbent.lab.bench.driver.FakeSystem;
+import dev.incumbent.lab.bench.driver.TimeEstimate;
+import dev.incumbent.lab.bench.peers.EtcdSystem;
 import dev.incumbent.lab.bench.peers.PeerSystems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +60,30 @@ class BenchCommandTest {
                 assertThat(failed.failure().message())
                     .startsWith("etcd could not be measured: nobody was elected. If the machine");
               });
+    }
+  }
+
+  @Test
+  void announcesItsDurationBeforeItStartsASystem() {
+    List<String> lines = new ArrayList<>();
+    List<ComparedSystem> systems = List.of(new FakeSystem("a"), new FakeSystem("b"));
+    try (Comparison comparison = new Comparison(lines::add)) {
+      assertThatThrownBy(() -> comparison.run(Benchmarks.WRITES, systems, 40))
+          .isInstanceOf(CommandFailedException.class);
+    }
+
+    assertThat(lines)
+        .containsExactly("on an idle machine, this takes about 4 minutes", "starting a");
+  }
+
+  @Test
+  void estimateIncludesThePeersLeases() {
+    List<ComparedSystem> etcd = List.of(new EtcdSystem(Path.of(""), "etcd", 60, List.of()));
+    try (Comparison comparison = new Comparison(progress -> {})) {
+      assertThat(TimeEstimate.text(comparison.estimateMillis(Benchmarks.CRASH, etcd, 15)))
+          .isEqualTo("on an idle machine, this takes about 19 minutes");
+      assertThat(TimeEstimate.text(comparison.estimateMillis(Benchmarks.HANDOVER, etcd, 100)))
+          .isEqualTo("on an idle machine, this takes about 40 seconds");
     }
   }
 

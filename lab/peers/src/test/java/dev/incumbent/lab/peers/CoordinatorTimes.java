@@ -107,6 +107,8 @@ final class CoordinatorTimes {
   private void run() throws IOException, InterruptedException {
     Files.createDirectories(DIRECTORY);
     addSystems();
+    System.err.println(
+        "On an idle machine, this takes about " + (estimateMillis() / 60_000 + 1) + " min.");
     for (MeasuredSystem system : systems) {
       if (handOversOnly) {
         onlyHandOver(system);
@@ -120,6 +122,13 @@ final class CoordinatorTimes {
     System.out.println("| coordinator | elected by | crash | pause | then two lead | hand-over |");
     System.out.println("|---|---|---|---|---|---|");
     systems.forEach(system -> System.out.println(system.row(runs)));
+  }
+
+  /** The systems start one by one. The longest lease, a minute, sets the pace of the crashes. */
+  private long estimateMillis() {
+    long leftMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, untilNanos - System.nanoTime()));
+    long crashMillis = handOversOnly ? 0 : Math.min(runs * 60_000L, leftMillis + 30_000);
+    return crashMillis + systems.size() * (5_000 + 2 * runs * SHORT_MILLIS);
   }
 
   /** Adds the systems with the longest leases first, because they take longest. */

@@ -42,6 +42,11 @@ public final class AgentHandoverBenchmark implements BenchmarkProcedure {
   }
 
   @Override
+  public long estimateRoundMillis(ComparedSystem system, int runs) {
+    return START_MILLIS + runs * (PAUSE_MILLIS + 20);
+  }
+
+  @Override
   public List<String> measureRound(BenchmarkRun run) throws InterruptedException {
     BlockingQueue<WorkEvent> events = new LinkedBlockingQueue<>();
     List<Coordinator> clients = new ArrayList<>();

@@ -34,6 +34,11 @@ public final class AgentMemoryBenchmark implements BenchmarkProcedure {
   }
 
   @Override
+  public long estimateRoundMillis(ComparedSystem system, int runs) {
+    return START_MILLIS + CANDIDACIES * START_GAP_MILLIS + HOLD_SECONDS * 1_000L;
+  }
+
+  @Override
   public List<String> measureRound(BenchmarkRun run) throws InterruptedException {
     try (ChildProcesses children = new ChildProcesses(run.directory())) {
       run.registerCleanup().accept(children::close);

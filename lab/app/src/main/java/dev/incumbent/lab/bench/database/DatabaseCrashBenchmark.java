@@ -62,6 +62,12 @@ public final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   }
 
   @Override
+  public long estimateRoundMillis(ComparedSystem system, int runs) {
+    // Of the three systems, one waits for its lease of 5 s.
+    return START_MILLIS + runs * (SETTLE_MILLIS + RENEWAL_MILLIS + 2_000);
+  }
+
+  @Override
   public List<String> measureRound(BenchmarkRun benchmarkRun) throws InterruptedException {
     BenchSchema schema = new BenchSchema(url, BenchSchema.randomName());
     schema.create();

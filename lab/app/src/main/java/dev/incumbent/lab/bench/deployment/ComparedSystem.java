@@ -11,6 +11,11 @@ public interface ComparedSystem {
   /** Every setting that a reader needs to interpret the figures. */
   SortedMap<String, String> settings();
 
+  /** Roughly how long it takes to replace a leader that has crashed or is paused. */
+  default long failoverMillis() {
+    return 300;
+  }
+
   /**
    * Starts the servers and candidates, and returns when one candidate leads.
    *

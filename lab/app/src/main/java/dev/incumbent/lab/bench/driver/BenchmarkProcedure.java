@@ -7,6 +7,9 @@ import java.util.List;
 
 /** The steps that measure one system for one round. */
 public interface BenchmarkProcedure {
+  /** Roughly how long it takes to start a system's processes, and to stop them. */
+  long START_MILLIS = 6_000;
+
   /** The configuration of Incumbent that is measured. */
   default ComparedSystem incumbent() {
     return new IncumbentSystem();
@@ -29,6 +32,9 @@ public interface BenchmarkProcedure {
   default int rounds() {
     return 2;
   }
+
+  /** Roughly how long a round takes on an idle machine. The runs include the discarded ones. */
+  long estimateRoundMillis(ComparedSystem system, int runs);
 
   /**
    * Takes one round's measurements, and returns the violations, one line each. Stops every process

@@ -38,6 +38,7 @@ public final class Comparison implements AutoCloseable {
   /** Measures each system {@code runs} times. The first system is Incumbent. */
   public BenchmarkResult run(Benchmark benchmark, List<ComparedSystem> systems, int runs)
       throws InterruptedException {
+    progress.accept(TimeEstimate.text(estimateMillis(benchmark, systems, runs)));
     MachineDescription machine = MachineDescription.now(directory.path());
     List<BenchmarkResult.Measured> measured = new ArrayList<>();
     for (ComparedSystem system : systems) {
@@ -75,6 +76,22 @@ public final class Comparison implements AutoCloseable {
       }
     }
     return new BenchmarkResult(benchmark, machine, measured);
+  }
+
+  /** Roughly how long {@link #run} takes on an idle machine. */
+  public long estimateMillis(Benchmark benchmark, List<ComparedSystem> systems, int runs) {
+    BenchmarkProcedure procedure = benchmark.procedure();
+    boolean isRate = procedure instanceof RateWorkload;
+    int rounds = isRate ? 1 : Math.min(procedure.rounds(), runs);
+    long millis = isRate ? systems.size() * rateWarmUp.toMillis() : 0;
+    for (int round = 0; round < rounds; round++) {
+      for (ComparedSystem system : systems) {
+        millis +=
+            procedure.estimateRoundMillis(
+                system, benchmark.runs().warmUpRuns() + share(runs, rounds, round));
+      }
+    }
+    return millis;
   }
 
   /** The number of runs in that round. */

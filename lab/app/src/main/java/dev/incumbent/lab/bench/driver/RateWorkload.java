@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.driver;
 
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,11 @@ public interface RateWorkload extends Workload {
   List<CandidateProcess> awaitClients(Deployment deployment) throws InterruptedException;
 
   Completed runSlice(List<CandidateProcess> processes, long millis) throws InterruptedException;
+
+  @Override
+  default long estimateMillis(ComparedSystem system, int runs) {
+    return runs * sliceMillis();
+  }
 
   @Override
   default void run(Deployment deployment, int times, Figure measured) throws InterruptedException {

@@ -1,6 +1,7 @@
 package dev.incumbent.lab.bench.driver;
 
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import java.util.List;
 
@@ -15,6 +16,14 @@ public interface Workload extends BenchmarkProcedure {
    * @param measured receives one measurement per run
    */
   void run(Deployment deployment, int times, Figure measured) throws InterruptedException;
+
+  /** Roughly how long that many runs take on an idle machine. */
+  long estimateMillis(ComparedSystem system, int runs);
+
+  @Override
+  default long estimateRoundMillis(ComparedSystem system, int runs) {
+    return START_MILLIS + SETTLE_MILLIS + estimateMillis(system, runs);
+  }
 
   @Override
   default List<String> measureRound(BenchmarkRun run) throws InterruptedException {

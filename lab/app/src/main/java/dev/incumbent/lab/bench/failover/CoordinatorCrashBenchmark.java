@@ -3,6 +3,7 @@ package dev.incumbent.lab.bench.failover;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.deployment.ServerCrash;
 import dev.incumbent.lab.bench.driver.Workload;
@@ -26,6 +27,11 @@ public final class CoordinatorCrashBenchmark implements Workload {
 
   /** The wait after the restarted server has caught up. */
   private static final long SETTLE_MILLIS = 3_000;
+
+  @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    return runs * (2 * WRITES_MILLIS + SETTLE_MILLIS + 2_500);
+  }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {

@@ -12,6 +12,7 @@ import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Workload;
+import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import java.util.Optional;
@@ -34,6 +35,11 @@ public final class CrashAfterLeaseBenchmark implements Workload {
   @Override
   public ComparedSystem incumbent() {
     return new IncumbentSystem(Revocation.AFTER_LEASE);
+  }
+
+  @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    return runs * (LeaseTimings.defaults().ttl().toMillis() + SETTLE_MILLIS);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.failover;
 
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.driver.Workload;
 
@@ -11,6 +12,11 @@ import dev.incumbent.lab.bench.driver.Workload;
 public final class CrashBenchmark implements Workload {
   /** Long enough for the replacement process to campaign, and for the machine to be idle again. */
   private static final long SETTLE_MILLIS = 3_000;
+
+  @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    return runs * (system.failoverMillis() + SETTLE_MILLIS);
+  }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {

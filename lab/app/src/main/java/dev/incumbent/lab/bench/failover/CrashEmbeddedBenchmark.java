@@ -24,6 +24,12 @@ public final class CrashEmbeddedBenchmark implements Workload {
   }
 
   @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    // A run needs one hand-over on average, and a restart.
+    return runs * (2 * SETTLE_MILLIS + 2_000);
+  }
+
+  @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
       Candidates.Leader old = colocateWithRaftLeader(deployment);

@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.failover;
 
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.driver.Workload;
 
@@ -14,6 +15,11 @@ public final class HandoverBenchmark implements Workload {
    * The wait between hand-overs, which lets the old leader rejoin the election before it is needed.
    */
   private static final long PAUSE_MILLIS = 50;
+
+  @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    return runs * (PAUSE_MILLIS + 20);
+  }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {

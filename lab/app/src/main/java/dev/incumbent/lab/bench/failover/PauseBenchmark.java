@@ -4,6 +4,7 @@ import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.candidate.PausedLeaderWrite;
 import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.driver.Workload;
 import java.time.Duration;
@@ -29,6 +30,11 @@ public final class PauseBenchmark implements Workload {
    * renewals.
    */
   private static final long SETTLE_MILLIS = 5_000;
+
+  @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    return runs * (system.failoverMillis() + PAUSE_MILLIS + SETTLE_MILLIS);
+  }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {

@@ -5,6 +5,7 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.cli.dev.TemporaryDirectory;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.driver.TimeEstimate;
 import dev.incumbent.lab.bench.jobs.BurstReport.BurstResult;
 import dev.incumbent.lab.harness.BurstWorkload;
 import dev.incumbent.lab.harness.JobWorkload;
@@ -116,16 +117,33 @@ public final class BurstBenchmark implements AutoCloseable {
     return directory.path();
   }
 
-  public BurstReport run(List<Burst> bursts) throws InterruptedException {
+  /** Passes each burst's table to {@code tables} as soon as it is measured. */
+  public BurstReport run(List<Burst> bursts, Consumer<String> tables) throws InterruptedException {
+    progress.accept(TimeEstimate.text(bursts.stream().mapToLong(this::estimateMillis).sum()));
     BenchDatabase server = new BenchDatabase(serverProcesses, directory().resolve("data"), mariadb);
+    tables.accept(BurstReport.heading(server.dialect()));
     List<BurstResult> results = new ArrayList<>();
     for (Burst burst : bursts) {
+      List<BurstResult> rows = new ArrayList<>();
       for (BurstSystem system : systems) {
         progress.accept("measuring " + system.label() + " with " + burst);
-        results.addAll(measure(server, system, burst));
+        rows.addAll(measure(server, system, burst));
       }
+      tables.accept(BurstReport.table(burst, rows));
+      results.addAll(rows);
     }
     return new BurstReport(server.dialect(), results);
+  }
+
+  /** A job takes about 5 ms of the CPU, and five round trips on one of 30 threads. */
+  private long estimateMillis(Burst burst) {
+    long jobMillis = burst.spread() ? 1_000 : 5 + 5 * burst.latency().toMillis() / 30;
+    long roundMillis = setup(burst).plus(BEFORE).plus(AFTER).toMillis() + burst.count() * jobMillis;
+    return systems.size() * (2 * JobsBenchmark.START_MILLIS + ROUNDS * roundMillis);
+  }
+
+  private static Duration setup(Burst burst) {
+    return SETUP.plus(SETUP_PER_JOB.multipliedBy(burst.count()));
   }
 
   /**
@@ -134,7 +152,7 @@ public final class BurstBenchmark implements AutoCloseable {
    */
   private List<BurstResult> measure(BenchDatabase server, BurstSystem system, Burst burst)
       throws InterruptedException {
-    Duration setup = SETUP.plus(SETUP_PER_JOB.multipliedBy(burst.count()));
+    Duration setup = setup(burst);
     while (true) {
       Trial trial = new Trial(server, system, burst);
       try (LatencyProxy proxy = new LatencyProxy(server.port())) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** The result of {@code bench jobs-burst}, as a table or as JSON. */
+/** The result of {@code bench jobs-burst}, as tables or as JSON. */
 public final class BurstReport {
   static final String BENCHMARK = "jobs-burst";
 
@@ -55,31 +55,31 @@ public final class BurstReport {
         .toList();
   }
 
-  public String text(String machine) {
+  static String heading(SqlDialect database) {
+    return "jobs-burst: one-row jobs on three replicas. Times are in ms after the instant, costs per run.\n"
+        + "Round 1 is cold and the last is warm. Database: "
+        + database
+        + ", with a full history.";
+  }
+
+  static String table(Burst burst, List<BurstResult> results) {
     List<String> lines = new ArrayList<>();
+    lines.add("\n" + burst);
     lines.add(
-        "jobs-burst: one-row jobs on three replicas. Times are in ms after the instant, costs per run.");
-    lines.add(
-        "Round 1 is cold and the last is warm. Database: " + database + ", with a full history.");
-    lines.add(machine);
+        ROW.formatted(
+            "",
+            "round",
+            "first",
+            "median",
+            "last",
+            "missed",
+            "doubled",
+            "round trips",
+            "statements",
+            "commits",
+            "WAL KiB",
+            "server CPU ms"));
     for (BurstResult result : results) {
-      if (result.isIncumbent() && result.round() == 1) {
-        lines.add("\n" + result.burst());
-        lines.add(
-            ROW.formatted(
-                "",
-                "round",
-                "first",
-                "median",
-                "last",
-                "missed",
-                "doubled",
-                "round trips",
-                "statements",
-                "commits",
-                "WAL KiB",
-                "server CPU ms"));
-      }
       lines.add(
           ROW.formatted(
               result.scheduler(),
@@ -95,11 +95,13 @@ public final class BurstReport {
               cost(result.perRun().walBytes() / 1024),
               cost(result.serverCpuMillis())));
     }
-    lines.add(
-        violations().isEmpty()
-            ? "\nIncumbent: each job took effect exactly once"
-            : "\nIncumbent FAILED: " + String.join("; ", violations()));
     return String.join("\n", lines);
+  }
+
+  public String verdict() {
+    return violations().isEmpty()
+        ? "Incumbent: each job took effect exactly once"
+        : "Incumbent FAILED: " + String.join("; ", violations());
   }
 
   private static String millis(Figure figure, ToDoubleFunction<Figure> statistic) {

@@ -3,6 +3,7 @@ package dev.incumbent.lab.bench.jobs;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.cli.dev.TemporaryDirectory;
+import dev.incumbent.lab.bench.driver.TimeEstimate;
 import dev.incumbent.lab.bench.jobs.BenchDatabase.StatementCount;
 import dev.incumbent.lab.bench.jobs.JobsReport.FaultResult;
 import dev.incumbent.lab.harness.JobWorkload;
@@ -55,6 +56,9 @@ public final class JobsBenchmark implements AutoCloseable {
   private static final Duration IDLE_UNIT = Duration.ofSeconds(10);
 
   private static final int MAX_IDLE_UNITS = 3;
+
+  /** Roughly how long the database, or one scheduler's replicas, take to start. */
+  static final long START_MILLIS = 4_000;
 
   private final Duration duration;
   private final Set<ComparedScheduler> schedulers;
@@ -122,6 +126,9 @@ public final class JobsBenchmark implements AutoCloseable {
 
   /** Runs the benchmark. After a violation, it keeps the logs and reports where they are. */
   public JobsReport run() throws InterruptedException {
+    Duration waits = duration.plus(MIN_DRAIN).plus(IDLE_SETTLE).plusSeconds(idleSeconds());
+    progress.accept(
+        TimeEstimate.text(waits.toMillis() + (1 + 2L * schedulers.size()) * START_MILLIS));
     JobsReport report = measure();
     if (!report.violations().isEmpty()) {
       keepLogs();
@@ -237,6 +244,10 @@ public final class JobsBenchmark implements AutoCloseable {
     return true;
   }
 
+  private long idleSeconds() {
+    return IDLE_UNIT.toSeconds() * Math.min(duration.dividedBy(CYCLE), MAX_IDLE_UNITS);
+  }
+
   /** Per second, of all three replicas together. */
   private Map<ComparedScheduler, StatementCount> measureIdle(BenchDatabase server)
       throws InterruptedException {
@@ -244,7 +255,7 @@ public final class JobsBenchmark implements AutoCloseable {
     Thread.sleep(IDLE_SETTLE.toMillis());
     Map<ComparedScheduler, StatementCount> counts = new EnumMap<>(ComparedScheduler.class);
     schedulers.forEach(it -> counts.put(it, server.count(database(it, true))));
-    long seconds = IDLE_UNIT.toSeconds() * Math.min(duration.dividedBy(CYCLE), MAX_IDLE_UNITS);
+    long seconds = idleSeconds();
     TimeUnit.SECONDS.sleep(seconds);
     counts.replaceAll(
         (scheduler, before) -> {

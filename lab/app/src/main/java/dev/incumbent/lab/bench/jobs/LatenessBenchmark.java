@@ -8,6 +8,7 @@ import dev.incumbent.cli.dev.TemporaryDirectory;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.driver.AlternatingSlices;
 import dev.incumbent.lab.bench.driver.MachineDescription;
+import dev.incumbent.lab.bench.driver.TimeEstimate;
 import dev.incumbent.lab.harness.JobWorkload;
 import dev.incumbent.output.Output;
 import java.io.File;
@@ -87,6 +88,9 @@ public final class LatenessBenchmark {
 
   /** Prints the result, and returns the exit code: 1 if this build missed or doubled a run. */
   public int run(Output output) throws InterruptedException {
+    Duration time = PERIOD.multipliedBy(warmUpRounds + rounds).plusSeconds(TURN_SECONDS);
+    output.note(
+        TimeEstimate.text(time.toMillis() + (1 + systems.size()) * JobsBenchmark.START_MILLIS));
     try (TemporaryDirectory directory = new TemporaryDirectory("incumbent-bench-jobs");
         ChildProcesses servers = new ChildProcesses(directory.path());
         ChildProcesses replicas = new ChildProcesses(directory.path())) {
@@ -101,7 +105,7 @@ public final class LatenessBenchmark {
       }
       Instant from = Instant.now().plus(PERIOD.multipliedBy(warmUpRounds));
       output.note("warming up for %d periods, and measuring %d".formatted(warmUpRounds, rounds));
-      Thread.sleep(PERIOD.multipliedBy(warmUpRounds + rounds).plusSeconds(TURN_SECONDS).toMillis());
+      Thread.sleep(time.toMillis());
       int exitCode = report(server, from, machine, output);
       Runtime.getRuntime().removeShutdownHook(cleanup);
       return exitCode;

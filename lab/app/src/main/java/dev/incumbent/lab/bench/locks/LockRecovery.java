@@ -17,6 +17,9 @@ record LockRecovery(
     long failures,
     double bestRate,
     double overloadedRate) {
+  /** The sum of the phases of {@link #measure}. */
+  static final long ESTIMATE_MILLIS = 100_000;
+
   private static final long LATENCY_NANOS = 10_000_000;
   private static final String ROW = "%-20s %14s %14s %11s %14s %6s";
 

@@ -8,6 +8,7 @@ import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.SystemServers;
 import dev.incumbent.lab.bench.driver.AlternatingSlices;
+import dev.incumbent.lab.bench.driver.TimeEstimate;
 import dev.incumbent.lab.bench.jobs.BenchDatabase;
 import dev.incumbent.lab.bench.locks.LockCase.LockWork;
 import dev.incumbent.lab.bench.locks.LocksReport.LockResult;
@@ -41,6 +42,12 @@ public final class LocksBenchmark implements AutoCloseable {
   private static final long SLICE_MILLIS = 500;
   private static final long WARM_UP_SLICE_MILLIS = 1_000;
   private static final int THREADS = 8;
+
+  /** Roughly how long a system takes to start, and to use its first keys. */
+  private static final long START_MILLIS = 10_000;
+
+  /** Roughly how long it takes to end a slice, and to read the server's counters. */
+  private static final long SLICE_OVERHEAD_MILLIS = 100;
 
   /** Which cases run. */
   public enum LockCases {
@@ -120,7 +127,34 @@ public final class LocksBenchmark implements AutoCloseable {
     return directory.path();
   }
 
-  public LocksReport run(LockPlan plan) throws InterruptedException {
+  /** Roughly how long {@link #run} takes on an idle machine. */
+  private long estimateMillis(LockPlan plan) {
+    long current = against.contains(REGISTRY) ? 2 : 1;
+    long all = current + against.stream().filter(LocksBenchmark::isOtherVersion).count();
+    if (plan.cases() == LockCases.RECOVERY) {
+      return all * LockRecovery.ESTIMATE_MILLIS;
+    }
+    long millis =
+        all * estimateMillis(plan, measuredCases(postgresqlCases(plan), plan.latency(), plan));
+    if (plan.cases() != LockCases.ONE_THREAD) {
+      millis += current * LockRecovery.ESTIMATE_MILLIS;
+    }
+    if (plan.cases() == LockCases.ALL) {
+      millis +=
+          (against.contains(CURATOR) ? 2 : 1)
+              * estimateMillis(plan, measuredCases(clusterCases(), Duration.ZERO, plan));
+    }
+    return millis;
+  }
+
+  private static long estimateMillis(LockPlan plan, List<LockCase> cases) {
+    long sliceMillis = SLICE_MILLIS + SLICE_OVERHEAD_MILLIS;
+    return START_MILLIS + plan.warmUp().toMillis() + sliceMillis * plan.runs() * cases.size();
+  }
+
+  /** Passes each table to {@code tables} as soon as it is measured. */
+  public LocksReport run(LockPlan plan, Consumer<String> tables) throws InterruptedException {
+    progress.accept(TimeEstimate.text(estimateMillis(plan)));
     BenchDatabase server = new BenchDatabase(serverProcesses, directory().resolve("data"));
     Path own = Path.of(System.getProperty("java.class.path"));
     String main = IncumbentLockClient.class.getName();
@@ -137,7 +171,8 @@ public final class LocksBenchmark implements AutoCloseable {
       systems.add(start(server, REGISTRY, peers, PEERS + "RegistryLockClient"));
     }
     if (plan.cases() != LockCases.RECOVERY) {
-      compareOnPostgresql(systems, plan);
+      String table = LocksReport.rateTable(compareOnPostgresql(systems, plan));
+      tables.accept(LocksReport.LEGEND + "\n" + table);
       systems.removeIf(it -> it.name().startsWith(OTHER_VERSION));
     }
     if (plan.cases() == LockCases.ONE_THREAD) {
@@ -150,22 +185,26 @@ public final class LocksBenchmark implements AutoCloseable {
       recoveries.add(LockRecovery.measure(system));
       system.end(); // Its backlog would slow down the next one.
     }
-    if (plan.cases() != LockCases.ALL) {
-      return new LocksReport(results, recoveries, violations);
+    tables.accept(LocksReport.recoveryTable(recoveries));
+    if (plan.cases() == LockCases.ALL) {
+      tables.accept(LocksReport.rateTable(compareOnClusters(server, own, plan)));
     }
+    return new LocksReport(results, recoveries, violations);
+  }
 
-    systems.clear();
+  private List<LockResult> compareOnClusters(BenchDatabase server, Path own, LockPlan plan)
+      throws InterruptedException {
+    String main = IncumbentLockClient.class.getName();
+    List<LockClientProcess> systems = new ArrayList<>();
     systems.add(start(server, "incumbent-cluster", own, main, serve(new IncumbentSystem())));
     if (against.contains(CURATOR)) {
       String ensemble = serve(PeerSystems.zooKeeper(peers));
       systems.add(start(server, CURATOR, peers, PEERS + "CuratorLockClient", ensemble));
     }
-    List<LockCase> cases = Stream.concat(loops(LockWork.EMPTY), loops(LockWork.UPDATE)).toList();
-    compare(systems, cases, Duration.ZERO, plan);
-    return new LocksReport(results, recoveries, violations);
+    return compare(systems, clusterCases(), Duration.ZERO, plan);
   }
 
-  private void compareOnPostgresql(List<LockClientProcess> systems, LockPlan plan)
+  private List<LockResult> compareOnPostgresql(List<LockClientProcess> systems, LockPlan plan)
       throws InterruptedException {
     LockCase used = LockCase.request(LockWork.USED_KEY);
     for (LockClientProcess system : supporting(systems, used)) {
@@ -174,11 +213,33 @@ public final class LocksBenchmark implements AutoCloseable {
         keys = system.ask("use-keys")[0];
       }
     }
-    List<LockCase> cases =
-        Stream.concat(loops(LockWork.UPDATE), Stream.of(used, LockCase.request(LockWork.NEW_KEY)))
-            .filter(it -> it.threads() == 1 || plan.cases() != LockCases.ONE_THREAD)
-            .toList();
-    compare(systems, cases, plan.latency(), plan);
+    return compare(systems, postgresqlCases(plan), plan.latency(), plan);
+  }
+
+  private static List<LockCase> postgresqlCases(LockPlan plan) {
+    return Stream.concat(
+            loops(LockWork.UPDATE),
+            Stream.of(LockWork.USED_KEY, LockWork.NEW_KEY).map(LockCase::request))
+        .filter(it -> it.threads() == 1 || plan.cases() != LockCases.ONE_THREAD)
+        .toList();
+  }
+
+  private static List<LockCase> clusterCases() {
+    return Stream.concat(loops(LockWork.EMPTY), loops(LockWork.UPDATE)).toList();
+  }
+
+  /** The cases of the warm-up, and those that only count. */
+  private static List<LockCase> measuredCases(
+      List<LockCase> cases, Duration latency, LockPlan plan) {
+    List<LockCase> all = new ArrayList<>(cases);
+    if (!latency.isZero()) {
+      cases.forEach(it -> all.add(it.withLatency(latency)));
+    }
+    if (plan.cases() != LockCases.ONE_THREAD) {
+      // Last, because its second process would add load to the other cases.
+      all.add(new LockCase(LockWork.UPDATE, 1, 1, Duration.ZERO, THREADS));
+    }
+    return all;
   }
 
   private List<LockClientProcess> supporting(List<LockClientProcess> systems, LockCase test) {
@@ -205,7 +266,7 @@ public final class LocksBenchmark implements AutoCloseable {
     return servers.endpoints();
   }
 
-  private void compare(
+  private List<LockResult> compare(
       List<LockClientProcess> systems, List<LockCase> cases, Duration latency, LockPlan plan)
       throws InterruptedException {
     String names = String.join(" and ", systems.stream().map(LockClientProcess::name).toList());
@@ -219,15 +280,8 @@ public final class LocksBenchmark implements AutoCloseable {
       }
     }
     progress.accept("measuring " + names);
-    List<LockCase> all = new ArrayList<>(cases);
-    if (!latency.isZero()) {
-      cases.forEach(it -> all.add(it.withLatency(latency)));
-    }
-    if (plan.cases() != LockCases.ONE_THREAD) {
-      // Last, because its second process would add load to the other cases.
-      all.add(new LockCase(LockWork.UPDATE, 1, 1, Duration.ZERO, THREADS));
-    }
-    List<LockResult> warm = measure(systems, all, plan.runs(), SLICE_MILLIS);
+    List<LockResult> warm =
+        measure(systems, measuredCases(cases, latency, plan), plan.runs(), SLICE_MILLIS);
     for (List<LockResult> cold : coldRounds) {
       for (int i = 0; i < cold.size(); i++) {
         warm.get(i).rate().beside(LocksReport.COLD, "per second").addAll(cold.get(i).rate());
@@ -235,6 +289,7 @@ public final class LocksBenchmark implements AutoCloseable {
     }
     results.addAll(warm);
     systems.forEach(client -> client.findLostUpdates().ifPresent(violations::add));
+    return warm;
   }
 
   private List<LockResult> measure(

@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.driver.AlternatingSlices.PairedRatio;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -12,10 +11,19 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The result of {@code bench locks}, as a table or as JSON. */
+/** The result of {@code bench locks}, as tables or as JSON. */
 public final class LocksReport {
   static final String NAME = "locks";
   static final String COLD = "cold";
+
+  static final String LEGEND =
+      """
+      locks: acquisitions per second in one process, and the costs of one. Figures are medians.
+      A ratio is Incumbent's rate divided by the peer's, slice by slice, with its 95 % interval.
+      Cold is the rate early in the warm-up. used-key and new-key make the calls of a Spring request.
+      PostgreSQL's costs: round trips, commits that wait for a flush, WAL and the server's CPU time.
+      The client's: allocated heap, thread starts, CPU time and other callers' timeouts on a held key.\
+      """;
 
   private static final String ROW = "%-20s %-8s %7s %5s %7s %7s %13s %19s %6s";
   private static final String CELL = " %9s";
@@ -52,38 +60,21 @@ public final class LocksReport {
     return violations;
   }
 
-  public String text(String machine) {
-    if (recoveries.isEmpty()) {
-      return rates(machine);
-    }
-    return (results.isEmpty() ? machine : rates(machine))
-        + "\n\n"
+  public String verdict() {
+    return violations.isEmpty() ? "No update was lost" : "FAILED: " + String.join("; ", violations);
+  }
+
+  static String recoveryTable(List<LockRecovery> recoveries) {
+    return "\n"
         + LockRecovery.HEADING
         + recoveries.stream().map(it -> "\n" + it.row()).collect(Collectors.joining());
   }
 
-  private String rates(String machine) {
-    List<String> lines = new ArrayList<>();
-    lines.add(
-        "locks: acquisitions per second in one process, and the costs of one. Figures are medians.");
-    lines.add(
-        "A ratio is Incumbent's rate divided by the peer's, slice by slice, with its 95 % interval.");
-    lines.add(
-        "Cold is the rate early in the warm-up. used-key and new-key make the calls of a Spring request.");
-    lines.add(
-        "PostgreSQL's costs: round trips, commits that wait for a flush, WAL and the server's CPU time.");
-    lines.add(
-        "The client's: allocated heap, thread starts, CPU time and other callers' timeouts on a held key.");
-    lines.add(machine + "\n");
-    lines.add(
-        ROW.formatted("", "body", "threads", "keys", "latency", "per s", "range", "ratio", COLD)
-            + cells(it -> it.heading));
-    results.forEach(it -> lines.add(row(it)));
-    lines.add(
-        violations.isEmpty()
-            ? "\nNo update was lost"
-            : "\nFAILED: " + String.join("; ", violations));
-    return String.join("\n", lines);
+  static String rateTable(List<LockResult> results) {
+    return "\n"
+        + ROW.formatted("", "body", "threads", "keys", "latency", "per s", "range", "ratio", COLD)
+        + cells(it -> it.heading)
+        + results.stream().map(it -> "\n" + row(it)).collect(Collectors.joining());
   }
 
   private static String row(LockResult result) {

@@ -20,6 +20,11 @@ public record EtcdSystem(Path jar, String name, int leaseSeconds, List<String> s
   private static final String MAIN_CLASS_PREFIX = "dev.incumbent.lab.peers.Etcd";
 
   @Override
+  public long failoverMillis() {
+    return leaseSeconds * 1_000L;
+  }
+
+  @Override
   public SortedMap<String, String> settings() {
     SortedMap<String, String> settings = new TreeMap<>();
     String options = serverOptions.isEmpty() ? "its defaults" : String.join(" ", serverOptions);

@@ -25,6 +25,12 @@ record ZooKeeperSystem(
     implements ComparedSystem {
   private static final String MAIN_CLASS_PREFIX = "dev.incumbent.lab.peers.ZooKeeper";
 
+  /** Servers with the default tick limit a session to 40 s. */
+  @Override
+  public long failoverMillis() {
+    return Math.min(sessionMillis, 40_000);
+  }
+
   @Override
   public SortedMap<String, String> settings() {
     SortedMap<String, String> settings = new TreeMap<>();

@@ -5,11 +5,15 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.hosts.Lab;
 import dev.incumbent.hosts.LabUnavailableException;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.driver.Benchmark;
 import dev.incumbent.lab.bench.driver.BenchmarkErrors;
+import dev.incumbent.lab.bench.driver.BenchmarkProcedure;
 import dev.incumbent.lab.bench.driver.BenchmarkResult;
+import dev.incumbent.lab.bench.driver.BenchmarkRun;
 import dev.incumbent.lab.bench.driver.MachineDescription;
 import dev.incumbent.lab.bench.driver.MeasuredUnit;
+import dev.incumbent.lab.bench.driver.TimeEstimate;
 import dev.incumbent.lab.bench.peers.PeerSystems;
 import dev.incumbent.lab.faults.machine.HostTraffic;
 import dev.incumbent.lab.faults.machine.LabRequirement;
@@ -43,7 +47,7 @@ public final class RegionsBenchmark {
               + " 1 % loss each way; our Raft election timeout is 500 ms to 1 s",
           MeasuredUnit.MILLIS,
           new Benchmark.Runs(3, 20, 0),
-          run -> List.of(),
+          new Losses(),
           Benchmark.PeerSettings.ETCD_ONLY);
 
   private static final int[][] ROUND_TRIP_MILLIS = {{0, 70, 110}, {70, 0, 150}, {110, 150, 0}};
@@ -57,6 +61,20 @@ public final class RegionsBenchmark {
 
   private interface Step {
     void run(RegionalSystem system) throws Exception;
+  }
+
+  /** Only describes the runs, because both systems are measured at the same time. */
+  private static final class Losses implements BenchmarkProcedure {
+    @Override
+    public long estimateRoundMillis(ComparedSystem system, int runs) {
+      // The last return takes up to a minute.
+      return 2 * START_MILLIS + runs * 35_000L + 60_000;
+    }
+
+    @Override
+    public List<String> measureRound(BenchmarkRun run) {
+      return List.of();
+    }
   }
 
   public RegionsBenchmark(
@@ -75,6 +93,9 @@ public final class RegionsBenchmark {
     if (missing.isPresent()) {
       throw CommandFailedException.badInput("NO LAB: " + missing.get());
     }
+    long lossesMillis =
+        BENCHMARK.procedure().estimateRoundMillis(BENCHMARK.procedure().incumbent(), runs);
+    progress.accept(TimeEstimate.text(duration.toMillis() + lossesMillis));
     try (Lab lab = Lab.openReachable();
         ChildProcesses children = new ChildProcesses(lab.registry().folder())) {
       Path directory = lab.registry().folder();

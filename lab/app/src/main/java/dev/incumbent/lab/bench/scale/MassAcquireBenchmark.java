@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.scale;
 
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.deployment.WorkerProgram;
 import dev.incumbent.lab.bench.driver.Workload;
@@ -14,6 +15,12 @@ import java.util.Optional;
  */
 public record MassAcquireBenchmark(int elections) implements Workload {
   private static final String NAME = "crowd";
+
+  @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    // A millisecond to win an election and one to leave it. ZooKeeper takes longer.
+    return 2L * runs * elections;
+  }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {

@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.scale;
 
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.deployment.WorkerProgram;
 import dev.incumbent.lab.bench.driver.Workload;
@@ -19,6 +20,12 @@ public record MassFailoverBenchmark(int elections) implements Workload {
 
   /** Long enough for the machine to be idle again after both have campaigned. */
   private static final long SETTLE_MILLIS = 3_000;
+
+  @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    // Three milliseconds per election, to campaign twice and to leave.
+    return runs * (3L * elections + SETTLE_MILLIS + system.failoverMillis());
+  }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {

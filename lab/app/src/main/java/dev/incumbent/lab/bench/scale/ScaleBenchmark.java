@@ -86,6 +86,15 @@ public record ScaleBenchmark(int elections) implements Workload {
   }
 
   @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    long sampleMillis = SETTLE_MILLIS + CYCLES * OperationRate.RUN_MILLIS;
+    long holdMillis = elections / 4;
+    return WARM_CYCLES * OperationRate.RUN_MILLIS
+        + holdMillis
+        + (steps().size() - 1 + runs) * sampleMillis;
+  }
+
+  @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     if (times == 0) {
       return;

@@ -4,6 +4,7 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.BenchProcesses;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.driver.BenchmarkRun;
 import dev.incumbent.lab.bench.driver.Workload;
@@ -51,6 +52,11 @@ public final class SoakBenchmark implements Workload {
 
   private List<String> runOn(BenchmarkRun run) throws InterruptedException {
     return Workload.super.measureRound(run);
+  }
+
+  @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    return runs * 4 * OperationRate.RUN_MILLIS;
   }
 
   @Override

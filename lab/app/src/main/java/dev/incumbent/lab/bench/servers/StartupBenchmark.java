@@ -3,6 +3,7 @@ package dev.incumbent.lab.bench.servers;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.cli.dev.TemporaryDirectory;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.SystemServers;
 import dev.incumbent.lab.bench.driver.BenchmarkProcedure;
 import dev.incumbent.lab.bench.driver.BenchmarkRun;
@@ -26,6 +27,11 @@ public final class StartupBenchmark implements BenchmarkProcedure {
       children.close();
       directory.close();
     }
+  }
+
+  @Override
+  public long estimateRoundMillis(ComparedSystem system, int runs) {
+    return runs * START_MILLIS / 2;
   }
 
   @Override

@@ -107,6 +107,18 @@ public record ShardsBenchmark(
   }
 
   @Override
+  public long estimateRoundMillis(ComparedSystem system, int runs) {
+    long balanceMillis = 1_000 + 3L * count;
+    long changesMillis = settleOnly ? 0 : balanceMillis + ttl.toMillis();
+    return runs
+        * (START_MILLIS
+            + Workload.SETTLE_MILLIS
+            + balanceMillis
+            + MIN_IDLE.toMillis()
+            + changesMillis);
+  }
+
+  @Override
   public List<String> measureRound(BenchmarkRun benchmarkRun) throws InterruptedException {
     List<String> failures = new ArrayList<>();
     for (int run = 0; run < benchmarkRun.runs(); run++) {

@@ -30,6 +30,11 @@ public final class FenceCostBenchmark implements Workload {
   }
 
   @Override
+  public long estimateMillis(ComparedSystem system, int runs) {
+    return runs * OperationRate.RUN_MILLIS;
+  }
+
+  @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     Candidates.Leader leader = deployment.candidates().awaitLeader(0);
     for (int i = 0; i < times; i++) {

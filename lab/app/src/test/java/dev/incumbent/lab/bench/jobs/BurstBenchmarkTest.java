@@ -50,15 +50,15 @@ class BurstBenchmarkTest {
   void onlyIncumbentsMissedAndDoubledRunsAreViolations() {
     Burst burst = new Burst(3, Duration.ZERO, false);
     DatabaseLoad load = new DatabaseLoad(1, 1, 1);
-    BurstReport report =
-        new BurstReport(
-            SqlDialect.POSTGRESQL,
-            List.of(
-                new BurstResult("incumbent", burst, 1, Figure.millis(1), 1, 0, 1, load),
-                new BurstResult("db-scheduler", burst, 1, Figure.millis(), 0, 0, 1, load)));
+    List<BurstResult> results =
+        List.of(
+            new BurstResult("incumbent", burst, 1, Figure.millis(1), 1, 0, 1, load),
+            new BurstResult("db-scheduler", burst, 1, Figure.millis(), 0, 0, 1, load));
+    BurstReport report = new BurstReport(SqlDialect.POSTGRESQL, results);
 
     assertThat(report.violations()).containsExactly(burst + ": 2 missed, 1 doubled");
-    assertThat(report.text("a machine")).contains("FAILED", "db-scheduler");
+    assertThat(report.verdict()).contains("FAILED").doesNotContain("db-scheduler");
+    assertThat(BurstReport.table(burst, results)).contains(burst.toString(), "db-scheduler");
     assertThat(report.json().getAsJsonArray("results")).hasSize(2);
   }
 }

@@ -1,6 +1,7 @@
 package dev.incumbent.lab.bench.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -8,10 +9,17 @@ import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.driver.AlternatingSlices.PairedRatio;
+import dev.incumbent.lab.bench.locks.LocksBenchmark.LockCases;
+import dev.incumbent.lab.bench.locks.LocksBenchmark.LockPlan;
 import dev.incumbent.lab.bench.locks.LocksReport.LockResult;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,6 +97,30 @@ class LocksBenchmarkTest {
             "new-key: 6 round trips, 3 commits");
   }
 
+  @Test
+  @Tag("bench")
+  @Timeout(600)
+  void announcesItsDurationAndPrintsTheFirstTableBeforeItContinues() {
+    List<String> lines = new ArrayList<>();
+    Consumer<String> stopAtFirstTable =
+        table -> {
+          throw new CancellationException(table);
+        };
+    LockPlan plan = new LockPlan(1, Duration.ZERO, Duration.ZERO, LockCases.ALL);
+
+    try (LocksBenchmark benchmark = new LocksBenchmark(List.of("none"), Path.of(""), lines::add)) {
+      assertThatThrownBy(() -> benchmark.run(plan, stopAtFirstTable))
+          .isInstanceOf(CancellationException.class)
+          .hasMessageContainingAll("incumbent-postgresql", "new-key");
+    }
+
+    assertThat(lines)
+        .containsExactly(
+            "on an idle machine, this takes about 3 minutes",
+            "warming up incumbent-postgresql",
+            "measuring incumbent-postgresql");
+  }
+
   private static JsonObject rate(JsonElement result) {
     return result.getAsJsonObject().getAsJsonObject("rate");
   }
@@ -99,16 +131,16 @@ class LocksBenchmarkTest {
 
   @Test
   void reportsIncumbentsRateRelativeToThePeersAndEachLostUpdate() {
-    LocksReport report =
-        new LocksReport(
-            List.of(
-                result("incumbent-cluster", Optional.empty()),
-                result("curator", Optional.of(new PairedRatio(0.75, 0.7, 0.8)))),
-            List.of(new LockRecovery("slow", OptionalLong.empty(), 240, 200, 50)),
-            List.of("curator: lost one"));
+    List<LockResult> results =
+        List.of(
+            result("incumbent-cluster", Optional.empty()),
+            result("curator", Optional.of(new PairedRatio(0.75, 0.7, 0.8))));
+    var recoveries = List.of(new LockRecovery("slow", OptionalLong.empty(), 240, 200, 50));
+    LocksReport report = new LocksReport(results, recoveries, List.of("curator: lost one"));
 
-    assertThat(report.text("a machine"))
-        .contains(" 0.75 (0.70 to 0.80) ", " none ", " 25%", "FAILED: curator: lost one");
+    assertThat(LocksReport.rateTable(results)).contains(" 0.75 (0.70 to 0.80) ");
+    assertThat(LocksReport.recoveryTable(recoveries)).contains(" none ", " 25%");
+    assertThat(report.verdict()).isEqualTo("FAILED: curator: lost one");
     JsonObject peer = report.json().getAsJsonArray("results").get(1).getAsJsonObject();
     assertThat(peer.get("ratio").getAsDouble()).isEqualTo(0.75);
     assertThat(peer.getAsJsonObject("interval").get("low").getAsDouble()).isEqualTo(0.7);
