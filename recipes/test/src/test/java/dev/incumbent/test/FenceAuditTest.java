@@ -7,6 +7,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -85,6 +86,22 @@ class FenceAuditTest {
     reply.complete(null);
 
     audit.awaitWrites(1, Duration.ofMinutes(1)).assertAllWritesFenced();
+  }
+
+  @Test
+  void passesABoundDataSourceUntilItsLeaderIsPaused(TestCoordinator coordinator) throws Exception {
+    try (Connection connection = database.boundTo(leadership).getConnection()) {
+      run(connection, INSERT);
+      audit.assertAllWritesFenced();
+
+      Runnable resume = coordinator.pause("billing");
+      assertThatThrownBy(() -> run(connection, INSERT)).isInstanceOf(StaleTokenException.class);
+
+      resume.run();
+      Leadership next = coordinator.awaitLeadership("billing");
+      assertThatThrownBy(() -> next.call(() -> run(connection, INSERT)))
+          .isInstanceOf(StaleTokenException.class);
+    }
   }
 
   @Test

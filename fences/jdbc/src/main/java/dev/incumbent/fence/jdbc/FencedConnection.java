@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
@@ -53,17 +54,22 @@ final class FencedConnection {
   /** The leadership under which the connection was borrowed. */
   private final @Nullable NestedWriters owner;
 
+  /** The leadership of a {@link BoundDataSource}, which no thread can replace or opt out of. */
+  private final @Nullable FencedWriter bound;
+
   private FencedConnection(
       WatchedConnection watched,
       ElectionRows rows,
       AuditedStatements audit,
-      JtaEnlistment enlistment) {
+      JtaEnlistment enlistment,
+      @Nullable Leadership bound) {
     this.watched = watched;
     this.target = watched.connection();
     this.rows = rows;
     this.transaction = new ConnectionTransaction(watched, rows, audit, enlistment);
     rows.transactions().add(transaction);
-    this.owner = threadsWriter(null);
+    this.bound = bound == null ? null : FencedWriter.of(bound);
+    this.owner = lastWriter(null);
     InvocationHandler calls = watching((proxy, method, args) -> callConnection(method, args));
     // Code that runs outside a leadership may cast a connection to an interface of its driver.
     this.fenced =
@@ -80,8 +86,9 @@ final class FencedConnection {
       WatchedConnection target,
       ElectionRows rows,
       AuditedStatements audit,
-      JtaEnlistment enlistment) {
-    return new FencedConnection(target, rows, audit, enlistment).fenced;
+      JtaEnlistment enlistment,
+      @Nullable Leadership bound) {
+    return new FencedConnection(target, rows, audit, enlistment, bound).fenced;
   }
 
   /** Whether the calling thread runs under a leadership, or has opted out of fencing. */
@@ -133,7 +140,8 @@ final class FencedConnection {
   private @Nullable NestedWriters lastWriter(@Nullable NestedWriters fallback) {
     NestedWriters open = transaction.writer();
     NestedWriters own = threadsWriter(open == null ? fallback : open);
-    return own == null ? open : own;
+    NestedWriters found = own == null ? open : own;
+    return bound == null ? found : NestedWriters.including(bound, found);
   }
 
   private @Nullable Object callConnection(Method method, @Nullable Object @Nullable [] args)

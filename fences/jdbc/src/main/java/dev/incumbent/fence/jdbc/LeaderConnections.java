@@ -61,13 +61,17 @@ public final class LeaderConnections {
   /**
    * Returns the connection as it is, unless one of the calling thread's leaderships is tracked.
    *
+   * @param bound a leadership that counts as one of the thread's
    * @param canceller cancels statements of the connection
    */
-  static Connection register(Connection connection, Consumer<List<Statement>> canceller)
+  static Connection register(
+      Connection connection, @Nullable Leadership bound, Consumer<List<Statement>> canceller)
       throws SQLException {
     Connection tracked = connection;
     Set<LeaderConnections> seen = new HashSet<>();
-    for (var frame = LeadershipFrame.innermost(); frame != null; frame = frame.outer()) {
+    LeadershipFrame own = LeadershipFrame.innermost();
+    var first = bound == null ? own : new LeadershipFrame(bound, true, own);
+    for (var frame = first; frame != null; frame = frame.outer()) {
       LeaderConnections tracker = TRACKED.get(frame.leadership());
       if (tracker != null
           && tracker.supervisorId != Thread.currentThread().getId()

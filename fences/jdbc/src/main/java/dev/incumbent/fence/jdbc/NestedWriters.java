@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leaderships that a statement is checked against (S-3).
@@ -26,6 +27,15 @@ record NestedWriters(List<FencedWriter> all) {
           && !FenceOptOut.coversOuter(outer.grant())) {
         all.add(0, outer);
       }
+    }
+    return new NestedWriters(all);
+  }
+
+  /** Adds {@code bound} as the outermost, unless it is among the others. */
+  static NestedWriters including(FencedWriter bound, @Nullable NestedWriters others) {
+    List<FencedWriter> all = new ArrayList<>(others == null ? List.of() : others.all);
+    if (!contains(all, bound)) {
+      all.add(0, bound);
     }
     return new NestedWriters(all);
   }

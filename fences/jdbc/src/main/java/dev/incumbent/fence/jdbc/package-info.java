@@ -10,9 +10,10 @@
  *       FencedWriter}. {@code FencedTransaction} covers the steps from there to the commit, and
  *       {@code GuardedConnection} keeps a {@code SqlWork} from ending the transaction early.
  *   <li><b>The data source.</b> {@code FencedConnection} finds each statement's leaderships ({@code
- *       NestedWriters}, {@code FenceOptOut}), and {@code ConnectionTransaction} tracks the state of
- *       its transaction. {@code ElectionRows} selects the rows to lock, {@code SqlCommands}
- *       recognizes SQL that affects a transaction, and {@code AuditedStatements} reports to audits.
+ *       NestedWriters}, {@code FenceOptOut}, {@code BoundDataSource}), and {@code
+ *       ConnectionTransaction} tracks the state of its transaction. {@code ElectionRows} selects
+ *       the rows to lock, {@code SqlCommands} recognizes SQL that affects a transaction, and {@code
+ *       AuditedStatements} reports to audits.
  *   <li><b>Claims and moves.</b> {@code ChangeRun} applies a {@code FenceChange} within a deadline:
  *       {@code ChangeAttempt} updates the row, while {@code HolderEviction} terminates the sessions
  *       that block it. {@code ClaimSurvey} finds out which sessions a claim may terminate, and

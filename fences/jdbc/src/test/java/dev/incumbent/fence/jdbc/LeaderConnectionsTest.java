@@ -25,7 +25,9 @@ final class LeaderConnectionsTest {
     try (Connection driver = DriverManager.getConnection("jdbc:h2:mem:")) {
       Connection deaf = withBlockingCancel(Connection.class, driver);
       Callable<Statement> work =
-          () -> LeaderConnections.register(deaf, it -> it.forEach(this::cancel)).createStatement();
+          () ->
+              LeaderConnections.register(deaf, null, it -> it.forEach(this::cancel))
+                  .createStatement();
       FutureTask<Statement> worker =
           new FutureTask<>(() -> CurrentLeadership.call(leadership, work));
       new Thread(worker).start();
