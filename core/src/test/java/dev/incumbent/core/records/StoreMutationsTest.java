@@ -191,7 +191,7 @@ class StoreMutationsTest {
                 StoreDeadProcessesTest.class,
                 "Participation",
                 "long past = step.nanos() - patience(takeoverOrder);",
-                "long past = step.nanos() + (isDeferred(known, deadlines) ? 1L << 40 : 0);"),
+                "long past = step.nanos() + (dead.awaitsRequest() ? 1L << 40 : 0);"),
             "s2_timestampOfALiveHolderWithASlowClockEndsNothing"),
         arguments(
             "lease rule 5: tells no withdrawal",
@@ -269,7 +269,7 @@ class StoreMutationsTest {
         arguments(
             "S-2: writes to whichever server answers",
             tests,
-            mutation(tests, "RecordSync", "write, knowledge.server(),", "write, Optional.empty(),"),
+            mutation(tests, "RecordSync", "knowledge.server(),", "Optional.empty(),"),
             "s2_takesNothingFromAServerThatItHasNotRead"),
         arguments(
             "S-2: believes another server that nobody leads",
