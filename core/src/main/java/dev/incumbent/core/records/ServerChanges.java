@@ -55,6 +55,11 @@ final class ServerChanges {
     inDoubt = true;
   }
 
+  /** Whether another reply from this server would change nothing here. */
+  boolean isSteady(Optional<String> expected) {
+    return !inDoubt && !mayBeLate && server.equals(expected);
+  }
+
   /** When the reply arrived that showed the latest change. */
   long sinceNanos() {
     return sinceNanos;
