@@ -62,6 +62,13 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- The jobs whose grants claim the fence. -->
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-jobs</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- The processes that increment counters under locks. -->
     <dependency>
       <groupId>dev.incumbent</groupId>

@@ -41,6 +41,17 @@ final class JointClaimsTest {
   }
 
   @Test
+  void jobsShareAnOfferThatCoversNoOtherElection() {
+    claims.offer(space("job/a"), OFFER);
+    assertThat(claims.findOffer(space("job/b"), FENCES)).contains(OFFER);
+    for (String other : List.of("job", "jobs/b", "job/lock/1", "job/shard/1")) {
+      assertThat(claims.findOffer(space(other), FENCES)).as(other).isEmpty();
+    }
+    TokenSpace elsewhere = new TokenSpace("other", new ElectionName("job/a"));
+    assertThat(claims.findOffer(elsewhere, FENCES)).isEmpty();
+  }
+
+  @Test
   void dropsTheOldestEntries() {
     for (int i = 0; i <= 1_024; i++) {
       claims.leave(space("a" + i), RECEIPT);

@@ -9,7 +9,6 @@ import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A grant that claims the fence, under faults. {@link MixedLockedCountersTest} adds releases. */
 @Tag("postgresql")
 final class JointClaimFaultsTest extends JointClaimFixture {
-  private static final String WAITERS = " FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
-  private static final String HELD = "SELECT FROM incumbent_election WHERE holder <> ''";
-
   @Test
   void s4_aLostReplyRunsTheBodyOnce() throws Exception {
     TcpProxy proxy = new TcpProxy(server.port());
@@ -202,14 +198,5 @@ final class JointClaimFaultsTest extends JointClaimFixture {
     for (FutureTask<Boolean> caller : callers) {
       assertThat(caller.get()).isTrue();
     }
-  }
-
-  private void requireStandby(String name) throws SQLException {
-    sql("ALTER SYSTEM SET synchronous_standby_names = '" + name + "'");
-    sql("SELECT pg_reload_conf()");
-    Await.until(
-        () -> sql("SELECT WHERE current_setting('synchronous_standby_names') = '" + name + "'"));
-    // The checkpointer publishes the setting.
-    sql("CHECKPOINT");
   }
 }

@@ -26,6 +26,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** A server for each test, and replicas whose elections and fence share a data source. */
 abstract class JointClaimFixture {
   static final Duration WAIT = Duration.ofMinutes(1);
+  static final String WAITERS = " FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+  static final String HELD = "SELECT FROM incumbent_election WHERE holder <> ''";
 
   /** A claim is joint if its transaction has also written an election. */
   private static final String LOG_WRITES =
@@ -119,6 +121,32 @@ abstract class JointClaimFixture {
     FutureTask<T> task = new FutureTask<>(call);
     new Thread(task).start();
     return task;
+  }
+
+  final void requireStandby(String name) throws SQLException {
+    sql("ALTER SYSTEM SET synchronous_standby_names = '" + name + "'");
+    sql("SELECT pg_reload_conf()");
+    Await.until(
+        () -> sql("SELECT WHERE current_setting('synchronous_standby_names') = '" + name + "'"));
+    // The checkpointer publishes the setting.
+    sql("CHECKPOINT");
+  }
+
+  @SuppressWarnings("serial") // It is never serialized.
+  static final class Router extends PGSimpleDataSource {
+    volatile DataSource target;
+    volatile String setup = "";
+
+    Router(DataSource target) {
+      this.target = target;
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+      Connection connection = target.getConnection();
+      connection.createStatement().execute(setup);
+      return connection;
+    }
   }
 
   final class Replica {

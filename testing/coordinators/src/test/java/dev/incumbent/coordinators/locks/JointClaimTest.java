@@ -189,21 +189,4 @@ final class JointClaimTest extends JointClaimFixture {
       assertThat(a.writesJointly(key)).isFalse();
     }
   }
-
-  @SuppressWarnings("serial") // It is never serialized.
-  private static final class Router extends PGSimpleDataSource {
-    volatile DataSource target;
-    volatile String setup = "";
-
-    Router(DataSource target) {
-      this.target = target;
-    }
-
-    @Override
-    public Connection getConnection() throws SQLException {
-      Connection connection = target.getConnection();
-      connection.createStatement().execute(setup);
-      return connection;
-    }
-  }
 }

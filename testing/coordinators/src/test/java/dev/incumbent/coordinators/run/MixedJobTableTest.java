@@ -107,6 +107,32 @@ final class MixedJobTableTest {
   }
 
   @Test
+  void j1_jointClaimsAlternateWithTheSeparateClaimsOfARelease() throws Exception {
+    Path release = ReleasedJar.EIGHTH.path();
+    Process old = start("old", release, REPLICA.formatted("", ""));
+    awaitTickAfter(0);
+    Process current = start("new", RunnableJar.JAR, REPLICA.formatted("", ""));
+    sql(
+        """
+        CREATE TABLE joint (token bigint);
+        CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          INSERT INTO joint SELECT token FROM incumbent_fence
+           WHERE scope = NEW.election AND xmin = pg_current_xact_id()::xid; RETURN NULL; END $$;
+        CREATE TRIGGER log AFTER UPDATE ON incumbent_election FOR EACH ROW EXECUTE FUNCTION log()""");
+
+    old.destroyForcibly().waitFor();
+    Await.until(
+        () -> sql("SELECT FROM joint JOIN incumbent_job USING (token) WHERE state = 'succeeded'"));
+    start("restarted", release, REPLICA.formatted("", ""));
+    current.destroyForcibly().waitFor();
+    awaitTickAfter(System.currentTimeMillis());
+
+    assertThat(effects("tick")).doesNotHaveDuplicates();
+    assertThat(sql("SELECT FROM incumbent_job WHERE run > 0 AND state IN ('failed', 'missed')"))
+        .isFalse();
+  }
+
+  @Test
   void j7_aReleaseWithoutHReadsWhatHResolvesTo() throws Exception {
     String source =
         REPLICA
@@ -173,6 +199,14 @@ final class MixedJobTableTest {
     RunnableJar.Answer answer = RunnableJar.run(jar, directory, List.of(), arguments);
     assertThat(answer.exitCode()).as(answer.text()).isZero();
     return answer.text();
+  }
+
+  /** Returns whether it has returned a row. */
+  private boolean sql(String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      return statement.execute(sql) && statement.getResultSet().next();
+    }
   }
 
   private List<Long> effects(String job) throws SQLException {
