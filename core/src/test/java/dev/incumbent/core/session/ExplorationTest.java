@@ -56,6 +56,25 @@ class ExplorationTest {
   }
 
   @Test
+  void l11_keepsThemForALeaderThatSurvivesOutages() {
+    long survived = 0;
+    for (long seed = FROM; seed < FROM + Math.max(50, SEEDS / 6); seed++) {
+      List<ClientAction> actions = exploreOutages(seed);
+      try {
+        checkLeaderships(actions);
+        checkOwnLeases(actions);
+      } catch (AssertionError e) {
+        throw new AssertionError("seed " + seed, e);
+      }
+      survived +=
+          ClientRig.acted(actions, ClientAction.OwnLease.class).stream()
+              .filter(ClientAction.OwnLease::inOutage)
+              .count();
+    }
+    assertThat(survived).isPositive();
+  }
+
+  @Test
   void oneSeedGivesOneRun() {
     assertThat(explore(42)).isEqualTo(explore(42));
     assertThat(explore(42)).isNotEqualTo(explore(43));
@@ -132,11 +151,59 @@ class ExplorationTest {
     }
   }
 
-  private static List<ClientAction> explore(long seed) {
+  /** L-11: only a leader asks its fences, and nothing extends a frozen or lost lease. */
+  private static void checkOwnLeases(List<ClientAction> actions) {
+    TreeSet<FencingToken> led = new TreeSet<>();
+    TreeSet<FencingToken> over = new TreeSet<>();
+    for (ClientAction action : actions) {
+      if (action instanceof ClientAction.Lead lead) {
+        assertThat(over).doesNotContain(lead.token());
+        led.add(lead.token());
+      } else if (action instanceof ClientAction.AskFences ask) {
+        assertThat(led).contains(ask.token());
+        assertThat(over).doesNotContain(ask.token());
+      } else if (action instanceof ClientAction.OwnLease own) {
+        assertThat(over).doesNotContain(own.token());
+      } else if (action instanceof ClientAction.Stop stop && stop.cause() == Cause.LOST) {
+        over.add(stop.token());
+      } else if (action instanceof ClientAction.Freeze freeze) {
+        over.add(freeze.token());
+      } else if (action instanceof ClientAction.Ended ended) {
+        over.add(ended.token());
+      }
+    }
+  }
+
+  private static List<ClientAction> exploreOutages(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
+    ClientRig rig = OutageRulesTest.surviving(10_000);
+    rig.grant(1);
+    rig.tell(new ClientEvent.Claimed(1, new FencingToken(1)));
+    return explore(rig, random, () -> confirm(rig, random));
+  }
+
+  /** Lets time pass, and answers recent questions in any order, or not at all. */
+  private static void confirm(ClientRig rig, SplittableRandom random) {
+    for (int round = random.nextInt(4) == 0 ? 20 : 0; round > 0; round--) {
+      rig.advance(300);
+      List<ClientAction.AskFences> asks = rig.acted(ClientAction.AskFences.class);
+      if (!asks.isEmpty()) {
+        var ask = asks.get(Math.max(0, asks.size() - 1 - random.nextInt(2)));
+        String fence = random.nextBoolean() ? "a" : "b";
+        rig.tell(new ClientEvent.Confirmed(1, ask.token(), fence, ask.askedAt()));
+      }
+    }
+  }
+
+  private static List<ClientAction> explore(long seed) {
     ClientRig rig =
         seed % 2 == 0 ? ClientRig.waiting(Revocation.ON_SUSPICION) : ClientRig.waiting(CHECKED);
-    long token = 0;
+    return explore(rig, new SplittableRandom(seed), () -> {});
+  }
+
+  private static List<ClientAction> explore(
+      ClientRig rig, SplittableRandom random, Runnable afterStep) {
+    long token = rig.acted(ClientAction.Promote.class).size();
     long term = 1;
     for (int step = 0; step < STEPS; step++) {
       switch (random.nextInt(16)) {
@@ -154,6 +221,7 @@ class ExplorationTest {
         case 13, 14 -> check(rig, random);
         default -> maybeGone(rig, random);
       }
+      afterStep.run();
     }
     return rig.done;
   }
