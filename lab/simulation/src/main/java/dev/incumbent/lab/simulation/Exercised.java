@@ -152,5 +152,19 @@ public enum Exercised {
   /** A key read was answered as linearizable. */
   KEY_READ,
   /** A key read was answered as stale. */
-  KEY_READ_STALE
+  KEY_READ_STALE,
+  /** A leader stayed valid past its session's deadline, because its fences confirmed it. */
+  OUTAGE_ENTERED,
+  /** The coordinator renewed such a leader again, with the same token. */
+  OUTAGE_SURVIVED,
+  /** Such a leader reached the longest outage that it may survive. */
+  OUTAGE_TOO_LONG,
+  /** A question to a fence, or its answer, was lost. */
+  CONFIRMATION_LOST,
+  /** A fence's confirmation arrived after the leadership's end. */
+  CONFIRMATION_LATE,
+  /** A fence's confirmation arrived after that of a later question. */
+  CONFIRMATION_REORDERED,
+  /** A fence's answer ended a valid leadership. */
+  CONFIRMATION_DENIED
 }

@@ -85,4 +85,9 @@ public interface Mutation {
   default boolean fenceAdmits(boolean admitted) {
     return admitted;
   }
+
+  /** Whether a claimed fence confirms a leader, given whether the claim is that leader's. */
+  default boolean fenceConfirms(boolean isOwnClaim) {
+    return isOwnClaim;
+  }
 }

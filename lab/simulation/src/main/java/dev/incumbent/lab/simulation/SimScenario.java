@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Everything that a seed determines before the run starts: the world's configuration and its fault
@@ -31,6 +32,11 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
   private static final int PERCENT_WITH_SEVERAL_FENCES = 30;
   private static final int PERCENT_WITH_FENCING = 30;
   private static final int PERCENT_WITH_DIRECTORY_ROLLBACK = 10;
+
+  /** In every eleventh seed, from this one on, candidates survive outages. */
+  private static final int FIRST_OUTAGE_SEED = 6;
+
+  private static final int OUTAGE_SEED_PERIOD = 11;
 
   public SimScenario {
     faults = List.copyOf(faults);
@@ -51,6 +57,8 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
    *     leader
    * @param fences the number of fences of each election
    * @param fencingActions whether candidates also run fencing actions against their predecessors
+   * @param maxOutageMillis for how long the {@code ON_SUSPICION} candidates survive an outage of
+   *     the coordinator; 0 if they do not
    */
   public record Shape(
       int nodes,
@@ -68,7 +76,8 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
       boolean adminWorkload,
       boolean logBackpressure,
       int fences,
-      boolean fencingActions) {
+      boolean fencingActions,
+      long maxOutageMillis) {
     public LeaseTimings timings() {
       return LeaseTimings.ofTtl(Duration.ofMillis(ttlMillis));
     }
@@ -82,6 +91,28 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
     public long maxTtlMillis() {
       return ttlMillis + ttlMillis / 2;
     }
+
+    /** This shape with candidates that survive outages, which rules out a lock delay. */
+    private Shape withSurvivors(int mask, long newMaxOutageMillis) {
+      return new Shape(
+          nodes,
+          processes,
+          elections,
+          ttlMillis,
+          mask,
+          withinRateBound,
+          healthChecked,
+          preferred,
+          /* lockDelayMillis= */ 0,
+          faultPhaseMillis,
+          store,
+          keys,
+          adminWorkload,
+          logBackpressure,
+          fences,
+          fencingActions,
+          newMaxOutageMillis);
+    }
   }
 
   /**
@@ -93,9 +124,12 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
    */
   public record StoreShape(boolean pushesChanges, long pollMillis, boolean staleReads) {}
 
-  /** The name of a process's candidates. In every fourth seed on a store, they are a lock's. */
+  /**
+   * The name of a process's candidates. In every fourth seed on a store, they are a lock's, unless
+   * they survive outages.
+   */
   public CandidateName candidate(long number) {
-    boolean isLock = shape.store().isPresent() && seed % 4 == 1;
+    boolean isLock = shape.store().isPresent() && seed % 4 == 1 && shape.maxOutageMillis() == 0;
     return new CandidateName("c" + number + (isLock ? LockNames.CANDIDATE_SUFFIX : ""));
   }
 
@@ -126,13 +160,36 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
             /* fences= */ SeededRandom.of(seed, "fences").chance(PERCENT_WITH_SEVERAL_FENCES)
                 ? 3
                 : 1,
-            /* fencingActions= */ SeededRandom.of(seed, "fencing").chance(PERCENT_WITH_FENCING));
+            /* fencingActions= */ SeededRandom.of(seed, "fencing").chance(PERCENT_WITH_FENCING),
+            /* maxOutageMillis= */ 0);
     List<SimFault> faults = faults(random, shape);
     if (store.isEmpty()) {
       directoryRollback(SeededRandom.of(seed, "folders"), shape).ifPresent(faults::add);
     }
+    if (seed % OUTAGE_SEED_PERIOD == FIRST_OUTAGE_SEED) {
+      SeededRandom outages = SeededRandom.of(seed, "outages");
+      int mask = outages.chance(70) ? 7 : (int) outages.between(1, 3);
+      shape = shape.withSurvivors(mask, outages.between(2, 8) * shape.ttlMillis());
+      faults.addAll(longOutages(outages, shape));
+    }
     faults.sort(Comparator.comparingLong(SimFault::atMillis));
     return new SimScenario(seed, shape, faults);
+  }
+
+  /** Outages of more than a TTL: one of the whole coordinator, and two for one process each. */
+  private static List<SimFault> longOutages(SeededRandom random, Shape shape) {
+    SimFault.Kind whole =
+        shape.store().isPresent() ? SimFault.Kind.RECORDS_UNAVAILABLE : SimFault.Kind.POWER_LOSS;
+    return Stream.of(whole, SimFault.Kind.PROCESS_ISOLATED, SimFault.Kind.PROCESS_ISOLATED)
+        .map(
+            kind ->
+                new SimFault(
+                    random.between(500, shape.faultPhaseMillis() - 2 * shape.ttlMillis()),
+                    kind,
+                    random.index(64),
+                    random.index(64),
+                    random.between(shape.ttlMillis(), 5 * shape.ttlMillis())))
+        .toList();
   }
 
   /** This fault occupies all nodes for a while, so it is chosen separately from the others. */

@@ -53,5 +53,6 @@ public final class SimWorld extends SimEnvironment {
   /** Checks the invariants that must hold after every event. */
   public void checkInvariants() {
     leases.check(scenario.shape().withinRateBound(), scheduler.now());
+    invariants.outages().check();
   }
 }

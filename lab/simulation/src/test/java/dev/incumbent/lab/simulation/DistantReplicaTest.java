@@ -134,7 +134,7 @@ final class DistantReplicaTest {
     Shape shape =
         new Shape(
             3, processes, 1, 10_000, 0, true, false, false, 0, 0, store, false, false, false, 1,
-            false);
+            false, 0);
     SimWorld world = new SimWorld(new SimScenario(seed, shape, List.of()), mutation, false);
     world.faultFree = true;
     world.network.setMaxDelay(Scheduler.MILLI / 4);

@@ -152,6 +152,45 @@ class SourceMutationsTest {
   }
 
   @Test
+  void l11_detectsAConfirmationThatCountsFromItsReply() throws Exception {
+    assertDetected(
+        281,
+        2_000,
+        "L-11",
+        new SourceMutation(
+            "dev/incumbent/core/session/LeadershipProtocol",
+            directory,
+            "event.askedAt()",
+            "step().now()"));
+  }
+
+  @Test
+  void l11_detectsAnOutageWithoutALimit() throws Exception {
+    assertDetected(
+        6,
+        500,
+        "L-11",
+        new SourceMutation(
+            "dev/incumbent/core/session/ConfirmedLease",
+            directory,
+            "earlier(earned, limitNanos())",
+            "earned"));
+  }
+
+  @Test
+  void l11_detectsAConfirmationOfOnlyOneFence() throws Exception {
+    assertDetected(
+        1_128,
+        5_000,
+        "L-11",
+        new SourceMutation(
+            "dev/incumbent/core/session/ConfirmedLease",
+            directory,
+            "a.nanos() - b.nanos() < 0 ? a : b",
+            "a"));
+  }
+
+  @Test
   void s4_detectsALeaderWithAnUnclaimedFence() throws Exception {
     assertDetected(
         1,

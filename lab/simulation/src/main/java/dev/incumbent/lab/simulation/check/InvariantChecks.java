@@ -24,6 +24,7 @@ public final class InvariantChecks {
   private final RecordReadCheck recordReads;
   private final ObserverCheck observers;
   private final KeyValueCheck keyValues;
+  private final OutageCheck outages;
 
   public InvariantChecks(Scheduler scheduler, SimScenario.Shape shape) {
     // If clock drift exceeds the bound, leases may overlap, and only the fence provides safety.
@@ -32,6 +33,7 @@ public final class InvariantChecks {
     observers = shape.store().isPresent() ? recordObservers : logObservers;
     keyValues = new KeyValueCheck(scheduler, checksLeases);
     checksKeys = shape.keys();
+    outages = new OutageCheck(scheduler, shape);
   }
 
   public GrantCheck grants() {
@@ -40,6 +42,10 @@ public final class InvariantChecks {
 
   public FenceCheck fences() {
     return fences;
+  }
+
+  public OutageCheck outages() {
+    return outages;
   }
 
   public PromotionCheck promotions() {

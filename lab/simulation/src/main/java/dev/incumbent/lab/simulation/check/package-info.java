@@ -10,6 +10,7 @@
  *   <li>Tokens (I2, I3, C-1): {@link GrantCheck}.
  *   <li>Reads (I6): {@link KeyValueCheck}, {@link RecordReadCheck}.
  *   <li>Leases and deadlines (I7, I9): {@link LeaseCheck}.
+ *   <li>Leaders that survive outages (L-11, S-7): {@link OutageCheck}.
  *   <li>The start and end of work (I8, S-4): {@link CallbackCheck}, {@link PromotionCheck}.
  *   <li>Raft terms (I10): {@link RaftTermCheck}.
  *   <li>Liveness (I11, I12, L-3): {@link LivenessCheck}, {@link SuspicionCheck}.

@@ -4,6 +4,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.session.CandidacySettings;
 import dev.incumbent.core.session.CandidacySettings.HealthSettings;
+import dev.incumbent.core.session.CandidacySettings.OutageSettings;
 import dev.incumbent.core.session.CandidacySettings.PreferenceSettings;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
@@ -22,6 +23,7 @@ import dev.incumbent.lab.simulation.workload.AdminWorkload;
 import dev.incumbent.lab.simulation.workload.KeyClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -105,6 +107,11 @@ public final class SimApplication {
       fences.add(firstFence(election) + "-" + i);
     }
     return fences;
+  }
+
+  /** The fences that can confirm a leader. A third one cannot. */
+  List<String> confirmingFences(String election) {
+    return fences(election).stream().limit(2).toList();
   }
 
   /** The fencing actions to run on each predecessor, in order. */
@@ -192,10 +199,10 @@ public final class SimApplication {
             Bytes.EMPTY,
             role == Role.CALLER,
             shape.lockDelayMillis());
-    client.deliver(new ClientEvent.Campaign(candidacy, campaign, settings(shape)));
+    client.deliver(new ClientEvent.Campaign(candidacy, campaign, settings(shape, candidacy)));
   }
 
-  private CandidacySettings settings(SimScenario.Shape shape) {
+  private CandidacySettings settings(SimScenario.Shape shape, long candidacy) {
     long ttlNanos = shape.timings().ttl().toNanos();
     return new CandidacySettings(
         OptionalLong.empty(),
@@ -208,7 +215,23 @@ public final class SimApplication {
         shape.preferred() && number == 0
             ? Optional.of(new PreferenceSettings(ttlNanos, ttlNanos))
             : Optional.empty(),
-        Optional.empty());
+        survivesOutages(candidacy)
+            ? Optional.of(
+                new OutageSettings(
+                    shape.maxOutageMillis() * Scheduler.MILLI,
+                    confirmingFences(electionName(electionOf(candidacy)).value())))
+            : Optional.empty());
+  }
+
+  /** The keys of a lock group never do. */
+  boolean survivesOutages(long candidacy) {
+    return environment.scenario.shape().maxOutageMillis() > 0
+        && revocation(candidacy) == Revocation.ON_SUSPICION
+        && electionOf(candidacy) < FIRST_WIDE;
+  }
+
+  private int electionOf(long candidacy) {
+    return Objects.requireNonNull(candidacies.get(candidacy));
   }
 
   Revocation revocation(long candidacy) {
@@ -285,6 +308,7 @@ public final class SimApplication {
 
   void onCrash() {
     replyPipes.forEach(SimNetwork.Pipe::close);
+    leaderships.forEach(environment.invariants.outages()::onEnded);
     leaderships.clear();
   }
 }

@@ -35,6 +35,7 @@ public final class SimLeadership {
   private final Revocation revocation;
   private final SimPromotion promotion;
   private final LeaderWork work;
+  private final Optional<SimOutageSurvival> survival;
   private SimLeases.SimLease lease;
   private @Nullable Cause stopCause;
   private boolean workStarted;
@@ -48,7 +49,13 @@ public final class SimLeadership {
     this.environment = environment;
     this.client = client;
     this.promote = promote;
-    this.lease = lease;
+    boolean survives = client.application().survivesOutages(promote.candidacy());
+    this.lease =
+        survives
+            ? new SimLeases.SimLease(lease.peek(), () -> reportGiveUp("its deadline has passed"))
+            : lease;
+    survival =
+        survives ? Optional.of(new SimOutageSurvival(environment, client, this)) : Optional.empty();
     revocation = client.application().revocation(promote.candidacy());
     promotion = new SimPromotion(environment, client, this);
     work = new LeaderWork(environment, client, this);
@@ -75,7 +82,24 @@ public final class SimLeadership {
   }
 
   void start() {
+    if (survival.isPresent()) {
+      environment.invariants.outages().onGranted(this);
+    }
     promotion.start();
+  }
+
+  /** Whether its work continues after a rejected write, so that only its lease can stop it. */
+  public boolean ignoresRejections() {
+    return survival.isPresent() && token().value() % 4 != 0;
+  }
+
+  SimOutageSurvival survival() {
+    return survival.orElseThrow();
+  }
+
+  /** Extends a lease that belongs to this leadership alone. Returns false if that is lost. */
+  boolean extend(RenewedLease later) {
+    return lease.extend(later);
   }
 
   /** Its lease; empty once that is lost. */
@@ -86,6 +110,11 @@ public final class SimLeadership {
   /** The fences that its candidate can claim. */
   public List<String> fences() {
     return client.application().fences(election());
+  }
+
+  /** Those of its fences that can confirm it. */
+  public List<String> confirmingFences() {
+    return client.application().confirmingFences(election());
   }
 
   public Seen seen() {
@@ -159,9 +188,12 @@ public final class SimLeadership {
 
   /** As {@code Leadership.giveUp} does: reports first, and is invalid immediately. */
   public void giveUp() {
-    client.deliver(
-        new ClientEvent.GaveUp(promote.candidacy(), token(), "the store lost the claim"));
+    reportGiveUp("the store lost the claim");
     stop(Cause.LOST);
+  }
+
+  private void reportGiveUp(String why) {
+    client.deliver(new ClientEvent.GaveUp(promote.candidacy(), token(), why));
   }
 
   void freeze() {
@@ -188,6 +220,7 @@ public final class SimLeadership {
           .callbacks()
           .onEnded(client, candidate() + "@" + election(), token().value());
     }
+    environment.invariants.outages().onEnded(this);
     client.application().remove(this);
   }
 

@@ -4,6 +4,7 @@ import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.core.session.GenerationLease;
 import dev.incumbent.core.session.RenewedLease;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,15 @@ public final class SimLeases {
       return new SimLease(lease, () -> {});
     }
 
+    /** Extends it, unless it was seen to expire. That is then reported again. */
+    boolean extend(RenewedLease later) {
+      lease = lease.renewedBy(later);
+      if (lease.isLost()) {
+        onSeenExpired.run();
+      }
+      return !lease.isLost();
+    }
+
     /** A private lease for a leadership that has ended. */
     static SimLease lost() {
       return new SimLease(GenerationLease.LOST, () -> {});
@@ -53,6 +63,7 @@ public final class SimLeases {
 
   private final SimClient client;
   private final TreeMap<Long, SimLease> byGeneration = new TreeMap<>();
+  private @Nullable RenewedLease lastRenewal;
 
   SimLeases(SimClient client) {
     this.client = client;
@@ -62,6 +73,11 @@ public final class SimLeases {
     return byGeneration.get(generation);
   }
 
+  /** The last renewal that was acknowledged, in any generation. There must have been one. */
+  public RenewedLease lastRenewal() {
+    return Objects.requireNonNull(lastRenewal);
+  }
+
   /** Whether any lease is valid by the clocks alone. */
   public boolean anyValid() {
     ClockReading now = client.machine().clock().read();
@@ -69,17 +85,14 @@ public final class SimLeases {
   }
 
   boolean renew(long generation, RenewedLease renewed) {
+    lastRenewal = renewed;
     Runnable onSeenExpired = () -> client.deliver(new ClientEvent.LeaseSeenExpired(generation));
     SimLease held = byGeneration.get(generation);
     if (held == null) {
       byGeneration.put(generation, new SimLease(GenerationLease.of(renewed), onSeenExpired));
       return true;
     }
-    held.lease = held.lease.renewedBy(renewed);
-    if (held.lease.isLost()) {
-      onSeenExpired.run();
-    }
-    return !held.lease.isLost();
+    return held.extend(renewed);
   }
 
   boolean markLost(long generation) {

@@ -71,7 +71,8 @@ final class ProductionTestbed implements Testbed {
             /* adminWorkload= */ false,
             /* logBackpressure= */ false,
             /* fences= */ 1,
-            /* fencingActions= */ false);
+            /* fencingActions= */ false,
+            /* maxOutageMillis= */ 0);
     SimScenario scenario = new SimScenario(seed, shape, List.of());
     world = new SimWorld(scenario, Mutation.NONE, new Recorder(), false);
     world.faultFree = true;

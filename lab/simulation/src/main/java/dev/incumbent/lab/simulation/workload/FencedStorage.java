@@ -120,6 +120,9 @@ public final class FencedStorage {
         listener.onClaim(claim.token(), true);
         return Optional.of(staleToken(claim.token()));
       }
+      if (!isRetry) {
+        invariants.outages().onReplaced(fence, grant);
+      }
       token = claim.token().value();
       grant = claim.grant().toString();
       invariants.fences().onClaim(fence, token, grant);
@@ -163,6 +166,12 @@ public final class FencedStorage {
 
   public void claim(String fence, Claim claim, Consumer<Optional<Failure>> reply) {
     scope(fence).claim(claim, reply);
+  }
+
+  /** Whether that grant's claim is still the fence's latest. A waiting claim does not count. */
+  public boolean confirms(String fence, FencingToken token, GrantId grant) {
+    Scope scope = scope(fence);
+    return mutation.fenceConfirms(FenceRule.admits(scope.token, scope.grant, token, grant));
   }
 
   /** Checks the token and writes atomically. Returns the failure if the write was rejected. */

@@ -113,7 +113,7 @@ public final class LeaderWork {
 
   private void onReply(long value, boolean committed) {
     environment.invariants.fences().onReply(value, committed);
-    if (!committed && leadership.isWorking()) {
+    if (!committed && leadership.isWorking() && !leadership.ignoresRejections()) {
       stop();
     }
   }

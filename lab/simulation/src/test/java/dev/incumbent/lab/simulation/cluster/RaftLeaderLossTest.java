@@ -67,7 +67,8 @@ class RaftLeaderLossTest {
             /* adminWorkload= */ false,
             /* logBackpressure= */ false,
             /* fences= */ 1,
-            /* fencingActions= */ false),
+            /* fencingActions= */ false,
+            /* maxOutageMillis= */ 0),
         faults);
   }
 

@@ -62,7 +62,8 @@ public final class ScriptedCluster {
             /* adminWorkload= */ false,
             /* logBackpressure= */ false,
             /* fences= */ 1,
-            /* fencingActions= */ false);
+            /* fencingActions= */ false,
+            /* maxOutageMillis= */ 0);
     transcript = new Transcript(this::nowNanos);
     WorldListener listener = new TranscriptRecorder(transcript, this::onMoment);
     world = new SimWorld(new SimScenario(1, shape, List.of()), Mutation.NONE, listener, true);
