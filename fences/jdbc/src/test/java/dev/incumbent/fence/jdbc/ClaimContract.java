@@ -36,6 +36,62 @@ abstract class ClaimContract {
   }
 
   @Test
+  final void l11_confirmsFromNoEarlierSnapshotWithAutocommitOff() throws Exception {
+    for (int level : database().isolationLevels()) {
+      Scene scene = Scene.claimed(database(), 5);
+      DataSource atLevel = new AtLevel(database().dataSource(), level);
+      try (OneConnectionPool pool = new OneConnectionPool(atLevel, false)) {
+        JdbcFence fence = JdbcFence.of(pool, scene.scope(), "ledger");
+        assertThat(fence.confirms(Scene.claim(5))).as("level %d", level).isTrue();
+        scene.fence().claim(Scene.claim(6));
+
+        assertThat(fence.confirms(Scene.claim(5))).as("level %d", level).isFalse();
+        assertThat(fence.confirms(Scene.claim(6))).as("level %d", level).isTrue();
+        pool.assertClean();
+      }
+    }
+  }
+
+  /** Some databases cannot tell that transaction from one that has written, and reject it. */
+  @Test
+  final void l11_confirmsNothingFromTheSnapshotOfAValidationQuery() throws Exception {
+    for (int level : database().isolationLevels()) {
+      Scene scene = Scene.claimed(database(), 5);
+      DataSource atLevel = new AtLevel(database().dataSource(), level);
+      try (OneConnectionPool pool = new OneConnectionPool(atLevel, false)) {
+        try (Connection validated = pool.getConnection()) {
+          assertThat(scene.read(validated)).isEmpty();
+        }
+        scene.fence().claim(Scene.claim(6));
+
+        try {
+          JdbcFence fence = JdbcFence.of(pool, scene.scope(), "ledger");
+          assertThat(fence.confirms(Scene.claim(5))).as("level %d", level).isFalse();
+        } catch (RejectedException e) {
+          assertThat(database().dialect()).isNotIn(SqlDialect.POSTGRESQL, SqlDialect.H2);
+        }
+      }
+    }
+  }
+
+  @Test
+  final void l11_confirmsBesideTheLeadersOpenTransaction() throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    try (Connection holder = scene.openTransactionOfToken5()) {
+      scene.write(holder, "open", 5);
+      assertThat(scene.fence().confirms(Scene.claim(5))).isTrue();
+      holder.commit();
+    }
+  }
+
+  @Test
+  final void l11_confirmsNothingWithoutItsRow() throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    scene.loseRow();
+    assertThat(scene.fence().confirms(Scene.claim(5))).isFalse();
+  }
+
+  @Test
   final void consecutiveClaimsReuseTheirThreadsAndLeaveNoneBehind() throws Exception {
     Scene scene = Scene.created(database());
     Set<Thread> threads = ConcurrentHashMap.newKeySet();

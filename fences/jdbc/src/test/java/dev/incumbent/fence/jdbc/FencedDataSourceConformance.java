@@ -8,6 +8,10 @@ import dev.incumbent.kit.fence.FenceUnderTest.PassedWrites;
 abstract class FencedDataSourceConformance extends FenceKit {
   abstract Database database();
 
+  PassedWrites fateOfPassedWrites() {
+    return PassedWrites.ENDED;
+  }
+
   @Override
   protected final FenceUnderTest fence() throws Exception {
     GatedDataSource gate = new GatedDataSource(database().dataSource());
@@ -16,7 +20,7 @@ abstract class FencedDataSourceConformance extends FenceKit {
     FencedDataSource claiming =
         FencedDataSource.builder(database().dataSource()).claimsThrough(gate).build();
     return FenceUnderTest.of(scene.space(), claiming::fence, scene::write, scene::entries)
-        .halfWrites(PassedWrites.ENDED, scene::beginWrite)
+        .halfWrites(fateOfPassedWrites(), scene::beginWrite)
         .obstructedBy(gate::shut)
         .ofEveryElection();
   }

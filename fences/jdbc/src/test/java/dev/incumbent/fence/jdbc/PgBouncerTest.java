@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,6 +54,26 @@ final class PgBouncerTest {
       assertThat(ask(statement, "SELECT count(*) FROM audit")).isZero();
     }
     assertThat(scene.ledger()).hasSize(WRITES);
+  }
+
+  @Test
+  void l11_confirmsThroughThePoolerAndFreesItsServerConnection() throws Exception {
+    PostgresDatabase database = PostgresDatabase.require();
+    Scene scene = Scene.claimed(database, 5);
+    try (PgBouncer pooler = PgBouncer.before(database.port());
+        OneConnectionPool pool = new OneConnectionPool(PostgresDatabase.behind(pooler, ""), true);
+        Connection other = PostgresDatabase.behind(pooler, "?prepareThreshold=0").getConnection();
+        Statement statement = other.createStatement()) {
+      JdbcFence fence = JdbcFence.of(pool, scene.scope(), "ledger");
+      for (int i = 0; i < WRITES; i++) {
+        assertThat(fence.confirms(Scene.claim(5))).isTrue();
+      }
+      assertThat(ask(statement, "SELECT count(*) FROM pg_prepared_statements")).isZero();
+      scene.fence().claim(Scene.claim(6));
+
+      assertThat(fence.confirms(Scene.claim(5))).isFalse();
+      pool.assertClean();
+    }
   }
 
   private static int ask(Statement statement, String query) throws SQLException {

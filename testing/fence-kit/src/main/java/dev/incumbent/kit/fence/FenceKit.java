@@ -36,7 +36,8 @@ import org.junit.jupiter.api.Test;
  * </pre>
  *
  * <p>The checks cover S-3 and S-4 as far as they depend on the store, and the store's part of S-1
- * (an equal token from another grant, and another token space). Each check's name starts with its
+ * (an equal token from another grant, and another token space). Those of L-11 are skipped unless
+ * the fence is a {@link dev.incumbent.fencing.ConfirmingFence}. Each check's name starts with its
  * rule. Checks cannot be overridden. If the fence does not support an operation, omit it from the
  * {@link FenceUnderTest}, and the checks that need it are reported as skipped.
  *

@@ -106,6 +106,7 @@ public final class FenceUnderTest {
   private Optional<Handles> lostClaimReplies = Optional.empty();
   private Optional<SteppedClaim> steppedClaim = Optional.empty();
   private Optional<Write> splitWrite = Optional.empty();
+  private Optional<Handles> laggingStandby = Optional.empty();
   private Optional<Integer> busyWriters = Optional.empty();
   private Duration raceLength = RACE_LENGTH;
   private Step clear = () -> {};
@@ -198,6 +199,15 @@ public final class FenceUnderTest {
   /** Declares that a claim has several steps, and sets how to pause it between them. */
   public FenceUnderTest pausesClaims(SteppedClaim value) {
     steppedClaim = Optional.of(value);
+    return this;
+  }
+
+  /**
+   * For a {@link dev.incumbent.fencing.ConfirmingFence}, sets how to open a handle whose
+   * connections lead to a standby. That standby has every claim so far, and receives no later one.
+   */
+  public FenceUnderTest laggingStandby(Handles value) {
+    laggingStandby = Optional.of(value);
     return this;
   }
 
@@ -307,6 +317,10 @@ public final class FenceUnderTest {
 
   Optional<Write> splitWrite() {
     return splitWrite;
+  }
+
+  Optional<Handles> standby() {
+    return laggingStandby;
   }
 
   Duration raceLength() {

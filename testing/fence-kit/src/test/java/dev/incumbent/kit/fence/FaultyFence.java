@@ -32,7 +32,11 @@ record FaultyFence(
 
   static List<FaultyFence> all() {
     return Stream.of(
-            WriteFaults.all(), ClaimFaults.all(), RaceFaults.all(), InterruptionFaults.all())
+            WriteFaults.all(),
+            ClaimFaults.all(),
+            RaceFaults.all(),
+            InterruptionFaults.all(),
+            ConfirmationFaults.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -39,20 +39,27 @@ class FenceKitTest {
   @ParameterizedTest
   @EnumSource
   void passesACorrectFence(PassedWrites policy) {
-    KitRun run = run(() -> new MemoryFence(policy), true);
+    KitRun run = run(() -> new ConfirmingMemoryFence(policy), true);
     assertThat(run.failed).isEmpty();
     assertThat(run.passed).isEqualTo(CHECKS);
   }
 
   @Test
   void skipsTheHalfWriteChecksForAnAtomicFence() {
-    KitRun run = run(MemoryFence::new, false);
+    KitRun run = run(ConfirmingMemoryFence::new, false);
     assertThat(run.failed).isEmpty();
     assertThat(run.skipped)
         .containsExactly(
             "l1_claimSucceedsAgainstABusyFormerLeader",
             "s3_claimDealsWithTheWriteThatPassedItsCheck",
             "s4_writeLastsAsLongAsItsLeadership");
+  }
+
+  @Test
+  void skipsTheConfirmationChecksForAnOrdinaryFence() {
+    KitRun run = run(MemoryFence::new, true);
+    assertThat(run.failed).isEmpty();
+    assertThat(run.skipped).hasSize(3).allMatch(check -> check.startsWith("l11_"));
   }
 
   @ParameterizedTest

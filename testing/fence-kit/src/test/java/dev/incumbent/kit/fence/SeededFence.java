@@ -33,6 +33,9 @@ class SeededFence extends FenceKit {
             .clearedBy(() -> change(storage, storage.effects::clear))
             .racedFor(fence.raceLength())
             .patience(Duration.ofSeconds(2));
+    if (fence instanceof ConfirmingMemoryFence confirming) {
+      underTest.laggingStandby(confirming::openStandby);
+    }
     if (fence.hasBusyWriters()) {
       underTest.busyWriters(16);
     }
