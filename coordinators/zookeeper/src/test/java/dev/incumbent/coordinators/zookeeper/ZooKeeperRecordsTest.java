@@ -81,6 +81,73 @@ final class ZooKeeperRecordsTest {
     }
   }
 
+  /** Returns a store whose watch has reported this new record of {@link #ORDERS}. */
+  private ZooKeeperLeaseStore watching(StoredRecord record) {
+    Queue<ElectionName> changes = new ConcurrentLinkedQueue<>();
+    ZooKeeperLeaseStore store = open();
+    store.onChange(changes::add);
+    assertThat(store.compareAndSet(ORDERS, 0, record(1))).isTrue();
+    Waiting.awaitThat("the watch is set", () -> changes.contains(ORDERS));
+    assertThat(store.compareAndSet(ORDERS, 1, record)).isTrue();
+    assertThat(store.read(ORDERS)).contains(record);
+    return store;
+  }
+
+  private long receivedRequests() throws Exception {
+    String status = FourLetterWordMain.send4LetterWord("127.0.0.1", server.port(), "srvr");
+    return Long.parseLong(status.replaceFirst("(?s).*Received: (\\d+).*", "$1"));
+  }
+
+  @Test
+  void readsARecordThatTheWatchHasNamedWithTwoRequests() throws Exception {
+    try (ZooKeeperLeaseStore store = watching(record(2))) {
+      long before = receivedRequests();
+      for (int i = 0; i < 100; i++) {
+        assertThat(store.read(ORDERS)).contains(record(2));
+      }
+      // The server also counts the sessions' pings, and this command.
+      assertThat(receivedRequests() - before).isBetween(200L, 250L);
+    }
+  }
+
+  @Test
+  void readsNoRecordThatTheWatchHasNamedOnceItIsReplacedOrDeleted() throws Exception {
+    try (ZooKeeperLeaseStore store = watching(record(2));
+        ZooKeeperLeaseStore other = open()) {
+      for (long version = 2; version < 50; version++) {
+        assertThat(other.compareAndSet(ORDERS, version, record(version + 1))).isTrue();
+        assertThat(store.read(ORDERS)).contains(record(version + 1));
+      }
+      nodes.delete("/incumbent/orders");
+      assertThat(store.read(ORDERS)).isEmpty();
+    }
+  }
+
+  @Test
+  void readsNoRecordThatTheWatchHasNamedBesideAnother() throws Exception {
+    try (ZooKeeperLeaseStore store = watching(record(2))) {
+      nodes.make("/incumbent/orders/3", "30 anna\nbody 3");
+      assertThatThrownBy(() -> store.read(ORDERS)).hasMessageContaining("has 2 records");
+    }
+  }
+
+  @Test
+  void s1_readsNoRecordThatTheWatchHasNamedUnderAnotherId() throws Exception {
+    try (ZooKeeperLeaseStore store = watching(record(2))) {
+      nodes.set("/incumbent", UUID.randomUUID().toString());
+      assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(LeadershipLostException.class);
+    }
+  }
+
+  @Test
+  void readOfARecordThatTheWatchHasNamedCanBeDenied() throws Exception {
+    try (ZooKeeperLeaseStore store = watching(record(2))) {
+      nodes.login("other:secret");
+      nodes.handOver("/incumbent/orders/2", "other:secret");
+      assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(StoreDeniedException.class);
+    }
+  }
+
   @Test
   void keepsNoProcessAlive() {
     try (ZooKeeperLeaseStore store = open()) {
