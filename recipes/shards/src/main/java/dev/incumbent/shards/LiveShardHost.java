@@ -99,6 +99,17 @@ final class LiveShardHost implements ShardHost {
   }
 
   @Override
+  public CompletableFuture<List<Elections.Listed>> find(List<String> names) {
+    Elections elections = incumbent.coordinator().elections();
+    var reads =
+        names.stream()
+            .map(it -> elections.find(new ElectionName(it), Freshness.LINEARIZABLE))
+            .toList();
+    return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+        .thenApply(done -> reads.stream().flatMap(it -> it.join().value().stream()).toList());
+  }
+
+  @Override
   public Observation observe(List<String> elections, Runnable changed) {
     List<ElectionName> names = elections.stream().map(ElectionName::new).toList();
     return incumbent.coordinator().elections().observe(names, new AnyChange(changed));

@@ -120,8 +120,7 @@ final class MemberSlots {
    * time each member's renewals on its own clock.
    */
   void observe(ShardRoster roster) {
-    int highest = roster.slots().stream().mapToInt(ShardRoster.Slot::number).max().orElse(-1);
-    int wanted = Math.min(highest + 2, ShardRoster.MAX_SLOTS);
+    int wanted = Math.min(roster.used() + 1, ShardRoster.MAX_SLOTS);
     observed.follow(IntStream.range(0, wanted).mapToObj(it -> config.slotPrefix() + it));
   }
 

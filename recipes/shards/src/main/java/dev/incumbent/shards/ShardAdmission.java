@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Decides when a member may start work, so that two shard counts never run together (H-3).
  *
- * <p>The member takes a slot, and then needs a read that began after the grant and shows no slot
+ * <p>The member takes a slot, and then needs a listing that began after the grant and shows no slot
  * with another count. Of two members that join at the same time, at least one sees the other.
  *
  * <p>That is enough beside an admitted member. The first member of a count must also outwait the
@@ -95,8 +95,9 @@ final class ShardAdmission {
     List<Slot> conflicts = roster.conflicts(config);
     MemberSlots.Held slot = slots.held().orElse(null);
     if (slot != null && conflicts.isEmpty() && roster.askedNanos() - slot.sinceNanos() > 0) {
-      if (roster.hasAdmittedPeer(config)
-          || (hasWaitedForPeers(slot, nowNanos) && outwait(roster))) {
+      if (roster.isListed()
+          && (roster.hasAdmittedPeer(config)
+              || (hasWaitedForPeers(slot, nowNanos) && outwait(roster)))) {
         admitted = Optional.of(slot);
         rest();
       }

@@ -55,6 +55,9 @@ interface ShardHost {
   /** Reads one page of at most {@link ShardRoster#PAGE} elections, linearizably. */
   CompletableFuture<Elections.Page> list(String prefix, String after);
 
+  /** Reads those of the elections that exist, each linearizably. */
+  CompletableFuture<List<Elections.Listed>> find(List<String> elections);
+
   /** Observes 1 to {@link ShardRoster#PAGE} elections. {@code changed} runs on any thread. */
   Observation observe(List<String> elections, Runnable changed);
 

@@ -49,6 +49,11 @@ final class ShardMember {
   private long ttlNanos = TimeUnit.SECONDS.toNanos(5);
   private long rosterNanos;
   private long askedNanos;
+  private long listedNanos;
+
+  /** Never shrinks, because a slot that a rollback has removed can return. */
+  private int usedSlots;
+
   private boolean reading;
   private boolean readAgain;
   private boolean wanted;
@@ -182,7 +187,10 @@ final class ShardMember {
     if (reading) {
       return;
     }
-    CompletableFuture<ShardRoster> answer = ShardRoster.read(config, host, admission.needsShards());
+    CompletableFuture<ShardRoster> answer =
+        mustList()
+            ? ShardRoster.read(config, host, admission.needsShards())
+            : ShardRoster.reread(config, host, usedSlots);
     askedNanos = host.nanos();
     reading = true;
     host.after(
@@ -196,6 +204,14 @@ final class ShardMember {
         });
   }
 
+  /** A shard that seems to have no owner may belong to a member that only a listing shows. */
+  private boolean mustList() {
+    return !host.isStore()
+        || roster == null
+        || (slots.held().isPresent() && !admission.isAdmitted())
+        || (status.unowned() > 0 && host.nanos() - listedNanos > ttlNanos);
+  }
+
   private void readNext() {
     reading = false;
     if (readAgain) {
@@ -207,6 +223,8 @@ final class ShardMember {
     rosterNanos = host.nanos();
     admission.accept(read, rosterNanos);
     roster = read;
+    usedSlots = Math.max(usedSlots, read.used());
+    listedNanos = read.isListed() ? rosterNanos : listedNanos;
     read.slots().stream()
         .mapToLong(Slot::ttlMillis)
         .filter(it -> it > 0)

@@ -17,8 +17,11 @@ import java.util.stream.Stream;
  * @param slots every slot that was ever used, in order
  * @param shards the shards' elections, if they were asked for; read after the slots
  * @param askedNanos when the read began: it shows all that happened before
+ * @param isListed whether the slots come from a listing. Otherwise one can be missing, if a lower
+ *     one was deleted
  */
-record ShardRoster(List<Slot> slots, Optional<List<Listed>> shards, long askedNanos) {
+record ShardRoster(
+    List<Slot> slots, Optional<List<Listed>> shards, long askedNanos, boolean isListed) {
   /** One page of a listing, and one observation. */
   static final int PAGE = 1_000;
 
@@ -72,9 +75,30 @@ record ShardRoster(List<Slot> slots, Optional<List<Listed>> shards, long askedNa
             slots ->
                 withShards
                     ? listShards(config.shardPrefix(), host, "", new ArrayList<>())
-                        .thenApply(it -> new ShardRoster(slots, Optional.of(it), askedNanos))
+                        .thenApply(it -> new ShardRoster(slots, Optional.of(it), askedNanos, true))
                     : CompletableFuture.completedFuture(
-                        new ShardRoster(slots, Optional.empty(), askedNanos)));
+                        new ShardRoster(slots, Optional.empty(), askedNanos, true)));
+  }
+
+  /**
+   * Reads the slots below {@code used} by name, because a store's listing can cost as much as all
+   * its elections. A member takes the lowest free slot, so it lists only if the next one exists.
+   */
+  static CompletableFuture<ShardRoster> reread(ShardConfig config, ShardHost host, int used) {
+    long askedNanos = host.nanos();
+    String prefix = config.slotPrefix();
+    return host.find(IntStream.rangeClosed(0, used).mapToObj(it -> prefix + it).toList())
+        .thenApply(it -> new ShardRoster(slots(prefix, it), Optional.empty(), askedNanos, false))
+        .thenCompose(
+            it ->
+                it.used() > used
+                    ? read(config, host, false)
+                    : CompletableFuture.completedFuture(it));
+  }
+
+  /** The number after the highest slot. */
+  int used() {
+    return slots.isEmpty() ? 0 : slots.get(slots.size() - 1).number() + 1;
   }
 
   private static List<Slot> slots(String prefix, List<Listed> elections) {

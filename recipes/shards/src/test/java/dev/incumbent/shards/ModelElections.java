@@ -13,6 +13,7 @@ import dev.incumbent.fencing.GrantId;
 import dev.incumbent.session.SessionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -82,6 +83,19 @@ final class ModelElections {
     int limit = isShards ? 10 : ShardRoster.PAGE;
     return new Elections.Page(
         rest.stream().limit(limit).map(Election::listed).toList(), rest.size() > limit);
+  }
+
+  List<Elections.Listed> find(List<String> names) {
+    return names.stream()
+        .map(elections::get)
+        .filter(Objects::nonNull)
+        .map(Election::listed)
+        .toList();
+  }
+
+  /** Deletes a vacant election. */
+  void delete(String name) {
+    time.check(elections.remove(name).holder == null, "a deleted election had a holder");
   }
 
   private void tick() {

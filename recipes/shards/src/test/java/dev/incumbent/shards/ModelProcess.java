@@ -60,6 +60,7 @@ final class ModelProcess implements ShardHost {
   boolean workFails;
   long maxReturnNanos = 20 * MILLI;
   int listings;
+  int readsByName;
 
   /** When the coordinator received its last renewal. */
   long renewedNanos;
@@ -311,6 +312,17 @@ final class ModelProcess implements ShardHost {
     CompletableFuture<Elections.Page> page = new CompletableFuture<>();
     call(() -> elections.list(prefix, after), page::complete);
     return page;
+  }
+
+  @Override
+  public CompletableFuture<List<Elections.Listed>> find(List<String> names) {
+    readsByName++;
+    if (isCut()) {
+      return CompletableFuture.failedFuture(new IllegalStateException("unreachable"));
+    }
+    CompletableFuture<List<Elections.Listed>> found = new CompletableFuture<>();
+    call(() -> elections.find(names), found::complete);
+    return found;
   }
 
   @Override

@@ -155,13 +155,78 @@ class ShardSimulationTest {
   }
 
   @Test
-  void listsOncePerFifthOfTheTtlOnAStoreThatBillsRequests() {
+  void readsOncePerFifthOfTheTtlOnAStoreThatBillsRequests() {
     ShardSimulation simulation = new ShardSimulation(Kind.BILLED_STORE, 8, 30 * SECOND);
     ModelProcess member = settle(simulation, 3).get(0);
     simulation.time.pass(TTL);
     member.listings = 0;
+    member.readsByName = 0;
     simulation.time.pass(60 * SECOND);
-    assertThat(member.listings).isBetween(8, 11);
+    assertThat(member.readsByName).isBetween(8, 11);
+    assertThat(member.listings).isZero();
+  }
+
+  @Test
+  void idleMembersOfAStoreListNothingAndStillSeeANewMember() {
+    ShardSimulation simulation = new ShardSimulation(Kind.STORE, 8, TTL);
+    List<ModelProcess> members = settle(simulation, 3);
+    members.forEach(it -> it.listings = 0);
+    simulation.time.pass(60 * SECOND);
+    assertThat(members).allMatch(it -> it.listings == 0);
+
+    simulation.start();
+    simulation.await("the new member", SECOND, () -> members.get(0).member.status().members() == 4);
+  }
+
+  @Test
+  void listsOncePerTtlWhileAShardHasNoOwner() {
+    ShardSimulation simulation = new ShardSimulation(Kind.STORE, 2, TTL);
+    simulation.elections.election("g/shard/0").pause(true);
+    ModelProcess member = simulation.start();
+    simulation.time.pass(2 * TTL);
+    member.listings = 0;
+    simulation.time.pass(12 * TTL);
+    assertThat(member.listings).isBetween(9, 12);
+  }
+
+  @Test
+  void findsAMemberBeyondADeletedSlot() {
+    ShardSimulation simulation = new ShardSimulation(Kind.STORE, 8, 12 * TTL);
+    ModelProcess first = settle(simulation, 1).get(0);
+    var drained = first.member.drain();
+    simulation.await("the drain", TTL, drained::isDone);
+    first.cut(8 * TTL);
+    startBeyondADeletedSlot(simulation);
+
+    simulation.await("the hidden member", 24 * TTL, () -> first.member.status().unowned() == 0);
+  }
+
+  @Test
+  void h3_aNewCountSeesAMemberBeyondADeletedSlot() {
+    ShardSimulation simulation = new ShardSimulation(Kind.STORE, 3, 12 * TTL);
+    ModelProcess next = settle(simulation, 1).get(0);
+    var drained = next.member.drain();
+    simulation.await("the drain", TTL, drained::isDone);
+    next.cut(4 * TTL);
+    simulation.change(8, 12 * TTL);
+    ModelProcess hidden = startBeyondADeletedSlot(simulation);
+
+    next.member.join();
+    simulation.await("the conflict", 6 * TTL, () -> next.member.obstacles().findAny().isPresent());
+    assertThat(next.working).isEmpty();
+    assertThat(hidden.working).hasSize(8);
+  }
+
+  /** Starts a member in slot 2, and leaves slot 0 free and slot 1 deleted. */
+  private static ModelProcess startBeyondADeletedSlot(ShardSimulation simulation) {
+    List<ModelElections.Election> lower =
+        Stream.of("g/member/0", "g/member/1").map(simulation.elections::election).toList();
+    lower.forEach(it -> it.pause(true));
+    ModelProcess member = simulation.start();
+    simulation.await("its shards", 2 * TTL, () -> member.member.status().unowned() == 0);
+    lower.forEach(it -> it.pause(false));
+    simulation.elections.delete("g/member/1");
+    return member;
   }
 
   private static List<ModelProcess> settle(ShardSimulation simulation, int members) {
