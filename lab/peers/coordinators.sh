@@ -2,10 +2,12 @@
 # How long a crash, a pause and a hand-over take over each coordinator, beside the same server's own way, as a table.
 #
 #   lab/peers/coordinators.sh [RUNS [SECONDS [COORDINATOR...]]]
+#   lab/peers/coordinators.sh idle [SECONDS [COORDINATOR...]]
 #
 #   RUNS           of each measurement; default 5
 #   SECONDS        no crash or pause starts after this time; default 330. With 0, only hand-overs are measured
 #   COORDINATOR    etcd, zookeeper, consul, kubernetes or jdbc; default all
+#   idle           instead counts idle requests on etcd, zookeeper and kubernetes, for SECONDS each; default 60
 #
 #   INCUMBENT_TEST_CONSUL           the program consul, if it is not on the path
 #   INCUMBENT_TEST_KUBE_APISERVER   the program kube-apiserver, likewise
@@ -24,10 +26,13 @@ modules=coordinators/etcd,coordinators/zookeeper,coordinators/consul,coordinator
 JAVA_HOME=$java_home mvn -q -B -pl "$modules" -am test-compile \
   dependency:build-classpath -Dmdep.outputFile=target/coordinators.cp >&2
 
-runs=${1:-5}
-seconds=${2:-330}
+if [ "${1:-}" = idle ]; then
+  main="IdleRequests ${2:-60}"
+else
+  main="CoordinatorTimes ${1:-5} ${2:-330}"
+fi
 shift $(($# < 2 ? $# : 2))
 
 cd lab/peers
 exec "$java_home/bin/java" -cp "target/test-classes:target/classes:$(cat target/coordinators.cp)" \
-  dev.incumbent.lab.peers.CoordinatorTimes "$runs" "$seconds" "$@"
+  dev.incumbent.lab.peers.$main "$@"

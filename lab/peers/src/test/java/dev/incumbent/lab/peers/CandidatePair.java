@@ -60,6 +60,11 @@ final class CandidatePair implements AutoCloseable {
     return latest.leader();
   }
 
+  /** Whether both candidates still run, and the first leader has not been replaced. */
+  boolean isUnchanged() {
+    return elected.isEmpty() && candidates.stream().allMatch(CandidateProcess::isAlive);
+  }
+
   private long nextNanos() throws InterruptedException {
     latest = CandidateProcess.next(elected);
     return latest.nanos();

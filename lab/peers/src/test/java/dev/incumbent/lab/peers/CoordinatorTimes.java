@@ -198,14 +198,14 @@ final class CoordinatorTimes {
                 election));
   }
 
-  private static CandidatePair.Command etcdCandidate(CoordinatorServer server) {
+  static CandidatePair.Command etcdCandidate(CoordinatorServer server) {
     String endpoint = "http://" + server.address();
     return (election, name) ->
         CoordinatorServer.java(
             "lab/peers", EtcdCandidate.class.getName(), endpoint, name, "60", election);
   }
 
-  private static CandidatePair.Command zooKeeperCandidate(CoordinatorServer server) {
+  static CandidatePair.Command zooKeeperCandidate(CoordinatorServer server) {
     return (election, name) ->
         CoordinatorServer.java(
             "lab/peers",
@@ -223,7 +223,7 @@ final class CoordinatorTimes {
         List.of(program, "lock", address, election, "echo elected; exec sleep 100000");
   }
 
-  private static CandidatePair.Command elector(CoordinatorServer server) {
+  static CandidatePair.Command elector(CoordinatorServer server) {
     String kubeconfig = server.url().replaceFirst(".*kubeconfig=", "");
     return (election, name) ->
         CoordinatorServer.java(

@@ -24,13 +24,23 @@ final class IncumbentCandidate implements LeaderTask {
     this.commands = commands;
   }
 
-  /** Takes the coordinator's URI, the candidate's name, and the election. */
+  /**
+   * Takes the coordinator's URI, the candidate's name, the election, and optionally the total
+   * number of elections to join. It does no work in the others.
+   */
   public static void main(String[] args) {
     IncumbentCandidate candidate = new IncumbentCandidate(PeerCommands.fromStdin());
     CampaignConfig campaign =
         CampaignConfig.of(new ElectionName(args[2]), new CandidateName(args[1])).build();
     ClientConfig client = ClientConfig.of(args[1]).withDefaultTtl(Coordinators.defaultTtl(args[0]));
     try (Coordinator coordinator = Coordinators.connect(args[0], client)) {
+      for (int i = 1; args.length > 3 && i < Integer.parseInt(args[3]); i++) {
+        ElectionName other = new ElectionName(args[2] + "-" + i);
+        var unused =
+            coordinator.campaign(
+                CampaignConfig.of(other, new CandidateName(args[1])).build(),
+                leadership -> leadership.stopSignal().await());
+      }
       while (candidate.keepRunning) {
         var unused =
             coordinator.campaign(campaign, candidate).finished().toCompletableFuture().join();
