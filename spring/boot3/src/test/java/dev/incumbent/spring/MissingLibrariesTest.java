@@ -18,20 +18,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
-/** An application on Redis or MongoDB has spring-tx, but not spring-jdbc. */
+/**
+ * An application on Redis or MongoDB has spring-tx, but not spring-jdbc. One on Kubernetes may have
+ * neither.
+ */
 @Tag("spring")
 @Timeout(240)
 class MissingLibrariesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "spring-tx|spring-jdbc|spring-orm|hibernate-core|HikariCP|mybatis|mybatis-spring",
         "spring-jdbc|spring-orm|hibernate-core",
         "spring-orm",
         "hibernate-core",
         "mybatis|mybatis-spring"
       })
-  void aLockNeedsNoneOf(String libraries) throws Exception {
+  void aLockAndALeaderOnlyMethodNeedNoneOf(String libraries) throws Exception {
     Pattern missing = Pattern.compile("(" + libraries + ")-\\d.*");
     List<URL> path = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
@@ -48,7 +53,7 @@ class MissingLibrariesTest {
       Thread thread = new Thread(run);
       thread.setContextClassLoader(loader);
       thread.start();
-      assertThat(run.get()).isEqualTo(List.of("backup", "backup"));
+      assertThat(run.get()).isEqualTo(List.of("backup", "report", "backup"));
     }
   }
 
@@ -64,9 +69,13 @@ class MissingLibrariesTest {
           .run(
               context -> {
                 held.add(context.getBean(Backups.class).election());
-                // As in a caller with the propagation SUPPORTS.
-                TransactionSynchronizationManager.initSynchronization();
-                TransactionSynchronizationManager.bindResource("another", "resource");
+                held.add(context.getBean(Backups.class).led());
+                if (ClassUtils.isPresent(
+                    "org.springframework.transaction.TransactionManager", null)) {
+                  // As in a caller with the propagation SUPPORTS.
+                  TransactionSynchronizationManager.initSynchronization();
+                  TransactionSynchronizationManager.bindResource("another", "resource");
+                }
                 held.add(context.getBean(Backups.class).election());
               });
       return held;
@@ -74,6 +83,11 @@ class MissingLibrariesTest {
   }
 
   static class Backups {
+    @LeaderOnly("report")
+    public String led() {
+      return CurrentLeadership.find().orElseThrow().election().value();
+    }
+
     @ClusterLock(name = "backup", waitFor = "1m")
     public String election() {
       return CurrentLeadership.find().orElseThrow().election().value();

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -93,9 +94,11 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
       var target = new ReplacedTarget(pool, around(pool));
       proxy.setTargetDataSource(target.fenced());
       startupChecks.add(() -> aware.requireUnshared(pool));
+      // A lambda that captured the target would make this class's reflection require spring-tx.
+      Predicate<@Nullable Object> adopt = target::adopt;
       targetUsers =
           (user, name) -> {
-            if (target.adopt(user)) {
+            if (adopt.test(user)) {
               afterStartup(() -> aware.reportBypass(name));
             }
           };
