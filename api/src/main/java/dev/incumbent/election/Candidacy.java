@@ -1,8 +1,11 @@
 package dev.incumbent.election;
 
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -27,6 +30,21 @@ public interface Candidacy extends AutoCloseable {
    *     if no candidate with that name is waiting
    */
   CompletionStage<Void> handOver(CandidateName successor);
+
+  /**
+   * Does a {@link #handOver} to the first waiting candidate, except those with the lowest possible
+   * priority. If there is none, the work continues undisturbed. This candidate can be elected
+   * again, for example if its successor has died unnoticed.
+   *
+   * <p>The work may call this method, but must not wait for the stage, which waits for the work.
+   *
+   * @return a stage like that of {@link #handOver}. It fails with the code {@code NOT_FOUND} if
+   *     there is no successor, and in the default implementation with {@code REJECTED}
+   */
+  default CompletionStage<Void> stepDown() {
+    String why = "this candidacy does not support stepDown(): call handOver() with a successor";
+    return CompletableFuture.failedStage(Failure.of(FailureCode.REJECTED, why).toException());
+  }
 
   /**
    * Schedules a {@link #handOver} after a delay, for example ahead of a maintenance window. The

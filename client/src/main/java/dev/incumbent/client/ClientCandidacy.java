@@ -1,14 +1,20 @@
 package dev.incumbent.client;
 
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Elections;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.AsyncCloseable;
 import dev.incumbent.election.internal.MetadataLimit;
+import dev.incumbent.election.internal.Successors;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.threads.internal.Interrupts;
 import java.time.Duration;
 import java.util.Objects;
@@ -137,6 +143,36 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
     return calls
         .change(call -> new ClientEvent.HandOver(call, resources.id(), successor, delay.toNanos()))
         .thenAccept(noted -> {});
+  }
+
+  @Override
+  public CompletionStage<Void> stepDown() {
+    return findLeadership()
+        .map(this::stepDown)
+        .orElseGet(() -> CompletableFuture.failedStage(notLeading()));
+  }
+
+  private CompletionStage<Void> stepDown(Leadership held) {
+    Query query = new Query.Election(held.election());
+    return calls
+        .read(call -> new ClientEvent.Ask(call, query, false, Optional.empty()))
+        .thenCompose(answer -> handOver(successor(held, ReplyMapping.page(answer))));
+  }
+
+  /** A leadership that has started during the read is not the one that the caller meant to end. */
+  private CandidateName successor(Leadership held, Elections.Page read) {
+    if (held.stopSignal().cause().isPresent() || !findLeadership().equals(Optional.of(held))) {
+      throw notLeading();
+    }
+    return read.elections().stream()
+        .flatMap(it -> Successors.find(it.view()).stream())
+        .findFirst()
+        .orElseThrow(Successors.none(held.election())::toException);
+  }
+
+  private static IncumbentException notLeading() {
+    String why = "this candidate is not the leader, or is already stopping";
+    return Failure.of(FailureCode.LEADERSHIP_LOST, why).toException();
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.incumbent.coordinators.jdbc.JdbcProvider;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Observation;
 import dev.incumbent.error.Failure;
@@ -16,9 +17,11 @@ import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.Interrupts;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 /**
@@ -58,6 +61,7 @@ public final class Incumbent implements AutoCloseable {
   private final boolean owned;
   private final LeadershipListeners listeners = new LeadershipListeners();
   private final Set<LastingCandidacy> candidacies = ConcurrentHashMap.newKeySet();
+  private final Set<LeaderWatch> watches = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService timer =
       Daemon.readyTimer(work -> Daemon.thread("incumbent-candidacy-timer", work));
 
@@ -251,6 +255,37 @@ public final class Incumbent implements AutoCloseable {
   }
 
   /**
+   * Keeps the election's leader in memory, for routing. This replica need not be a candidate, and
+   * the election need not exist yet. Each watch has a thread, so create one and keep it.
+   *
+   * @return the watch, which is closed with this instance at the latest
+   * @throws IllegalArgumentException if {@code election} is not a valid election name
+   * @throws dev.incumbent.error.RejectedException if the client already has 1,000 observations
+   */
+  public LeaderWatch watchLeader(String election) {
+    return watchLeader(election, leader -> {});
+  }
+
+  /**
+   * Watches like {@link #watchLeader(String)}, and calls the listener with the coordinator's first
+   * answer and after each change.
+   *
+   * @param listener is called by one thread at a time, possibly before this method returns. A slow
+   *     one skips to the latest leader, and does not delay the watch. An exception is logged
+   */
+  public LeaderWatch watchLeader(String election, Consumer<Optional<LeaderWatch.Leader>> listener) {
+    ElectionName name = new ElectionName(Objects.requireNonNull(election, "election"));
+    Objects.requireNonNull(listener, "listener");
+    requireOpen();
+    LeaderWatch watch = new LeaderWatch(coordinator.elections(), name, listener, watches::remove);
+    watches.add(watch);
+    if (closed) {
+      watch.close();
+    }
+    return watch;
+  }
+
+  /**
    * Returns the underlying coordinator, which you can use to look up leaders, check health and hand
    * over leaderships.
    */
@@ -275,6 +310,7 @@ public final class Incumbent implements AutoCloseable {
     } else {
       Interrupts.deferDuring(() -> LastingCandidacy.closeAll(all));
     }
+    watches.forEach(LeaderWatch::close);
     timer.shutdownNow();
   }
 }

@@ -258,13 +258,17 @@ final class LastingCandidacy implements Candidacy, AsyncCloseable {
   public CompletionStage<Void> handOverAfter(Duration delay, CandidateName successor) {
     Objects.requireNonNull(delay, "delay");
     Objects.requireNonNull(successor, "successor");
-    return standing()
-        .map(it -> it.handOverAfter(delay, successor))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedStage(
-                    new UnavailableException(
-                        Failure.of(FailureCode.UNAVAILABLE, this + " is not the leader"))));
+    return standing().map(it -> it.handOverAfter(delay, successor)).orElseGet(this::notLeading);
+  }
+
+  @Override
+  public CompletionStage<Void> stepDown() {
+    return standing().map(Candidacy::stepDown).orElseGet(this::notLeading);
+  }
+
+  private CompletionStage<Void> notLeading() {
+    return CompletableFuture.failedStage(
+        new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, this + " is not the leader")));
   }
 
   @Override

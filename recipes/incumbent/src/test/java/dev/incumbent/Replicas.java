@@ -13,16 +13,22 @@ final class Replicas implements AutoCloseable {
   private final MemoryRecords records = new MemoryRecords();
   private final List<Incumbent> all = new ArrayList<>();
 
+  MemoryRecords records() {
+    return records;
+  }
+
   Incumbent add(String name) {
     return add(name, Duration.ofSeconds(3));
   }
 
   Incumbent add(String name, Duration ttl) {
-    ClientConfig config = ClientConfig.of(name).withTtl(ttl);
+    return add(ClientConfig.of(name).withTtl(ttl), new InMemoryLeaseStore(records, true));
+  }
+
+  /** Adds one whose connection the test can cut. */
+  Incumbent add(ClientConfig config, InMemoryLeaseStore store) {
     Incumbent replica =
-        Incumbent.connect(
-            it -> StoreCoordinators.connect(new InMemoryLeaseStore(records, true), it, "records"),
-            config);
+        Incumbent.connect(it -> StoreCoordinators.connect(store, it, "records"), config);
     all.add(replica);
     return replica;
   }

@@ -30,7 +30,7 @@ final class LeaderLookups {
 
   private final AgentContext agent;
   private final Semaphore requests = new Semaphore(MAX_REQUESTS);
-  private final Map<ElectionName, LeaderWatch> watches = new HashMap<>();
+  private final Map<ElectionName, LeaderPolls> watches = new HashMap<>();
 
   LeaderLookups(AgentContext agent) {
     this.agent = agent;
@@ -87,7 +87,7 @@ final class LeaderLookups {
     if (watches.size() >= MAX_WATCHED && !watches.containsKey(election)) {
       throw ApiException.tooMany("elections are being watched", MAX_WATCHED);
     }
-    LeaderWatch watch = watches.computeIfAbsent(election, it -> new LeaderWatch(agent, it));
+    LeaderPolls watch = watches.computeIfAbsent(election, it -> new LeaderPolls(agent, it));
     watch.usedNanos = System.nanoTime();
     return watch.polls.await(nanos);
   }
@@ -100,12 +100,12 @@ final class LeaderLookups {
     return MAX_REQUESTS - requests.availablePermits();
   }
 
-  private static final class LeaderWatch implements ElectionObserver {
+  private static final class LeaderPolls implements ElectionObserver {
     private final LongPolls polls;
     private final Observation observation;
     private long usedNanos;
 
-    LeaderWatch(AgentContext agent, ElectionName election) {
+    LeaderPolls(AgentContext agent, ElectionName election) {
       polls = new LongPolls(agent.timer());
       observation = agent.coordinator().elections().observe(List.of(election), this);
     }

@@ -11,12 +11,14 @@ import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.Await;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +26,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an operator commands, at a real node. */
 @Tag("cli")
@@ -57,6 +63,62 @@ class OperatorCommandsTest {
           "  revoked token " + first.token(),
           "  paused");
     }
+  }
+
+  @Test
+  void handsOverToTheFirstWaiterIfNoneIsNamed() throws Exception {
+    try (Node node = start("node");
+        Coordinator coordinator = node.connect(ClientConfig.of("replicas"))) {
+      refused(run(node, "handover", "orders"), ExitCode.NO, "'orders' does not exist");
+      join(node, coordinator, "anna", it -> it.stopSignal().await());
+      refused(run(node, "handover", "orders"), ExitCode.NO, "no waiting candidate");
+      refused(run(node, "handover", "orders", "--to="), ExitCode.BAD_INPUT, "candidate");
+      join(node, coordinator, "bert", it -> it.stopSignal().await());
+      join(node, coordinator, "cleo", it -> it.stopSignal().await());
+
+      done(run(node, "handover", "orders"), "bert 2");
+      assertThat(json(run(node, "handover", "orders", "--json")).get("candidate").getAsString())
+          .isEqualTo("cleo");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0, cleo 2", "false, 1, 'anna'' leads with token 2'"})
+  void aHandOverWhoseSuccessorLeavesSucceedsOnlyIfAnotherCandidateLeads(
+      boolean hasThird, int exitCode, String output) throws Exception {
+    try (Node node = start("node");
+        Coordinator coordinator = node.connect(ClientConfig.of("replicas"))) {
+      CountDownLatch stopping = new CountDownLatch(1);
+      CountDownLatch drained = new CountDownLatch(1);
+      LeaderTask slow =
+          leadership -> {
+            leadership.stopSignal().await();
+            stopping.countDown();
+            drained.await();
+          };
+      join(node, coordinator, "anna", slow);
+      Candidacy chosen = join(node, coordinator, "bert", it -> it.stopSignal().await());
+      if (hasThird) {
+        join(node, coordinator, "cleo", it -> it.stopSignal().await());
+      }
+
+      FutureTask<CommandLineRun> handover = new FutureTask<>(() -> run(node, "handover", "orders"));
+      new Thread(handover).start();
+      Await.until(stopping);
+      chosen.close();
+      Await.until(() -> !run(node, "show", "orders").out().contains("bert"));
+      drained.countDown();
+
+      assertThat(handover.get().exitCode()).isEqualTo(exitCode);
+      assertThat(handover.get().out() + handover.get().err()).contains(output);
+    }
+  }
+
+  private static Candidacy join(Node node, Coordinator coordinator, String name, LeaderTask work) {
+    var config = CampaignConfig.of(new ElectionName("orders"), new CandidateName(name));
+    Candidacy candidacy = coordinator.campaign(config.build(), work);
+    Await.until(() -> run(node, "show", "orders").out().contains(name));
+    return candidacy;
   }
 
   @Test

@@ -3,25 +3,25 @@ package dev.incumbent.examples.latch;
 // docs begin
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.LeaderWatch;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Candidacy;
-import dev.incumbent.election.ElectionName;
-import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 public final class LeaderRole {
   private final Incumbent incumbent;
   private final String election;
   private final LeadOptions options;
+  private final LeaderWatch watch;
   private volatile Optional<Leadership> current = Optional.empty();
 
   public LeaderRole(Incumbent incumbent, String election, String address, LeadOptions options) {
     this.incumbent = incumbent;
     this.election = election;
     this.options = options.campaign(it -> it.metadata(Bytes.utf8(address)));
+    this.watch = incumbent.watchLeader(election); // closed with incumbent
   }
 
   /** Joins the election, and rejoins it after each loss, until you close the result. */
@@ -47,12 +47,9 @@ public final class LeaderRole {
     return leadership.isPresent() ? leadership.get().call(asLeader) : asStandby.call();
   }
 
-  /** Asks the coordinator. Empty while there is no leader. */
-  public Optional<String> leaderAddress() throws Exception {
-    var elections = incumbent.coordinator().elections();
-    var read = elections.find(new ElectionName(election), Freshness.LINEARIZABLE);
-    var leader = read.get(5, TimeUnit.SECONDS).value().flatMap(it -> it.view().holder());
-    return leader.map(it -> it.metadata().toUtf8());
+  /** From memory, so it can be outdated. Empty while no leader is known. */
+  public Optional<String> leaderAddress() {
+    return watch.findLeader().map(it -> it.metadata().toUtf8());
   }
 }
 // docs end

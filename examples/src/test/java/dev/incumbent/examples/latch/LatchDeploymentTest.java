@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -76,7 +77,7 @@ final class LatchDeploymentTest {
     LeaderRole role = new LeaderRole(connect(), "tickets", "new", LeadOptions.defaults());
     role.start(() -> events.add("+new"), () -> events.add("-new"));
     Await.until(() -> hasStandby(both));
-    assertThat(role.leaderAddress()).hasValue("both");
+    Await.until(() -> role.leaderAddress().equals(Optional.of("both")));
     both.close();
     awaitLeading(role);
 

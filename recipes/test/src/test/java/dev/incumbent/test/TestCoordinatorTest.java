@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
@@ -17,12 +18,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,6 +64,29 @@ final class TestCoordinatorTest {
     coordinator.revoke("report");
 
     assertThat(first.stopSignal().cause()).contains(Cause.WITHDRAWN);
+  }
+
+  @Test
+  void aWatchFollowsAStepDownAndAPause(TestCoordinator coordinator, Incumbent replica)
+      throws Exception {
+    BlockingQueue<String> leaders = new LinkedBlockingQueue<>();
+    coordinator
+        .connect()
+        .watchLeader("report", it -> it.ifPresent(leader -> leaders.add(leader.name().value())));
+    Candidacy first = replica.lead("report", LeadOptions.defaults().candidate("a"), UNTIL_STOPPED);
+    assertThat(leaders.take()).isEqualTo("a");
+    coordinator.awaitLeadership("report");
+    stand(coordinator.connect(), "b");
+
+    // It fails until the other replica has joined.
+    while (first.stepDown().handle((done, e) -> e != null).toCompletableFuture().get()) {
+      Thread.sleep(10);
+    }
+    assertThat(leaders.take()).isEqualTo("b");
+
+    Runnable resume = coordinator.pause("report");
+    assertThat(leaders.take()).isEqualTo("a");
+    resume.run();
   }
 
   @Test

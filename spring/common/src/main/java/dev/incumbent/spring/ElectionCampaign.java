@@ -17,6 +17,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Preference;
+import dev.incumbent.election.internal.Successors;
 import dev.incumbent.error.PermissionDeniedException;
 import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.internal.SelfStopping;
@@ -356,10 +357,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   private Optional<CandidateName> findSuccessor(Listed read) {
     return announced.filter(it -> it.stopSignal().cause().isEmpty()).isEmpty()
         ? Optional.empty()
-        : read.view().queue().stream()
-            .filter(it -> it.priority() > GUEST_PRIORITY)
-            .map(ElectionView.Waiting::candidate)
-            .findFirst();
+        : Successors.find(read.view());
   }
 
   /** If it fails, this replica keeps leading, and the cause for the hand-over asks again. */

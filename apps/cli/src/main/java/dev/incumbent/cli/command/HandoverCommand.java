@@ -1,14 +1,19 @@
 package dev.incumbent.cli.command;
 
 import com.google.gson.JsonObject;
+import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.internal.Successors;
 import dev.incumbent.fencing.FencingToken;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,7 +23,7 @@ import picocli.CommandLine.Parameters;
     name = "handover",
     description = {
       "Asks the leader to stop its work and hand over to another candidate.",
-      "Returns when a new leader is elected. Exits with 1 if that is not the named candidate."
+      "Returns when a new leader is elected. Exits with 1 if that is not the named candidate or, without --to, if it is the same as before."
     },
     footer = "Waits indefinitely by default. Exits with 4 if --timeout expires.")
 public final class HandoverCommand implements Runnable {
@@ -27,10 +32,9 @@ public final class HandoverCommand implements Runnable {
 
   @Option(
       names = "--to",
-      required = true,
       paramLabel = "NAME",
-      description = "The candidate that should become the leader.")
-  private String to = "";
+      description = "The candidate that should become the leader. Default: the first waiting one.")
+  private @Nullable String to;
 
   private final GlobalOptions options;
 
@@ -41,18 +45,29 @@ public final class HandoverCommand implements Runnable {
   @Override
   public void run() {
     ElectionName name = new ElectionName(election);
-    CandidateName successor = new CandidateName(to);
+    Optional<CandidateName> named = Optional.ofNullable(to).map(CandidateName::new);
     try (Coordinator coordinator = options.connectWithoutBound();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
+      Optional<ElectionView> before =
+          named.isPresent() ? Optional.empty() : Optional.of(read(coordinator, name));
+      CandidateName successor =
+          named
+              .or(() -> before.flatMap(Successors::find))
+              .orElseThrow(() -> CommandFailedException.of(Successors.none(name)));
       FencingToken asked = Waiting.on(coordinator.elections().requestHandover(name, successor));
       options.output().note("asked the leader with token " + asked + " to hand over");
       awaitSuccessor(watch, asked);
       HolderWatch.Holder now =
           watch.holder().orElseThrow(() -> CommandFailures.noSuchElection(name));
-      if (!now.candidate().equals(successor)) {
+      boolean isAnother =
+          before
+              .flatMap(ElectionView::holder)
+              .filter(it -> !it.candidate().equals(now.candidate()))
+              .isPresent();
+      if (!isAnother && !now.candidate().equals(successor)) {
         throw CommandFailures.no(
             "'"
-                + to
+                + successor
                 + "' was not elected: '"
                 + now.candidate()
                 + "' leads with token "
@@ -62,6 +77,13 @@ public final class HandoverCommand implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static ElectionView read(Coordinator coordinator, ElectionName name) {
+    return Waiting.on(coordinator.elections().find(name, Freshness.LINEARIZABLE))
+        .value()
+        .orElseThrow(() -> CommandFailures.noSuchElection(name))
+        .view();
   }
 
   private void awaitSuccessor(HolderWatch watch, FencingToken asked) throws InterruptedException {

@@ -1,0 +1,33 @@
+package dev.incumbent.election.internal;
+
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import java.util.Optional;
+
+/** Chooses the successor for a hand-over that names none. */
+public final class Successors {
+  private static final String NONE =
+      "election '%s' has no waiting candidate with a priority above -1000, so there is no successor: start another replica first";
+
+  private Successors() {}
+
+  /**
+   * Returns the first waiting candidate. Those with the lowest possible priority are skipped,
+   * because they campaign only as a last resort, and would hand the election back.
+   */
+  public static Optional<CandidateName> find(ElectionView view) {
+    return view.queue().stream()
+        .filter(it -> it.priority() > -CampaignConfig.MAX_PRIORITY)
+        .map(ElectionView.Waiting::candidate)
+        .findFirst();
+  }
+
+  /** The failure if {@link #find} is empty. */
+  public static Failure none(ElectionName election) {
+    return Failure.of(FailureCode.NOT_FOUND, NONE.formatted(election));
+  }
+}
