@@ -83,7 +83,10 @@ need_servers() {
         from_debian pgbouncer pgbouncer
         [ "$needing" != spring ] || from_debian pgpool pgpool2
         ;;
-      frameworks) has_program initdb || from_debian '/usr/lib/postgresql/*/bin/initdb' postgresql ;;
+      frameworks)
+        need_postgres
+        need_servers kubernetes
+        ;;
       mariadb)
         from_debian mariadbd mariadb-server-core
         from_debian mariadb mariadb-client-core

@@ -132,6 +132,7 @@
               <include>micronaut/src/**/*.java</include>
               <include>quarkus/src/**/*.java</include>
               <include>spring-job/src/**/*.java</include>
+              <include>spring-kubernetes/src/**/*.java</include>
               <include>spring-lock/src/**/*.java</include>
             </includes>
           </java>

@@ -55,6 +55,25 @@
       <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- KubernetesGuideTest: the example's coordinator, and its tests' API server. -->
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-coordinator-kubernetes</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-coordinator-kubernetes</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-jdk</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- SpringRequestTest runs the starter in its own JVM. -->
     <dependency>
       <groupId>dev.incumbent</groupId>

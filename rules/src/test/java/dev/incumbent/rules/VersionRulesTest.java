@@ -34,6 +34,7 @@ class VersionRulesTest {
     "languages/node/incumbent.mjs, const VERSION = \"@\"",
     "languages/node/package.json, \"version\": \"@\"",
     "examples/spring-job/pom.xml, <incumbent.version>@</incumbent.version>",
+    "examples/spring-kubernetes/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/spring-lock/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/micronaut/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/quarkus/pom.xml, <incumbent.version>@</incumbent.version>",
@@ -53,7 +54,11 @@ class VersionRulesTest {
     assertThat(ProjectFiles.read("docs/guides/spring.md"))
         .contains(
             "Spring Boot %s to %s,".formatted(oldest, newest).replaceAll("\\.\\d+(?=[ ,])", ""));
-    assertThat(List.of("examples/spring-job/pom.xml", "examples/spring-lock/pom.xml"))
+    assertThat(
+            List.of(
+                "examples/spring-job/pom.xml",
+                "examples/spring-kubernetes/pom.xml",
+                "examples/spring-lock/pom.xml"))
         .allMatch(pom -> ProjectFiles.read(pom).contains("<version>" + newest + "<"));
   }
 

@@ -27,8 +27,13 @@ final class ExampleBuild {
 
   private ExampleBuild() {}
 
-  /** Returns the build's output directory. One at a time, because they share Maven's downloads. */
-  static synchronized Path build(String example) throws Exception {
+  /** Returns the build's output directory. */
+  static Path build(String example) throws Exception {
+    return build(example, "--no-transfer-progress");
+  }
+
+  /** The same with a Maven option. One at a time, because they share Maven's downloads. */
+  static synchronized Path build(String example, String option) throws Exception {
     Path sources = ROOT.resolve("examples").resolve(example);
     if (Boolean.getBoolean("frameworks.built")) {
       return sources.resolve("target");
@@ -42,7 +47,7 @@ final class ExampleBuild {
       String given = System.getProperty("frameworks.repository");
       Object repository = given == null ? install(log) : given;
       Path maven = Path.of(System.getProperty("maven.home"), "bin", "mvn");
-      run(log, maven, "-B", "-f", copy, "-Dmaven.repo.local=" + repository, "package");
+      run(log, maven, "-B", "-f", copy, "-Dmaven.repo.local=" + repository, option, "package");
     } finally {
       run(TARGET.resolve("cleanup.log"), "rm", "-rf", REPOSITORY);
     }

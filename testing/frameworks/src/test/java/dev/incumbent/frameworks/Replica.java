@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A process of an example. Its name is the {@code application_name} of its database sessions. */
@@ -24,6 +25,11 @@ record Replica(String name, Process process, int port, Path logFile) {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   static Replica start(String name, Path jar, String databaseUrl, Path logs) throws IOException {
+    return start(name, jar, Map.of("DATABASE_URL", databaseUrl + "&ApplicationName=" + name), logs);
+  }
+
+  static Replica start(String name, Path jar, Map<String, String> environment, Path logs)
+      throws IOException {
     int port = Ports.free();
     Path log = Files.createDirectories(logs).resolve(name + ".log");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -40,8 +46,9 @@ record Replica(String name, Process process, int port, Path logFile) {
             .directory(logs.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
-    builder.environment().put("DATABASE_URL", databaseUrl + "&ApplicationName=" + name);
+    builder.environment().putAll(environment);
     builder.environment().put("PORT", Integer.toString(port));
+    builder.environment().put("SERVER_PORT", Integer.toString(port));
     return new Replica(name, builder.start(), port, log);
   }
 
