@@ -3,11 +3,14 @@
 #
 #   lab/peers/coordinators.sh [RUNS [SECONDS [COORDINATOR...]]]
 #   lab/peers/coordinators.sh idle [SECONDS [COORDINATOR...]]
+#   lab/peers/coordinators.sh outage [RUNS [COORDINATOR...]]
 #
 #   RUNS           of each measurement; default 5
 #   SECONDS        no crash or pause starts after this time; default 330. With 0, only hand-overs are measured
 #   COORDINATOR    etcd, zookeeper, consul, kubernetes or jdbc; default all
 #   idle           instead counts idle requests on etcd, zookeeper and kubernetes, for SECONDS each; default 60
+#   outage         instead measures the gap in a leader's writes while its coordinator is frozen; not for jdbc.
+#                  It needs PostgreSQL and psql
 #
 #   INCUMBENT_TEST_CONSUL           the program consul, if it is not on the path
 #   INCUMBENT_TEST_KUBE_APISERVER   the program kube-apiserver, likewise
@@ -28,6 +31,8 @@ JAVA_HOME=$java_home mvn -q -B -pl "$modules" -am test-compile \
 
 if [ "${1:-}" = idle ]; then
   main="IdleRequests ${2:-60}"
+elif [ "${1:-}" = outage ]; then
+  main="OutageGaps ${2:-5}"
 else
   main="CoordinatorTimes ${1:-5} ${2:-330}"
 fi

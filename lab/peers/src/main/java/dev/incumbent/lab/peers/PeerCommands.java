@@ -43,7 +43,14 @@ final class PeerCommands {
   static PeerCommands fromStdin() {
     PeerCommands commands = new PeerCommands();
     StdinCommands.readBeside(System.in, commands::dispatch, commands::shutDown);
+    LedgerWriter.startIfConfigured(commands::believesItLeads);
     return commands;
+  }
+
+  private boolean believesItLeads() {
+    synchronized (lock) {
+      return believesItLeads;
+    }
   }
 
   private void dispatch(String[] fields) {

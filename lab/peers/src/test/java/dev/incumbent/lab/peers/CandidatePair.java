@@ -46,7 +46,7 @@ final class CandidatePair implements AutoCloseable {
    * Waits until both campaign, and then until a random point between two renewals. Returns the
    * leader.
    */
-  private CandidateProcess settle(long millis) throws IOException, InterruptedException {
+  CandidateProcess settle(long millis) throws IOException, InterruptedException {
     Thread.sleep(millis / 4);
     candidates.removeIf(it -> !it.isAlive());
     while (candidates.size() < CANDIDATES) {

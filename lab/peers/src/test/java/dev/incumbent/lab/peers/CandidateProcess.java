@@ -76,6 +76,10 @@ final class CandidateProcess {
 
   /** Sends a signal to the process and its descendants. */
   void signal(String name) throws IOException, InterruptedException {
+    signal(process, name);
+  }
+
+  static void signal(Process process, String name) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("kill", "-" + name));
     List<ProcessHandle> all =
         Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
