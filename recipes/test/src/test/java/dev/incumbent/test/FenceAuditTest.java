@@ -89,16 +89,14 @@ class FenceAuditTest {
   }
 
   @Test
-  void passesABoundDataSourceUntilItsLeaderIsPaused(TestCoordinator coordinator) throws Exception {
+  void passesABoundDataSourceUntilItsLeaderIsRevoked(TestCoordinator coordinator) throws Exception {
     try (Connection connection = database.boundTo(leadership).getConnection()) {
       run(connection, INSERT);
       audit.assertAllWritesFenced();
 
-      Runnable resume = coordinator.pause("billing");
-      assertThatThrownBy(() -> run(connection, INSERT)).isInstanceOf(StaleTokenException.class);
-
-      resume.run();
+      coordinator.revoke("billing");
       Leadership next = coordinator.awaitLeadership("billing");
+      assertThatThrownBy(() -> run(connection, INSERT)).isInstanceOf(StaleTokenException.class);
       assertThatThrownBy(() -> next.call(() -> run(connection, INSERT)))
           .isInstanceOf(StaleTokenException.class);
     }
