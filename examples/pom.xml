@@ -129,6 +129,8 @@
         <configuration>
           <java>
             <includes combine.children="append">
+              <include>debezium/src/**/*.java</include>
+              <include>external-fence/src/**/*.java</include>
               <include>micronaut/src/**/*.java</include>
               <include>quarkus/src/**/*.java</include>
               <include>spring-job/src/**/*.java</include>

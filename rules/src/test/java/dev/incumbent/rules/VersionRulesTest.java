@@ -36,6 +36,8 @@ class VersionRulesTest {
     "examples/spring-job/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/spring-kubernetes/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/spring-lock/pom.xml, <incumbent.version>@</incumbent.version>",
+    "examples/debezium/pom.xml, <incumbent.version>@</incumbent.version>",
+    "examples/external-fence/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/micronaut/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/quarkus/pom.xml, <incumbent.version>@</incumbent.version>",
     "apps/cli/src/dist/kubernetes/incumbent.yaml, image: localhost/incumbent:@"
@@ -56,6 +58,7 @@ class VersionRulesTest {
             "Spring Boot %s to %s,".formatted(oldest, newest).replaceAll("\\.\\d+(?=[ ,])", ""));
     assertThat(
             List.of(
+                "examples/external-fence/pom.xml",
                 "examples/spring-job/pom.xml",
                 "examples/spring-kubernetes/pom.xml",
                 "examples/spring-lock/pom.xml"))

@@ -27,6 +27,13 @@ record Database(String url) {
     }
   }
 
+  void execute(String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
   long count(String from) throws SQLException {
     return Long.parseLong(query("SELECT count(*) FROM " + from).get(0));
   }
