@@ -17,7 +17,7 @@ class ShopTest {
       @Autowired ImportController controller, @Autowired CampaignSwitch campaign) {
     assertThat(controller.importNow()).isEqualTo("imported\n");
 
-    campaign.switchOff();
+    campaign.switchOff().toCompletableFuture().join();
 
     assertThatThrownBy(controller::importNow).isInstanceOf(NotLeadingException.class);
   }
