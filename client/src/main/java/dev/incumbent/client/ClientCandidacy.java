@@ -6,7 +6,6 @@ import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
-import dev.incumbent.election.Elections;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.AsyncCloseable;
@@ -14,7 +13,6 @@ import dev.incumbent.election.internal.MetadataLimit;
 import dev.incumbent.election.internal.Successors;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
-import dev.incumbent.error.IncumbentException;
 import dev.incumbent.threads.internal.Interrupts;
 import java.time.Duration;
 import java.util.Objects;
@@ -34,6 +32,8 @@ import java.util.concurrent.CountDownLatch;
  */
 final class ClientCandidacy implements Candidacy, AsyncCloseable {
   private static final Duration MAX_DELAY = Duration.ofDays(365);
+  private static final Failure NOT_LEADING =
+      Failure.of(FailureCode.LEADERSHIP_LOST, "this candidate is not the leader, or is stopping");
 
   private final String place;
   private final LeadershipRun.CandidacyResources resources;
@@ -147,32 +147,18 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
 
   @Override
   public CompletionStage<Void> stepDown() {
-    return findLeadership()
-        .map(this::stepDown)
-        .orElseGet(() -> CompletableFuture.failedStage(notLeading()));
-  }
-
-  private CompletionStage<Void> stepDown(Leadership held) {
-    Query query = new Query.Election(held.election());
+    Optional<Leadership> held = findLeadership();
+    if (held.isEmpty()) {
+      return CompletableFuture.failedStage(NOT_LEADING.toException());
+    }
+    Query query = new Query.Election(held.get().election());
     return calls
         .read(call -> new ClientEvent.Ask(call, query, false, Optional.empty()))
-        .thenCompose(answer -> handOver(successor(held, ReplyMapping.page(answer))));
-  }
-
-  /** A leadership that has started during the read is not the one that the caller meant to end. */
-  private CandidateName successor(Leadership held, Elections.Page read) {
-    if (held.stopSignal().cause().isPresent() || !findLeadership().equals(Optional.of(held))) {
-      throw notLeading();
-    }
-    return read.elections().stream()
-        .flatMap(it -> Successors.find(it.view()).stream())
-        .findFirst()
-        .orElseThrow(Successors.none(held.election())::toException);
-  }
-
-  private static IncumbentException notLeading() {
-    String why = "this candidate is not the leader, or is already stopping";
-    return Failure.of(FailureCode.LEADERSHIP_LOST, why).toException();
+        .thenApply(answer -> ReplyMapping.page(answer).elections().stream().findFirst())
+        // After the stop signal, a hand-over could end the next leadership instead.
+        .thenApply(read -> read.filter(it -> held.get().stopSignal().cause().isEmpty()))
+        .thenApply(read -> Successors.require(read.orElseThrow(NOT_LEADING::toException).view()))
+        .thenCompose(this::handOver);
   }
 
   @Override

@@ -277,7 +277,8 @@ public final class Incumbent implements AutoCloseable {
     ElectionName name = new ElectionName(Objects.requireNonNull(election, "election"));
     Objects.requireNonNull(listener, "listener");
     requireOpen();
-    LeaderWatch watch = new LeaderWatch(coordinator.elections(), name, listener, watches::remove);
+    LeaderWatch watch = new LeaderWatch(coordinator.elections(), name, listener);
+    watches.removeIf(it -> it.closed);
     watches.add(watch);
     if (closed) {
       watch.close();

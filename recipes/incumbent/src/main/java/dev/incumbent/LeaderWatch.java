@@ -11,11 +11,9 @@ import dev.incumbent.election.Observation;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import dev.incumbent.threads.internal.Daemon;
-import java.lang.System.Logger;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
 
 /**
@@ -30,8 +28,6 @@ import java.util.function.Consumer;
  * <p>Threads: thread-safe.
  */
 public final class LeaderWatch implements AutoCloseable {
-  private static final Logger LOG = System.getLogger(Incumbent.class.getName());
-
   /**
    * A leader that has claimed its fences, and whose leadership has not been withdrawn.
    *
@@ -40,26 +36,20 @@ public final class LeaderWatch implements AutoCloseable {
   public record Leader(CandidateName name, FencingToken token, Bytes metadata) {}
 
   private final Consumer<Optional<Leader>> listener;
-  private final Consumer<LeaderWatch> onClose;
   private final Observation observation;
 
   /** Not the observer's thread, so that a listener that blocks delays no update. */
-  private final Executor notifier = Daemon.pool(1, it -> Daemon.thread("incumbent-watch", it));
+  private final ThreadPoolExecutor notifier =
+      Daemon.pool(1, it -> Daemon.thread("incumbent-leader-listener", it));
 
-  private final AtomicBoolean isQueued = new AtomicBoolean();
   private volatile Optional<Leader> leader = Optional.empty();
-  private volatile boolean closed;
+  volatile boolean closed;
 
   /** The argument of the listener's last call, if it has had one. */
   private volatile List<Optional<Leader>> notified = List.of();
 
-  LeaderWatch(
-      Elections elections,
-      ElectionName election,
-      Consumer<Optional<Leader>> listener,
-      Consumer<LeaderWatch> onClose) {
+  LeaderWatch(Elections elections, ElectionName election, Consumer<Optional<Leader>> listener) {
     this.listener = listener;
-    this.onClose = onClose;
     observation = elections.observe(List.of(election), new HolderTracker());
   }
 
@@ -71,23 +61,20 @@ public final class LeaderWatch implements AutoCloseable {
     return closed ? Optional.empty() : leader;
   }
 
+  /** Queues at most one notification, which then reads the latest leader. */
   private void publish(Optional<Leader> newest) {
     leader = newest;
-    if (isQueued.compareAndSet(false, true)) {
-      notifier.execute(this::notifyListener);
+    if (notifier.getQueue().isEmpty()) {
+      notifier.execute(Daemon.lasting(this::notifyListener));
     }
   }
 
+  /** If the listener throws, this is logged and repeated, which notifies only of a later change. */
   private void notifyListener() {
-    isQueued.set(false);
     Optional<Leader> newest = leader;
     if (!closed && !notified.contains(newest)) {
       notified = List.of(newest);
-      try {
-        listener.accept(newest);
-      } catch (Throwable t) {
-        Daemon.report(LOG, "leader listener " + listener.getClass().getName() + " failed", t);
-      }
+      listener.accept(newest);
     }
   }
 
@@ -96,7 +83,6 @@ public final class LeaderWatch implements AutoCloseable {
   public void close() {
     closed = true;
     observation.close();
-    onClose.accept(this);
   }
 
   /** Follows the holder from its grant, because only that event has its metadata. */
@@ -107,11 +93,9 @@ public final class LeaderWatch implements AutoCloseable {
 
     @Override
     public void resync(ElectionEvent.Position at, List<ElectionView> views) {
-      Optional<ElectionView.Holder> held =
-          views.stream().flatMap(it -> it.holder().stream()).findFirst();
-      holder =
-          held.filter(it -> it.withdrawn().isEmpty())
-              .map(it -> new Leader(it.candidate(), it.token(), it.metadata()));
+      var held = views.stream().flatMap(it -> it.holder().stream()).findFirst();
+      held = held.filter(it -> it.withdrawn().isEmpty());
+      holder = held.map(it -> new Leader(it.candidate(), it.token(), it.metadata()));
       session = held.map(ElectionView.Holder::session);
       promoted = held.filter(ElectionView.Holder::promoted).isPresent();
       publish(holder.filter(it -> promoted));

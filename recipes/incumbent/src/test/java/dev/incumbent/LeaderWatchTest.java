@@ -193,7 +193,7 @@ final class LeaderWatchTest {
     private static final ElectionEvent.Position AT = new ElectionEvent.Position(1, 0);
 
     private ElectionObserver observer;
-    private final LeaderWatch watch = new LeaderWatch(elections(), MAIL, it -> {}, it -> {});
+    private final LeaderWatch watch = new LeaderWatch(elections(), MAIL, it -> {});
 
     @Test
     void namesALeaderOnlyFromItsPromotionToItsWithdrawal() {

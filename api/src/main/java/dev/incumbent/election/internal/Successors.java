@@ -2,7 +2,6 @@ package dev.incumbent.election.internal;
 
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
-import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -26,8 +25,9 @@ public final class Successors {
         .findFirst();
   }
 
-  /** The failure if {@link #find} is empty. */
-  public static Failure none(ElectionName election) {
-    return Failure.of(FailureCode.NOT_FOUND, NONE.formatted(election));
+  /** Returns the same, or throws an {@code IncumbentException} with the code {@code NOT_FOUND}. */
+  public static CandidateName require(ElectionView view) {
+    Failure none = Failure.of(FailureCode.NOT_FOUND, NONE.formatted(view.election()));
+    return find(view).orElseThrow(none::toException);
   }
 }

@@ -1,7 +1,6 @@
 package dev.incumbent.cli.command;
 
 import com.google.gson.JsonObject;
-import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.election.CandidateName;
@@ -48,22 +47,18 @@ public final class HandoverCommand implements Runnable {
     Optional<CandidateName> named = Optional.ofNullable(to).map(CandidateName::new);
     try (Coordinator coordinator = options.connectWithoutBound();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
-      Optional<ElectionView> before =
-          named.isPresent() ? Optional.empty() : Optional.of(read(coordinator, name));
+      Optional<ElectionView> before = named.isPresent() ? Optional.empty() : read(coordinator);
       CandidateName successor =
           named
-              .or(() -> before.flatMap(Successors::find))
-              .orElseThrow(() -> CommandFailedException.of(Successors.none(name)));
+              .or(() -> before.map(Successors::require))
+              .orElseThrow(() -> CommandFailures.noSuchElection(name));
       FencingToken asked = Waiting.on(coordinator.elections().requestHandover(name, successor));
       options.output().note("asked the leader with token " + asked + " to hand over");
       awaitSuccessor(watch, asked);
       HolderWatch.Holder now =
           watch.holder().orElseThrow(() -> CommandFailures.noSuchElection(name));
-      boolean isAnother =
-          before
-              .flatMap(ElectionView::holder)
-              .filter(it -> !it.candidate().equals(now.candidate()))
-              .isPresent();
+      var former = before.flatMap(ElectionView::holder).map(ElectionView.Holder::candidate);
+      boolean isAnother = former.isPresent() && !former.get().equals(now.candidate());
       if (!isAnother && !now.candidate().equals(successor)) {
         throw CommandFailures.no(
             "'"
@@ -79,11 +74,9 @@ public final class HandoverCommand implements Runnable {
     }
   }
 
-  private static ElectionView read(Coordinator coordinator, ElectionName name) {
-    return Waiting.on(coordinator.elections().find(name, Freshness.LINEARIZABLE))
-        .value()
-        .orElseThrow(() -> CommandFailures.noSuchElection(name))
-        .view();
+  private Optional<ElectionView> read(Coordinator coordinator) {
+    var read = coordinator.elections().find(new ElectionName(election), Freshness.LINEARIZABLE);
+    return Waiting.on(read).value().map(it -> it.view());
   }
 
   private void awaitSuccessor(HolderWatch watch, FencingToken asked) throws InterruptedException {
