@@ -2,6 +2,7 @@ package dev.incumbent;
 
 import dev.incumbent.coordinators.jdbc.JdbcProvider;
 import dev.incumbent.election.AsyncLeaderTask;
+import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
@@ -10,11 +11,14 @@ import dev.incumbent.election.Observation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorSource;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.Interrupts;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,6 +61,9 @@ import javax.sql.DataSource;
  * <p>Threads: thread-safe.
  */
 public final class Incumbent implements AutoCloseable {
+  private static final String SHARED =
+      "The leader of '%s' cannot survive an outage, because its fence and its election are in one database. Move the elections to another server, or remove the option.";
+
   private final Coordinator coordinator;
   private final boolean owned;
   private final LeadershipListeners listeners = new LeadershipListeners();
@@ -65,9 +72,17 @@ public final class Incumbent implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Daemon.readyTimer(work -> Daemon.thread("incumbent-candidacy-timer", work));
 
+  /** The pool that holds the elections, if the application has passed one. */
+  private final Optional<DataSource> database;
+
   private volatile boolean closed;
 
   private Incumbent(Coordinator coordinator, boolean owned) {
+    this(coordinator, owned, Optional.empty());
+  }
+
+  private Incumbent(Coordinator coordinator, boolean owned, Optional<DataSource> database) {
+    this.database = database;
     this.coordinator = coordinator;
     this.owned = owned;
   }
@@ -115,7 +130,8 @@ public final class Incumbent implements AutoCloseable {
    */
   public static Incumbent connect(DataSource database, ClientConfig config) {
     Objects.requireNonNull(database, "database");
-    return new Incumbent(JdbcProvider.connect(database, required(config)), true);
+    return new Incumbent(
+        JdbcProvider.connect(database, required(config)), true, Optional.of(database));
   }
 
   /**
@@ -127,7 +143,8 @@ public final class Incumbent implements AutoCloseable {
   public static Incumbent connect(DataSource database, ClientConfig config, String schema) {
     Objects.requireNonNull(database, "database");
     Objects.requireNonNull(schema, "schema");
-    return new Incumbent(JdbcProvider.connect(database, required(config), schema), true);
+    return new Incumbent(
+        JdbcProvider.connect(database, required(config), schema), true, Optional.of(database));
   }
 
   /**
@@ -197,9 +214,12 @@ public final class Incumbent implements AutoCloseable {
     Objects.requireNonNull(election, "election");
     Objects.requireNonNull(options, "options");
     Objects.requireNonNull(work, "work");
+    CampaignConfig config = options.campaign(election);
+    if (!config.maxOutage().isZero() && config.fences().stream().anyMatch(this::sharesDatabase)) {
+      System.getLogger(Incumbent.class.getName()).log(Level.WARNING, SHARED.formatted(election));
+    }
     LastingCandidacy candidacy =
-        new LastingCandidacy(
-            coordinator, options, options.campaign(election), work, listeners, timer);
+        new LastingCandidacy(coordinator, options, config, work, listeners, timer);
     candidacies.add(candidacy);
     try {
       requireOpen();
@@ -210,6 +230,10 @@ public final class Incumbent implements AutoCloseable {
     }
     var unused = candidacy.finished().whenComplete((end, failure) -> candidacies.remove(candidacy));
     return candidacy;
+  }
+
+  private boolean sharesDatabase(Fence fence) {
+    return fence instanceof SqlFence sql && database.filter(sql::uses).isPresent();
   }
 
   private void requireOpen() {

@@ -292,6 +292,7 @@ class BadInputTest {
   @ParameterizedTest
   @CsvSource({
     "--priority, 1001, priority 1001 is out of range",
+    "--survive-outages, 30m, cannot survive outages",
     "--max-tenure, 500ms, maximum tenure 500 ms is out of range",
     "--health-period, 50ms, health check period 50 ms is out of range",
     "--health-timeout, 6s, health check timeout 6000 ms is out of range",

@@ -1,23 +1,31 @@
 package dev.incumbent.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.FencedStore.Writer;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.Await;
 import dev.incumbent.testing.BlockedCommonPool;
 import dev.incumbent.testing.Leading;
+import dev.incumbent.testing.Outages;
 import dev.incumbent.testing.SilentConnections;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** L-9 for the built-in cluster. */
+/** L-9 and L-11 for the built-in cluster. */
 @Tag("cluster")
 final class ClusterHealthyLeaderTest {
   @Test
@@ -40,6 +48,29 @@ final class ClusterHealthyLeaderTest {
                     .build())) {
       assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
       SilentConnections.assertLeaderContinues(proxy, "incumbent://127.0.0.1:" + proxy.port());
+    }
+  }
+
+  @Test
+  void l11_fencedLeaderSurvivesARestartButCannotUseTheStore(@TempDir Path directory)
+      throws Exception {
+    String address = address();
+    NodeConfig config =
+        NodeConfig.of(address, directory).raftPort(Ports.free()).bootstrap(true).build();
+    try (Coordinator client = Leading.connect("incumbent://" + address, Duration.ofSeconds(6))) {
+      Leadership leader;
+      try (Node unused = Node.start(config)) {
+        leader = Leading.within(Outages.lead(client, "leader", new Outages.MemoryFence()));
+      }
+      Outages.awaitSurviving(client, leader);
+
+      var write = client.store().put(Writer.of(leader), "key", Bytes.EMPTY, OptionalLong.empty());
+      assertThatThrownBy(() -> Await.answer(write)).hasCauseInstanceOf(IncumbentException.class);
+
+      try (Node unused = Node.start(config)) {
+        Await.until("the cluster confirms it again", () -> !Outages.isSurviving(client));
+        leader.requireValid();
+      }
     }
   }
 

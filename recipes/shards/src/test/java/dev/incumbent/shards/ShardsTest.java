@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.OperatorAct;
@@ -15,6 +16,7 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
+import dev.incumbent.testing.Outages;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.Connection;
 import java.time.Duration;
@@ -393,6 +395,18 @@ class ShardsTest {
     assertThatThrownBy(() -> Shards.of(coordinator.connect(), group).start())
         .hasMessageContaining("Call count()");
     assertThatThrownBy(Shard::current).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void l11_rejectsOptionsThatSurviveOutages() {
+    LeadOptions options =
+        LeadOptions.defaults()
+            .fencedBy(new Outages.MemoryFence())
+            .surviveOutages(Duration.ofMinutes(1));
+
+    assertThatThrownBy(() -> member(4).options(options).start())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("Shards cannot survive outages");
   }
 
   private record TestFence(boolean isReachable) implements Fence {

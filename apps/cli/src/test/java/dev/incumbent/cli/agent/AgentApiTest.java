@@ -218,6 +218,7 @@ class AgentApiTest {
     for (String query : List.of("while=lost", "waitMillis=-1", "waitMillis=30001", "wait=1")) {
       assertError(agent.send("GET", CAMPAIGN + "/x?" + query, ""), 400, "bad-request");
     }
+    assertError(agent.send("POST", CAMPAIGN, "{'surviveOutagesMillis':1}"), 400, "cannot survive");
     assertError(agent.send("GET", "/v1/elections/%0A", ""), 400, "control character");
     assertError(agent.send("GET", "/v1/elections/%FF", ""), 400, "UTF-8");
     assertThat(agent.get("/v1/elections/%C3%BC").get("election").getAsString()).isEqualTo("ü");

@@ -9,11 +9,13 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.spi.ForeignHolder;
 import dev.incumbent.store.StoredRecord;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
+import dev.incumbent.testing.Outages;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
@@ -84,6 +86,22 @@ final class RealElectorsTest {
   private void awaitRenewalsFor(Duration time) throws Exception {
     ZonedDateTime until = spec().getRenewTime().plus(time);
     Leading.awaitThat("it is renewed so long", () -> spec().getRenewTime().isAfter(until));
+  }
+
+  /** Why the option is unsafe on a shared Lease. */
+  @Test
+  void l11_anIsolatedLeaderThatSurvivesOutagesContinuesBesideAnotherElector() throws Exception {
+    try (TcpProxy proxy = new TcpProxy(cluster.port());
+        Coordinator ours = Leading.connect(cluster.url(proxy.port(), namespace))) {
+      Leadership leader = Leading.within(Outages.lead(ours, "ours", new Outages.MemoryFence()));
+      proxy.cut();
+
+      try (OtherElector theirs = new OtherElector(client, namespace, "theirs", true)) {
+        theirs.leads().get(120, TimeUnit.SECONDS);
+        awaitRenewalsFor(OtherElector.LEASE);
+        leader.requireValid();
+      }
+    }
   }
 
   @Test
