@@ -59,7 +59,8 @@ final class ClusterHealthyLeaderTest {
         NodeConfig.of(address, directory).raftPort(Ports.free()).bootstrap(true).build();
     try (Coordinator client = Leading.connect("incumbent://" + address, Duration.ofSeconds(6))) {
       Leadership leader;
-      try (Node unused = Node.start(config)) {
+      try (Node node = Node.start(config)) {
+        assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
         leader = Leading.within(Outages.lead(client, "leader", new Outages.MemoryFence()));
       }
       Outages.awaitSurviving(client, leader);
@@ -67,7 +68,8 @@ final class ClusterHealthyLeaderTest {
       var write = client.store().put(Writer.of(leader), "key", Bytes.EMPTY, OptionalLong.empty());
       assertThatThrownBy(() -> Await.answer(write)).hasCauseInstanceOf(IncumbentException.class);
 
-      try (Node unused = Node.start(config)) {
+      try (Node node = Node.start(config)) {
+        assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
         Await.until("the cluster confirms it again", () -> !Outages.isSurviving(client));
         leader.requireValid();
       }

@@ -120,10 +120,13 @@ final class LiveShardHost implements ShardHost {
     return loop.close(candidacy);
   }
 
+  /** Options are functions, so they are checked and known only once they have been applied. */
+  void applyOptions() {
+    var unused = options.fences();
+  }
+
   @Override
   public Optional<HealthConfig> findHealthConfig() {
-    // Options are functions, and this applies them.
-    var unused = options.fences();
     return health;
   }
 

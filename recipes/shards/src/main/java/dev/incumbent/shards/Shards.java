@@ -249,12 +249,14 @@ public final class Shards implements AutoCloseable {
    *
    * @throws RejectedException if a live member has another count than this one or {@link
    *     Builder#previousCount}
+   * @throws IllegalArgumentException if {@link Builder#options} are invalid, or survive outages
    * @throws IllegalStateException if this is closed
    */
   public void join() {
     if (member.isStopped()) {
       throw new IllegalStateException("Shards '" + name() + "' are closed. Create new ones.");
     }
+    host.applyOptions();
     try {
       requireSameCount(
           ShardRoster.read(config, host, false).get(COUNT_CHECK_SECONDS, TimeUnit.SECONDS));
