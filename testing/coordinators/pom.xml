@@ -72,11 +72,6 @@
     <!-- The processes that increment counters under locks. -->
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-jobs</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-locks</artifactId>
       <scope>test</scope>
     </dependency>

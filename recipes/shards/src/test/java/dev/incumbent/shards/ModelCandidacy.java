@@ -124,7 +124,7 @@ final class ModelCandidacy implements Candidacy {
   }
 
   /** An operator's request, or a maximum tenure: the candidate rejoins with its metadata. */
-  void stepDown() {
+  void stopWork() {
     if (lease != null) {
       lease.stop(StopSignal.Cause.HANDOVER);
     }

@@ -178,7 +178,7 @@ final class ShardSimulation {
     process.maxReturnNanos = 15 * SECOND;
     for (Election slot : slotsOf(process)) {
       slot.pause(true);
-      process.receive(slot.holder::stepDown);
+      process.receive(slot.holder::stopWork);
       time.later(3 * ttl, () -> slot.pause(false));
     }
   }
@@ -206,7 +206,7 @@ final class ShardSimulation {
     } else if (action == 0) {
       revoke(election);
     } else if (action == 1) {
-      apply("hand over " + election.name, holder.process, it -> it.receive(holder::stepDown));
+      apply("hand over " + election.name, holder.process, it -> it.receive(holder::stopWork));
     } else {
       note("pause " + election.name, holder.process);
       election.pause(true);
@@ -219,7 +219,7 @@ final class ShardSimulation {
     ModelCandidacy holder = election.holder;
     note("revoke " + election.name, holder.process);
     if (elections.kind == Kind.CLUSTER) {
-      holder.process.receive(holder::stepDown);
+      holder.process.receive(holder::stopWork);
     } else {
       election.end(EndReason.REVOKED, "");
     }
