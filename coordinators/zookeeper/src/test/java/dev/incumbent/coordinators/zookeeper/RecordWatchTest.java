@@ -8,7 +8,7 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.junit.jupiter.api.Test;
 
 final class RecordWatchTest {
-  private final RecordWatch watch = new RecordWatch("/root");
+  private final RecordWatch watch = new RecordWatch("/shop");
 
   private void create(String path) {
     watch.process(new WatchedEvent(EventType.NodeCreated, KeeperState.SyncConnected, path));
@@ -16,25 +16,25 @@ final class RecordWatchTest {
 
   @Test
   void remembersOnlyTheMostRecentlyWrittenElections() {
-    create("/root/busy/1");
-    create("/root/idle/1");
-    create("/root/busy/2");
+    create("/shop/busy/1");
+    create("/shop/idle/1");
+    create("/shop/busy/2");
     for (int i = 1; i < RecordWatch.MAX_VERSIONS; i++) {
-      create("/root/other" + i + "/1");
+      create("/shop/other" + i + "/1");
     }
 
-    assertThat(watch.lastVersion("/root/busy")).contains("2");
-    assertThat(watch.lastVersion("/root/idle")).isEmpty();
+    assertThat(watch.lastVersion("/shop/busy")).contains("2");
+    assertThat(watch.lastVersion("/shop/idle")).isEmpty();
   }
 
   @Test
   void keepsTheSuccessorOfARefutedVersion() {
-    create("/root/orders/1");
-    create("/root/orders/2");
+    create("/shop/orders/1");
+    create("/shop/orders/2");
 
-    watch.forget("/root/orders", "1");
-    assertThat(watch.lastVersion("/root/orders")).contains("2");
-    watch.forget("/root/orders", "2");
-    assertThat(watch.lastVersion("/root/orders")).isEmpty();
+    watch.forget("/shop/orders", "1");
+    assertThat(watch.lastVersion("/shop/orders")).contains("2");
+    watch.forget("/shop/orders", "2");
+    assertThat(watch.lastVersion("/shop/orders")).isEmpty();
   }
 }
