@@ -217,8 +217,20 @@ final class ConsulLeaseStore implements LeaseStore {
   @Override
   public void onChange(Consumer<ElectionName> changed) {
     ConsulListener started =
-        ConsulListener.start(agent, keys, () -> revisions.recent(System.nanoTime()), changed);
+        ConsulListener.start(
+            agent, keys, () -> revisions.recent(System.nanoTime()), it -> report(it, changed));
     listener.getAndSet(Optional.of(started)).ifPresent(ConsulListener::close);
+  }
+
+  /**
+   * Reports twice after this client's own write, because a leader skips one notification. It must
+   * read: its next write needs the new index, and one response can stand for several writes.
+   */
+  private void report(ElectionName election, Consumer<ElectionName> changed) {
+    if (!revisions.contains(election)) {
+      changed.accept(election);
+    }
+    changed.accept(election);
   }
 
   @Override

@@ -48,6 +48,10 @@ final class Revisions {
     return (int) known.values().stream().filter(it -> it.isFresh(nowNanos)).count();
   }
 
+  synchronized boolean contains(ElectionName election) {
+    return known.containsKey(election);
+  }
+
   /** Removes and returns the cached index of this version; empty if it must be read again. */
   synchronized OptionalLong take(ElectionName election, long version, long nowNanos) {
     return Optional.ofNullable(known.remove(election))
