@@ -24,8 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class OutageSurvival {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");
   private static final String SURVIVING =
-      "The coordinator is unavailable, and %s continues because its fences confirm it. To stop it, run"
-          + " incumbent fence move on a fence, with --to-election %s --to-cluster %s";
+      "The coordinator is unavailable, and %s continues because its fences confirm it. Restore the coordinator before surviveOutages runs out."
+          + " Only if this leader must stop now, run: incumbent fence move --url URL --scope SCOPE --to-election %s --to-cluster %s";
 
   private final LeadershipRun.CandidacyResources candidacy;
   private final Leadership leadership;

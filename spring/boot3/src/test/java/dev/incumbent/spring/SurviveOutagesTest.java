@@ -105,6 +105,7 @@ class SurviveOutagesTest extends WorkTable {
   @ParameterizedTest
   @CsvSource({
     "incumbent.revocation=after-lease, incumbent.survive-outages: A leader that survives outages can overlap",
+    "incumbent.survive-outages=30, incumbent.survive-outages is 30 ms",
     "incumbent.survive-outages=2h, incumbent.survive-outages: outage to survive"
   })
   void aContradictionFailsTheStart(String property, String message) {

@@ -67,9 +67,14 @@ record CandidateProperties(
   }
 
   /** Adds {@link #surviveOutages} to the options of one election, and checks the result. */
-  LeadOptions withOutages(LeadOptions options) {
+  LeadOptions withOutages(LeadOptions options, Duration ttl) {
     if (surviveOutages == null) {
       return options;
+    }
+    if (!surviveOutages.isZero() && surviveOutages.compareTo(ttl) <= 0) {
+      throw new IllegalArgumentException(
+          "incumbent.survive-outages is %s ms, which the TTL already covers. Give a longer duration with its unit, such as 30m."
+              .formatted(surviveOutages.toMillis()));
     }
     LeadOptions chosen = options.surviveOutages(surviveOutages);
     IncumbentProperties.check("incumbent.survive-outages", chosen::fences);

@@ -321,7 +321,7 @@ final class LeaderElections
   private LeadOptions complete(LeadOptions shared, List<Fence> named) {
     LeadOptions its = FenceBeans.addTo(shared, named);
     if (!properties.isUnfencedTest()) {
-      its = beans.getBean(CandidateProperties.class).withOutages(its);
+      its = beans.getBean(CandidateProperties.class).withOutages(its, properties.ttl());
     }
     return hasUnfenced ? its.campaign(LeaderElections::afterLease) : its;
   }
