@@ -111,6 +111,10 @@ final class FencedConnection {
         return calls.invoke(proxy, method, args);
       } catch (SQLException | RuntimeException e) {
         watched.noteFailure(e);
+        // A pool above a bound data source drops a connection only for a fatal SQLState.
+        if (bound != null && e instanceof SQLException && transaction.session().isGone()) {
+          throw new SQLException(e.getMessage(), "08003", e);
+        }
         throw e;
       } finally {
         watched.exit();
@@ -508,7 +512,7 @@ final class FencedConnection {
 
     private void addBatch(String sql, Method method, @Nullable Object @Nullable [] args)
         throws Throwable {
-      NestedWriters writer = writer();
+      NestedWriters writer = writer(batch.writer == null ? owner : batch.writer);
       if (writer != null) {
         transaction.requireNotRefused();
         requireFenceable(sql);

@@ -15,9 +15,11 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.UUID;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +30,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** {@link FencedDataSource#boundTo} (S-3). The test's own thread has no leadership. */
 abstract class BoundDataSourceContract {
+  private static final String INSERT = "INSERT INTO ledger VALUES (?, ?, 0)";
+
   private FencedScene engine;
   private FencedScene lock;
   private Leadership leadership;
@@ -87,6 +91,49 @@ abstract class BoundDataSourceContract {
     DataSource newer = engine.dataSource().boundTo(leadership(11));
     assertStale(10, () -> engine.lead(10, () -> write(newer, "stale thread")));
     assertThat(engine.entries()).containsExactly("both lead");
+  }
+
+  @Test
+  final void s3_aBatchKeepsItsLockWhenAnEntryIsAddedAfterIt() throws Exception {
+    assertBatchKeepsItsLock(bound.getConnection());
+    assertBatchKeepsItsLock(engine.lead(10, engine.dataSource()::getConnection));
+    assertThat(engine.entries()).isEmpty();
+  }
+
+  private void assertBatchKeepsItsLock(Connection connection) throws Exception {
+    lock.claim(21);
+    try (connection;
+        PreparedStatement batch = connection.prepareStatement(INSERT)) {
+      lock.lead(20, () -> add(batch, "under a stale lock"));
+      add(batch, "after it");
+      assertStale(20, batch::executeBatch);
+    }
+  }
+
+  private boolean add(PreparedStatement batch, String entry) throws SQLException {
+    batch.setString(1, engine.ledger().scope());
+    batch.setString(2, entry);
+    batch.addBatch();
+    return true;
+  }
+
+  @Test
+  final void aPoolAboveItDropsAConnectionThatAClaimHasEnded() throws Exception {
+    try (HikariDataSource below = database().pool();
+        HikariDataSource pool = poolAbove(FencedDataSource.of(below).boundTo(leadership))) {
+      write(pool, "before");
+      TransactionTemplate transactions = new TransactionTemplate(new JdbcTransactionManager(pool));
+      Runnable replaced =
+          () ->
+              transactions.executeWithoutResult(
+                  status -> {
+                    write(pool, "stale lock");
+                    lock.claim(21);
+                  });
+      assertStale(20, () -> lock.lead(20, Executors.callable(replaced)));
+      write(pool, "after");
+    }
+    assertThat(engine.entries()).containsExactly("after", "before");
   }
 
   @Test
@@ -212,8 +259,7 @@ abstract class BoundDataSourceContract {
   }
 
   private boolean write(DataSource source, String entry) {
-    String insert = "INSERT INTO ledger VALUES (?, ?, 0)";
-    return new JdbcTemplate(source).update(insert, engine.ledger().scope(), entry) == 1;
+    return new JdbcTemplate(source).update(INSERT, engine.ledger().scope(), entry) == 1;
   }
 
   private boolean write(Connection connection, String entry) throws SQLException {
