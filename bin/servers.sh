@@ -70,6 +70,10 @@ need_node() {
     from_conda INCUMBENT_TEST_NODE node nodejs=22
 }
 
+need_mdbook() {
+  from_conda INCUMBENT_MDBOOK mdbook mdbook=0.5
+}
+
 need_postgres() {
   has_program initdb || from_debian '/usr/lib/postgresql/*/bin/initdb' postgresql
 }
@@ -181,6 +185,7 @@ need_servers() {
         from_debian go golang-go
         from_debian npm npm
         from_debian gpg gpg gpg-agent
+        need_mdbook
         # The package depends on one, whichever JDK runs the build.
         from_debian '/usr/lib/jvm/java-*-openjdk-*/bin/java' default-jre-headless
         ;;

@@ -90,6 +90,14 @@ final class ReleaseFailureTest {
   }
 
   @Test
+  void rejectsAMissingMdBookBeforeBuilding() throws Exception {
+    String without =
+        "rm -rf checkout/target/servers/mdbook; INCUMBENT_MDBOOK= INCUMBENT_NO_INSTALL=1 ";
+
+    assertThat(failure(without + RELEASE)).contains("mdbook is not installed").hasLineCount(1);
+  }
+
+  @Test
   @Tag("long")
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void rejectsAnInterfaceThatIsNotRecorded() throws Exception {

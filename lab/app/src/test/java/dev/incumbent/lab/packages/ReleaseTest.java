@@ -142,6 +142,21 @@ final class ReleaseTest {
   }
 
   @Test
+  void theSiteHasTheManualItsSearchIndexAndTheJavadoc() throws Exception {
+    workspace.run("tar -xzf out/incumbent-site-%s.tar.gz".formatted(version));
+    String site = "incumbent-site-" + version;
+
+    assertThat(workspace.file(site + "/index.html")).content().contains("Version " + version);
+    assertThat(workspace.file(site + "/docs/spec.html")).content().contains("id=\"S-1\"");
+    assertThat(
+            workspace.run(
+                "grep -oh 'docs/guides/locks.html#[a-z-]*' %s/searchindex*.js".formatted(site)))
+        .contains("#wide-groups");
+    assertThat(workspace.file(site + "/javadoc/dev/incumbent/Incumbent.html")).isNotEmptyFile();
+    assertThat(workspace.file(site + "/election-lab.html")).isNotEmptyFile();
+  }
+
+  @Test
   void thePomsAndTheDebianPackageNameThePublisher() throws Exception {
     for (String artifact : List.of("incumbent-parent", "incumbent-bom")) {
       Path pom =
