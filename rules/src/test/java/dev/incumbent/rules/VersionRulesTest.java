@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VersionRulesTest {
   static final String VERSION = ProjectFiles.read("pom.xml").split("</?version>", 3)[1];
 
-  private static final String UPGRADING = "docs/operations/upgrading.md";
+  private static final String OLD_VERSIONS = "docs/operations/upgrading-old-versions.md";
   private static final List<String> PAGES =
       ProjectFiles.list().stream().filter(file -> file.endsWith(".md")).toList();
 
@@ -69,7 +69,6 @@ class VersionRulesTest {
   void theManualStatesNoOtherVersion() {
     assertThat(stated(ProjectFiles.read("README.md"))).contains(VERSION);
     assertThat(PAGES)
-        .filteredOn(page -> !page.equals(UPGRADING))
         .allSatisfy(
             page -> assertThat(stated(ProjectFiles.read(page))).as(page).isSubsetOf(VERSION));
   }
@@ -96,7 +95,11 @@ class VersionRulesTest {
   @Test
   void onlyTheTableOfVersionsHasTheirCommits() {
     List<String> commits =
-        RELEASE_ROW.matcher(ProjectFiles.read(UPGRADING)).results().map(it -> it.group(1)).toList();
+        RELEASE_ROW
+            .matcher(ProjectFiles.read(OLD_VERSIONS))
+            .results()
+            .map(it -> it.group(1))
+            .toList();
     assertThat(commits).hasSizeGreaterThanOrEqualTo(4);
 
     for (String commit : commits) {
@@ -109,7 +112,7 @@ class VersionRulesTest {
                           .filter(line -> line.contains(commit))
                           .map(line -> page))
               .toList();
-      assertThat(mentions).as("the lines that name %s", commit).containsExactly(UPGRADING);
+      assertThat(mentions).as("the lines that name %s", commit).containsExactly(OLD_VERSIONS);
     }
   }
 
