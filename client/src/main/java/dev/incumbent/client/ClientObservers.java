@@ -56,16 +56,16 @@ final class ClientObservers {
     return thread;
   }
 
-  boolean resync(ClientAction.Resync action) {
-    return with(action.observation(), it -> it.resync(action.at(), action.views()));
+  void resync(ClientAction.Resync action) {
+    with(action.observation(), it -> it.resync(action.at(), action.views()));
   }
 
-  boolean observedEvents(ClientAction.ObservedEvents action) {
-    return with(action.observation(), it -> it.told(action.events()));
+  void observedEvents(ClientAction.ObservedEvents action) {
+    with(action.observation(), it -> it.told(action.events()));
   }
 
-  boolean connected(ClientAction.ObserverConnected action) {
-    return with(action.observation(), it -> it.connected(action.connected()));
+  void connected(ClientAction.ObserverConnected action) {
+    with(action.observation(), it -> it.connected(action.connected()));
   }
 
   /** Tells every observer that its view is no longer current. */
@@ -79,10 +79,8 @@ final class ClientObservers {
     byId.clear();
   }
 
-  private boolean with(long observation, Consumer<ObserverThread> action) {
-    Optional<ObserverThread> thread = Optional.ofNullable(byId.get(observation));
-    thread.ifPresent(action);
-    return thread.isPresent();
+  private void with(long observation, Consumer<ObserverThread> action) {
+    Optional.ofNullable(byId.get(observation)).ifPresent(action);
   }
 
   private void overflowed(long id) {

@@ -256,25 +256,23 @@ public final class SimApplication {
         .anyMatch(SimLeadership::isValidByClock);
   }
 
-  boolean promote(ClientAction.Promote action) {
+  void promote(ClientAction.Promote action) {
     SimLeases.SimLease lease = leases.find(action.grant().generation());
     if (lease == null) {
-      return false;
+      return;
     }
     SimLeadership leadership = new SimLeadership(environment, client, action, lease);
     leaderships.add(leadership);
     leadership.start();
-    return true;
   }
 
-  boolean withLeadership(long candidacy, FencingToken token, Consumer<SimLeadership> action) {
+  void withLeadership(long candidacy, FencingToken token, Consumer<SimLeadership> action) {
     for (SimLeadership leadership : List.copyOf(leaderships)) {
       if (leadership.promote().candidacy() == candidacy && leadership.token().equals(token)) {
         action.accept(leadership);
-        return true;
+        return;
       }
     }
-    return false;
   }
 
   void remove(SimLeadership leadership) {

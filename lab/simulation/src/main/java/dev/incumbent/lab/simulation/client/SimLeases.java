@@ -84,22 +84,21 @@ public final class SimLeases {
     return byGeneration.values().stream().anyMatch(it -> it.lease.remainingNanos(now) > 0);
   }
 
-  boolean renew(long generation, RenewedLease renewed) {
+  void renew(long generation, RenewedLease renewed) {
     lastRenewal = renewed;
     Runnable onSeenExpired = () -> client.deliver(new ClientEvent.LeaseSeenExpired(generation));
     SimLease held = byGeneration.get(generation);
     if (held == null) {
       byGeneration.put(generation, new SimLease(GenerationLease.of(renewed), onSeenExpired));
-      return true;
+    } else {
+      held.extend(renewed);
     }
-    return held.extend(renewed);
   }
 
-  boolean markLost(long generation) {
+  void markLost(long generation) {
     SimLease held = byGeneration.remove(generation);
     if (held != null) {
       held.lease = GenerationLease.LOST;
     }
-    return held != null;
   }
 }
