@@ -32,6 +32,12 @@ class DeterminismRulesTest {
   }
 
   @Test
+  void theLockAdmissionPolicyIsDeterministic() {
+    DeterminismRules.areDeterministic(List.of("dev.incumbent.locks.AdmissionPolicy"))
+        .check(Classes.PROJECT);
+  }
+
+  @Test
   void detectsTheThreadAroundTheJobSchedulersDecisions() {
     ArchRule rule = DeterminismRules.areDeterministic(List.of("dev.incumbent.jobs.JobScheduler"));
 
