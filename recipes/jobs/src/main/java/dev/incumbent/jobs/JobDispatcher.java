@@ -299,7 +299,7 @@ final class JobDispatcher {
   private void backOff(Entry entry, Throwable error) {
     String detail =
         "Job '%s' could not be started, and is tried again: %s"
-            .formatted(entry.name(), JobRunner.describe(error));
+            .formatted(entry.name(), JobReporter.describe(error));
     host.warn(detail, entry.errors > 0);
     entry.error = Optional.of(detail);
     long seconds = Math.min(1L << Math.min(entry.errors++, 30), MAX_ERROR_DELAY_SECONDS);

@@ -9,13 +9,10 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.JobAttempt.Ending;
 import dev.incumbent.jobs.JobTable.Reading;
-import dev.incumbent.spi.Secrets;
-import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -24,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the leader of a job's election does after it has claimed the fence: it reads the job's row,
  * records the start (J-3), runs one attempt and records how that ended. So every attempt has its
- * own token, and every write here is fenced, except the record of a remote attempt's lost lease.
+ * own token, and every write is fenced, except the record of a remote attempt's lost lease. {@link
+ * JobStepWriter} and {@link JobResultWriter} do the writing, and {@link JobReporter} the reporting.
+ *
+ * <p>Threads: {@link #lead} and {@link #outlastStandbys} on the leader's thread, for one leadership
+ * at a time; the rest on any thread.
  */
 final class JobRunner {
   /** This replica stops campaigning for a job that has left so many threads behind. */
@@ -32,9 +33,6 @@ final class JobRunner {
 
   /** Enough for a takeover and for conflicts with operators. The next poll continues. */
   private static final int MAX_STEPS = 5;
-
-  /** How often the result of a job that is not transactional is written, a second apart. */
-  private static final int RESULT_WRITES = 30;
 
   /** A requested run, or a shutdown, can have to wait this long for {@link #outlastStandbys}. */
   private static final Duration MAX_LINGER = Duration.ofSeconds(2);
@@ -54,14 +52,27 @@ final class JobRunner {
   private final CampaignConfig campaign;
   private final CampaignConfig campaignIfVacant;
   private final @Nullable ClassLoader classLoader;
-  private final List<JobAttempt> hung;
   private final JobDeployment deployment;
-  private final ShutdownSafeLog log = new ShutdownSafeLog();
+  private final JobReporter reporter;
+  private final JobResultWriter results;
+
+  /** The attempts whose threads were left behind. Shared with the job's earlier runners. */
+  private final List<JobAttempt> hung;
+
+  /** Written only by the leader's thread: set before an attempt starts, cleared at its ending. */
   private volatile Optional<JobAttempt> current = Optional.empty();
-  private volatile Optional<RunRecord> reported = Optional.empty();
-  private volatile Instant instantWithoutSlot = Instant.MIN;
+
+  /** The job was removed or redefined. Set under this lock, and never cleared. */
   private volatile boolean retired;
+
+  /** A shutdown waits for the running attempt, and no other may start. Never cleared. */
   private volatile boolean shuttingDown;
+
+  /**
+   * The shutdown has stopped waiting. Set after {@link #shuttingDown}, and never cleared. {@link
+   * #cancel} sets it and then reads {@link #current}, and {@link #attempt} does the reverse, so at
+   * least one of them stops an attempt that is just starting.
+   */
   private volatile boolean cancelled;
 
   JobRunner(
@@ -88,6 +99,10 @@ final class JobRunner {
     this.deployment = new JobDeployment(plan, settings, longerTtl());
     this.settings = settings;
     this.listener = listener;
+    this.reporter = new JobReporter(plan, settings, listener);
+    // A transactional job can be repeated safely, and the next claim ends its open session.
+    this.results =
+        new JobResultWriter(job.name(), settings, worker, () -> !transactional && !cancelled);
     this.campaign = campaign(job, transactional, settings).build();
     this.campaignIfVacant = campaign(job, transactional, settings).onlyIfVacant().build();
   }
@@ -124,6 +139,10 @@ final class JobRunner {
 
   JobDeployment deployment() {
     return deployment;
+  }
+
+  JobReporter reporter() {
+    return reporter;
   }
 
   String name() {
@@ -172,17 +191,6 @@ final class JobRunner {
     }
   }
 
-  /** Remembers the instant that could start now if the replica had a free slot. */
-  void noteFullSlots(Reading reading) {
-    Instant now = reading.now();
-    reading
-        .row(name())
-        .filter(it -> !it.isRunning() && !plan.dueAt(it, now).orElse(now).isAfter(now))
-        .flatMap(it -> plan.nextInstant(it, now))
-        .filter(it -> !it.isAfter(now) && plan.toleratesDelay(it, Duration.between(it, now)))
-        .ifPresent(it -> instantWithoutSlot = it);
-  }
-
   boolean isRunning(RunRecord run) {
     return current.filter(it -> it.isOf(run)).isPresent();
   }
@@ -220,7 +228,8 @@ final class JobRunner {
   void outlastStandbys(Leadership leadership, Duration shortRun) throws InterruptedException {
     Duration time = settings.pollInterval().plus(shortRun);
     Optional<RunRecord> run =
-        reported
+        reporter
+            .findLatest()
             .filter(it -> it.token() == leadership.token().value())
             .filter(it -> it.startedAt().plus(shortRun).isBefore(it.finishedAt().orElseThrow()))
             .filter(it -> plan.mayLinger(it, time));
@@ -240,13 +249,13 @@ final class JobRunner {
           attempt(new JobRun(run, leadership, settings.store(), () -> shuttingDown));
           return;
         }
-        report(run, null);
+        reporter.report(run, null);
       }
     }
   }
 
   private void attempt(JobRun run) throws SQLException, InterruptedException {
-    log.log(Level.DEBUG, "Starting " + run + " with token " + run.leadership().token(), null);
+    reporter.starting(run);
     JobAttempt attempt = new JobAttempt(run, task, classLoader);
     current = Optional.of(attempt);
     if (cancelled) {
@@ -258,22 +267,16 @@ final class JobRunner {
     current = Optional.empty();
     if (attempt.isAlive()) {
       hung.add(attempt);
-      log.log(
-          Level.WARNING,
-          "The thread of %s ignores its interrupt and is left behind. The fence rejects its writes."
-              .formatted(run),
-          null);
+      reporter.leftBehind(run);
     }
     RunRecord result = result(run, ending, attempt.error());
     try {
       Optional<RunRecord> committed = run.findCommitted();
-      report(committed.isPresent() ? committed.get() : record(run, result), attempt.error());
+      RunRecord stored = committed.isPresent() ? committed.get() : results.store(run, result);
+      reporter.report(stored, attempt.error());
     } catch (SQLException | IncumbentException e) {
-      log.log(
-          Level.WARNING,
-          "The result of %s could not be recorded, so the next leader decides: %s%s"
-              .formatted(run, describe(e), ending == Ending.STOPPED ? " " + result.detail() : ""),
-          attempt.error());
+      reporter.notRecorded(
+          run, e, ending == Ending.STOPPED ? " " + result.detail() : "", attempt.error());
     }
   }
 
@@ -292,8 +295,8 @@ final class JobRunner {
               : started.succeeded(now);
       case THREW ->
           RemoteWorker.isInterruption(error)
-              ? plan.interrupted(started, now, describe(error))
-              : plan.failed(started, now, describe(error));
+              ? plan.interrupted(started, now, JobReporter.describe(error))
+              : plan.failed(started, now, JobReporter.describe(error));
       case TIMED_OUT -> plan.timedOut(started, now);
       case STOPPED -> {
         String cause = shuttingDown ? "a shutdown" : "the end of its leadership";
@@ -301,123 +304,5 @@ final class JobRunner {
         yield plan.interrupted(started, now, worker.findLoss().orElse(why));
       }
     };
-  }
-
-  /**
-   * Writes the result if the run is still running, and returns what the table then has. This also
-   * settles a commit whose outcome is unknown: the update waits for that transaction, and changes
-   * nothing if it committed. A run that an operator has cancelled is failed already.
-   */
-  private RunRecord record(JobRun run, RunRecord result) throws SQLException, InterruptedException {
-    JobStore.TableWork<Optional<RunRecord>> read =
-        (table, connection) -> table.findRun(connection, name(), result.number());
-    for (int tries = 1; ; tries++) {
-      try {
-        Optional<RunRecord> stored = settings.store().autoCommit(read);
-        if (stored.filter(it -> it.state() == RunState.RUNNING).isPresent()) {
-          stored = write(run, result) ? Optional.of(result) : settings.store().autoCommit(read);
-        }
-        return stored
-            .filter(it -> it.token() == result.token())
-            .filter(
-                it ->
-                    it.state() == result.state()
-                        || it.state() == RunState.SUCCEEDED
-                        || it.isCancelled())
-            .orElseThrow(() -> new SQLException("The run was taken over or removed."));
-      } catch (SQLException | IncumbentException e) {
-        // A transactional job can be repeated safely, and the next claim ends its open session.
-        if (transactional
-            || cancelled
-            || tries == RESULT_WRITES
-            || run.leadership().stopSignal().await(Duration.ofSeconds(1))) {
-          throw e;
-        }
-      }
-    }
-  }
-
-  /** An error whose text the database's encoding cannot hold is stored in ASCII. */
-  private boolean write(JobRun run, RunRecord result) throws SQLException {
-    try {
-      return update(run, result);
-    } catch (SQLException e) {
-      if (!JobTable.isRejectedText(e)) {
-        throw e;
-      }
-      return update(run, result.withDetail(JobTable.toAscii(result.detail())));
-    }
-  }
-
-  private boolean update(JobRun run, RunRecord result) throws SQLException {
-    JobStore.TableWork<Boolean> update =
-        (table, connection) -> table.updateRun(connection, run.record(), result);
-    // Only this runner knows the cause of a loss. Like a cancellation, that write needs no fence:
-    // it ends only its own attempt, and only while that is running.
-    return (result.state() != RunState.SUCCEEDED && worker.findLoss().isPresent())
-        ? settings.store().autoCommit(update)
-        : settings.store().transaction(settings.database(), update);
-  }
-
-  private void report(RunRecord run, @Nullable Throwable error) {
-    String which = "Job '%s' for %s".formatted(name(), run.scheduledFor());
-    switch (run.state()) {
-      case SUCCEEDED ->
-          log.log(
-              error == null ? Level.DEBUG : Level.WARNING,
-              which
-                  + (error == null ? " succeeded." : " committed, although it reported an error."),
-              error);
-      case RETRYING ->
-          log.log(
-              Level.WARNING,
-              "%s runs again at %s or later, after attempt %s: %s"
-                  .formatted(which, run.retryAt().orElseThrow(), run.attempts(), run.detail()),
-              error);
-      case FAILED -> {
-        if (run.isCancelled()) {
-          log.log(Level.WARNING, which + " was cancelled, and its attempt has ended.", null);
-        } else {
-          log.log(Level.ERROR, which + " failed and is not retried: " + run.detail(), error);
-        }
-      }
-      case UNKNOWN ->
-          log.log(
-              Level.ERROR, which + " has an unknown outcome and is skipped: " + run.detail(), null);
-      case MISSED -> log.log(Level.WARNING, describeMissed(run), null);
-      case RUNNING -> throw new IllegalArgumentException("The run has not ended.");
-    }
-    reported = Optional.of(run);
-    listener.recorded(run, error);
-  }
-
-  private String describeMissed(RunRecord run) {
-    String missed = "Job '" + name() + "': " + run.detail();
-    return run.scheduledFor().equals(instantWithoutSlot)
-        ? "%s This replica's slots were full (max-concurrent-runs is %s). Raise that limit, or the job's skipAfter or catchUp."
-            .formatted(missed, settings.maxConcurrentRuns())
-        : missed;
-  }
-
-  /** The error and its root cause, without passwords. */
-  static String describe(@Nullable Throwable error) {
-    Throwable root = error;
-    for (int depth = 0; root != null && root.getCause() != null && depth < 100; depth++) {
-      root = root.getCause();
-    }
-    String text = Secrets.mask(textOf(error));
-    String cause = Secrets.mask(textOf(root));
-    // A long statement in the message must leave room for the cause in the run's row.
-    String start = text.replaceFirst("(?s)^(.{600}).+", "$1...");
-    return text.equals(cause) || start.contains(cause) ? text : start + "; caused by " + cause;
-  }
-
-  /** A message that is computed can fail, and the failure must still be recorded. */
-  private static String textOf(@Nullable Throwable error) {
-    try {
-      return "" + RemoteWorker.withoutWrapper(error);
-    } catch (RuntimeException e) {
-      return Objects.requireNonNull(error).getClass().getName();
-    }
   }
 }

@@ -280,7 +280,7 @@ final class JobScheduler implements JobDispatcher.Host {
       }
       for (Entry entry : polled) {
         if (slots.free() == 0) {
-          entry.runner.noteFullSlots(reading);
+          entry.runner.reporter().noteFullSlots(reading);
         }
         keepUp(entry, reading);
         entry.watch.checkSlow(reading, settings.store(), entry.candidate);
@@ -291,7 +291,7 @@ final class JobScheduler implements JobDispatcher.Host {
         LOG.log(Level.INFO, "The job table is available again.");
       }
     } catch (SQLException | RuntimeException | Error e) {
-      String detail = NO_TABLE + JobRunner.describe(e);
+      String detail = NO_TABLE + JobReporter.describe(e);
       if (pollError.isEmpty() && !stopped) {
         LOG.log(Level.WARNING, detail);
       }

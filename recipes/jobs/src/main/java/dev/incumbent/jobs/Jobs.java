@@ -202,7 +202,7 @@ public final class Jobs implements AutoCloseable {
       current.add(runner);
     } catch (SQLException e) {
       throw new IllegalStateException(
-          "Job '" + job.name() + "' could not be stored: " + JobRunner.describe(e), e);
+          "Job '" + job.name() + "' could not be stored: " + JobReporter.describe(e), e);
     }
     if (scheduler.isEmpty()) {
       scheduler = Optional.of(current);
@@ -233,7 +233,7 @@ public final class Jobs implements AutoCloseable {
               ? "Check the database's URL, user and password."
               : "If the table incumbent_fence is missing, apply incumbent/fence/flyway/DATABASE/R__incumbent_fence.sql from incumbent-fence-jdbc.";
       throw new IllegalStateException(
-          "The fence cannot be used: %s. %s".formatted(JobRunner.describe(e), remedy), e);
+          "The fence cannot be used: %s. %s".formatted(JobReporter.describe(e), remedy), e);
     }
   }
 
