@@ -7,18 +7,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Connections whose server session is ended at about the time of their commit. For one thread. */
+/**
+ * Connections whose server session is ended at about the time of their commit, after {@link
+ * #startEnding}. For one thread.
+ */
 final class EndedAtCommit extends DataSourceAround implements AutoCloseable {
   private static final long ABOUT_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   private final Database database;
   private final Connection ending;
   private CompletableFuture<Void> end = CompletableFuture.completedFuture(null);
+  private boolean isEnding;
+  private int races;
 
   EndedAtCommit(Database database) throws SQLException {
     super(database.dataSource());
     this.database = database;
     this.ending = database.dataSource().getConnection();
+  }
+
+  void startEnding() {
+    isEnding = true;
+  }
+
+  /** How many commits have raced with the end of their session. */
+  int races() {
+    return races;
   }
 
   @Override
@@ -27,6 +41,10 @@ final class EndedAtCommit extends DataSourceAround implements AutoCloseable {
   }
 
   private void endMeanwhile(Connection connection) throws SQLException {
+    if (!isEnding) {
+      return;
+    }
+    races++;
     int session = SqlDialect.of(connection).dialect().sessionId(connection);
     end.join();
     end = CompletableFuture.runAsync(() -> end(session));

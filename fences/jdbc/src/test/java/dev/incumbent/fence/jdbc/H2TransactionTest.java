@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.OutcomeUnknownException;
-import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,19 +41,6 @@ final class H2TransactionTest extends TransactionContract {
   /** H2 answers a commit as if it had committed though a claim has just rolled it back. */
   @Test
   void acknowledgesNothingThatWentWithItsSession() throws Exception {
-    Scene scene = Scene.claimed(database(), 5);
-    Set<String> acknowledged = new TreeSet<>();
-    try (EndedAtCommit connections = new EndedAtCommit(database())) {
-      JdbcFence fence = JdbcFence.of(connections, scene.scope(), "ledger");
-      for (int i = 0; i < 500; i++) {
-        try {
-          Writes.write(fence, scene, Scene.writer(5), "order " + i);
-          acknowledged.add("order " + i);
-        } catch (OutcomeUnknownException | SQLException e) {
-          // Nobody was told that it committed.
-        }
-      }
-    }
-    assertThat(scene.ledger()).containsAll(acknowledged);
+    assertAcknowledgesOnlyCommits(500);
   }
 }

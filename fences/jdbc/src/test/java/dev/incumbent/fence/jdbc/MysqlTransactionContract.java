@@ -6,10 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.error.OutcomeUnknownException;
 import java.sql.Connection;
 import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,20 +43,7 @@ abstract class MysqlTransactionContract extends TransactionContract {
 
   @Test
   final void acknowledgesNothingThatWentWithItsSession() throws Exception {
-    Scene scene = Scene.claimed(database(), 5);
-    Set<String> acknowledged = new TreeSet<>();
-    try (EndedAtCommit connections = new EndedAtCommit(database())) {
-      JdbcFence fence = JdbcFence.of(connections, scene.scope(), "ledger");
-      for (int i = 0; i < 100; i++) {
-        try {
-          Writes.write(fence, scene, Scene.writer(5), "order " + i);
-          acknowledged.add("order " + i);
-        } catch (OutcomeUnknownException | SQLException e) {
-          // Nobody was told that it committed.
-        }
-      }
-    }
-    assertThat(scene.ledger()).containsAll(acknowledged);
+    assertAcknowledgesOnlyCommits(100);
   }
 
   @Test

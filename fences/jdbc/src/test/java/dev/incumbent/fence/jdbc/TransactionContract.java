@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -288,6 +289,31 @@ abstract class TransactionContract {
     assertThatThrownBy(() -> scene.fence().transaction(leadership, connection -> true))
         .isInstanceOf(LeadershipLostException.class);
     assertThat(scene.ledger()).containsExactly("while it led");
+  }
+
+  /**
+   * Ends the sessions of that many writes during their commits. Each can win or lose that race, so
+   * an undisturbed write shows that the same fence acknowledges a commit at all.
+   */
+  final void assertAcknowledgesOnlyCommits(int writes) throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    List<String> acknowledged = new ArrayList<>();
+    try (EndedAtCommit connections = new EndedAtCommit(database())) {
+      JdbcFence fence = JdbcFence.of(connections, scene.scope(), "ledger");
+      Writes.write(fence, scene, Scene.writer(5), "undisturbed");
+      acknowledged.add("undisturbed");
+      connections.startEnding();
+      for (int i = 0; i < writes; i++) {
+        try {
+          Writes.write(fence, scene, Scene.writer(5), "order " + i);
+          acknowledged.add("order " + i);
+        } catch (OutcomeUnknownException | SQLException e) {
+          // The write was not acknowledged, so it may or may not be in the ledger.
+        }
+      }
+      assertThat(connections.races()).as("writes that reached their commit").isPositive();
+    }
+    assertThat(scene.ledger()).containsAll(acknowledged);
   }
 
   private static void claim6(Scene scene) {
