@@ -141,11 +141,6 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   @Override
-  public String url(String given, StoreTimeouts timeouts) {
-    return given;
-  }
-
-  @Override
   public void prepare(Connection connection, StoreTimeouts timeouts) throws SQLException {
     int lockSeconds = Math.max(1, timeouts.lockMillis() / 1_000);
     // Lock timeouts are whole seconds. If the call has time for it, wait for that error: a network

@@ -46,7 +46,9 @@ interface StoreDialect {
   Properties properties(StoreTimeouts timeouts, int servers);
 
   /** The URL to pass to the driver. */
-  String url(String given, StoreTimeouts timeouts);
+  default String url(String given, StoreTimeouts timeouts) {
+    return given;
+  }
 
   /** Fails fast if no server is listening, where the driver would keep retrying. */
   default void reach(String url, StoreTimeouts timeouts) throws SQLException {}

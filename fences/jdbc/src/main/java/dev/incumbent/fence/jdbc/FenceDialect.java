@@ -23,13 +23,17 @@ sealed interface FenceDialect
   FenceTable table();
 
   /** The statement that creates the table if it does not exist. */
-  String ddl();
+  default String ddl() {
+    return table().sql(FenceTable.DDL);
+  }
 
   /** The server's own name and version. */
   String version(Connection connection) throws SQLException;
 
   /** Whether the version is the real product's, rather than a wire-compatible database's. */
-  boolean isGenuine(String version);
+  default boolean isGenuine(String version) {
+    return true;
+  }
 
   /**
    * Locks the fence row against claims until the transaction ends, then reads it. The limit applies
@@ -148,7 +152,11 @@ sealed interface FenceDialect
    * @return false, without committing, if the current transaction is not that of {@code held}
    * @throws CommitInDoubt if the outcome is unknown, but {@link #wasRolledBack} may resolve it
    */
-  boolean commit(Connection connection, LockedFence held, Wrapper caller) throws SQLException;
+  default boolean commit(Connection connection, LockedFence held, Wrapper caller)
+      throws SQLException {
+    connection.commit();
+    return true;
+  }
 
   /** Whether the transaction of a failed commit is known to have been rolled back. */
   default boolean wasRolledBack(Connection other, String transaction) throws SQLException {

@@ -69,19 +69,9 @@ final class H2FenceDialect implements FenceDialect {
   }
 
   @Override
-  public String ddl() {
-    return table.sql(FenceTable.DDL);
-  }
-
-  @Override
   public String version(Connection connection) throws SQLException {
     H2Mode.requireSupported(connection);
     return "H2 " + connection.getMetaData().getDatabaseProductVersion();
-  }
-
-  @Override
-  public boolean isGenuine(String version) {
-    return true;
   }
 
   @Override

@@ -20,7 +20,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Wrapper;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -406,13 +405,6 @@ final class MysqlFenceDialect implements FenceDialect {
       }
       throw e;
     }
-  }
-
-  @Override
-  public boolean commit(Connection connection, LockedFence held, Wrapper caller)
-      throws SQLException {
-    connection.commit();
-    return true;
   }
 
   /** The id is an unsigned 32-bit number. */

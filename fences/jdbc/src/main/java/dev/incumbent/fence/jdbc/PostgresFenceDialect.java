@@ -236,11 +236,6 @@ final class PostgresFenceDialect implements FenceDialect {
   }
 
   @Override
-  public String ddl() {
-    return table.sql(FenceTable.DDL);
-  }
-
-  @Override
   public String version(Connection connection) throws SQLException {
     try (Statement statement = UnnamedStatements.create(connection);
         ResultSet rows = statement.executeQuery("SELECT version()")) {

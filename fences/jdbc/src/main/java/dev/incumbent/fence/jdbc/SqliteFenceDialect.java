@@ -11,7 +11,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Wrapper;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,18 +59,8 @@ final class SqliteFenceDialect implements FenceDialect {
   }
 
   @Override
-  public String ddl() {
-    return table.sql(FenceTable.DDL);
-  }
-
-  @Override
   public String version(Connection connection) throws SQLException {
     return "SQLite " + connection.getMetaData().getDatabaseProductVersion();
-  }
-
-  @Override
-  public boolean isGenuine(String version) {
-    return true;
   }
 
   @Override
@@ -158,13 +147,6 @@ final class SqliteFenceDialect implements FenceDialect {
       }
       throw e;
     }
-  }
-
-  @Override
-  public boolean commit(Connection connection, LockedFence held, Wrapper caller)
-      throws SQLException {
-    connection.commit();
-    return true;
   }
 
   /** SQLite has no session ids: every waiter waits for the file's single writer. */
