@@ -230,6 +230,11 @@ final class DemoCluster implements AutoCloseable {
     return liveness.await("a leader after token " + afterToken, rule, () -> findLeader(afterToken));
   }
 
+  /** Waits until a candidate's latest process reports its election, with any token. */
+  Leader awaitAnyLeader(String rule) throws InterruptedException, PhaseFailedException {
+    return liveness.await("a leader", rule, () -> findLeader(0));
+  }
+
   /** Waits until the most recently elected candidate is alive and has no stop signal. */
   Leader awaitCurrentLeader(String rule) throws InterruptedException, PhaseFailedException {
     return liveness.await("a leader", rule, this::findCurrentLeader);

@@ -28,7 +28,8 @@ final class RestartPhase implements Phase {
     for (int number = 1; number <= DemoCluster.CANDIDATES; number++) {
       var unused = cluster.startCandidate(number);
     }
-    DemoCluster.Leader next = cluster.awaitLeader(0, "S-1");
+    // Any token ends the wait, so that a smaller one is reported as a violation, not as a timeout.
+    DemoCluster.Leader next = cluster.awaitAnyLeader("S-1");
     if (next.token() <= old.token()) {
       throw new PhaseFailedException("S-1", next + " was elected after " + old);
     }
