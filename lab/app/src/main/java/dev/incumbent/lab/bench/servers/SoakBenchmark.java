@@ -56,7 +56,7 @@ public final class SoakBenchmark implements Workload {
 
   @Override
   public long estimateMillis(ComparedSystem system, int runs) {
-    return runs * 4 * OperationRate.RUN_MILLIS;
+    return runs * 4L * OperationRate.RUN_MILLIS;
   }
 
   @Override
