@@ -9,13 +9,13 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.micrometer.IncumbentMetrics;
 import dev.incumbent.shards.Shards;
+import dev.incumbent.spring.WorkTableBriefFailureTest.Rare;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -56,28 +56,28 @@ class SurviveOutagesTest extends WorkTable {
 
   @Test
   void l11_aHandOverForFailuresWaitsForTheCoordinator() {
-    AtomicBoolean isBroken = new AtomicBoolean();
-    Replica a = start("a", WorkKind.LEADER_ONLY, it -> fail(isBroken), List.of(), SURVIVE, TTL);
+    Replica a = start("a", it -> fail(), List.of(Rare.class), List.of(SURVIVE, TTL));
+    Await.until(() -> a.leads("work"));
     Leadership leadership = coordinator.awaitLeadership("work");
     // Any standby would replace a leader that is cut off alone.
     Runnable reconnect = coordinator.cutOff("work");
     awaitProblem(a, SURVIVING);
 
-    isBroken.set(true);
-    awaitCalls(a, 25);
+    // These are its only calls, so no later failure can cause the hand-over.
+    for (int call = 0; call < 3; call++) {
+      assertThatThrownBy(a.bean(Rare.class)::run).hasMessage("no broker");
+    }
     assertThat(leadership.stopSignal().cause()).isEmpty();
 
     reconnect.run();
     Await.until(() -> a.bean(ReplicaStatus.class).isConnected());
-    Replica b = start("b", WorkKind.LEADER_ONLY);
+    Replica b = start("b", List.of(Rare.class));
     Await.until(() -> b.leads("work"));
     assertThat(warnings("Handing election 'work' over to b")).hasSize(1);
   }
 
-  private static void fail(AtomicBoolean isBroken) {
-    if (isBroken.get()) {
-      throw new IllegalStateException("no broker");
-    }
+  private static void fail() {
+    throw new IllegalStateException("no broker");
   }
 
   @Test
