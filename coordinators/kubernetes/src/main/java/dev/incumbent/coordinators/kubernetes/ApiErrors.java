@@ -13,6 +13,7 @@ import java.net.HttpURLConnection;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -132,6 +133,10 @@ final class ApiErrors {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();
+    }
+    // That is all that the JDK's client reports of a refused connection.
+    if (root instanceof ClosedChannelException && isUnsent(failure)) {
+      return "could not connect";
     }
     // The message of a URISyntaxException quotes the URI, such as a proxy's with its password.
     String message =

@@ -1,10 +1,17 @@
 package dev.incumbent.coordinators.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -19,5 +26,19 @@ final class ApiErrorsTest {
     assertThat(ApiErrors.explain(new SSLHandshakeException("no trust")))
         .isEqualTo("ssl handshake: no trust");
     assertThat(ApiErrors.explain(new ClosedChannelException())).isEqualTo("closed channel");
+  }
+
+  @Test
+  void explainsARefusedConnection() throws IOException {
+    try (Socket notListening = new Socket()) {
+      notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+      URI uri = URI.create("http://127.0.0.1:" + notListening.getLocalPort());
+      HttpRequest request = HttpRequest.newBuilder(uri).build();
+
+      Throwable failure =
+          catchThrowable(() -> HttpClient.newHttpClient().send(request, BodyHandlers.discarding()));
+
+      assertThat(ApiErrors.explain(failure)).isEqualTo("could not connect");
+    }
   }
 }
