@@ -147,8 +147,8 @@ class SourceMutationsTest {
         new SourceMutation(
             "dev/incumbent/core/records/DeadProcessWatch",
             directory,
-            "revoked.isPresent() && ",
-            "false && "));
+            "revoked.isPresent() || ",
+            ""));
   }
 
   @Test
