@@ -137,9 +137,12 @@ final class ClientWarmUp {
     }
     long id = candidacy.resources().id();
     Optional<String> why = config.fences().stream().flatMap(it -> check(it).stream()).findFirst();
+    if (!candidacy.hasOnlyWaited()) {
+      return; // It was elected meanwhile, and its claim says more than this check.
+    }
     if (why.isEmpty()) {
       obstacles.clear(id);
-    } else if (candidacy.hasOnlyWaited()) {
+    } else {
       obstacles.report(
           ClientAction.CannotLead.of(id, config.election(), config.candidate(), why.get()));
       var unused = after(AGAIN_MILLIS, config, candidacy);

@@ -29,6 +29,7 @@ final class StandbyRecoveryTest {
   private final Coordinator client = standby.coordinator();
   private final AtomicInteger checks = new AtomicInteger();
   private volatile boolean checkFails;
+  private volatile Runnable duringFirstCheck = () -> {};
 
   @AfterEach
   void close() {
@@ -58,6 +59,21 @@ final class StandbyRecoveryTest {
     startLeader();
 
     assertReportedDuring(3);
+  }
+
+  @Test
+  void keepsARefusalThatComesDuringThePreFlightCheck() {
+    Candidacy first = startLeader();
+    duringFirstCheck =
+        () -> {
+          first.close();
+          Await.until(() -> !client.problems().isEmpty());
+          startLeader();
+        };
+
+    failClaims(FailureCode.REJECTED);
+
+    assertReportedDuring(2);
   }
 
   @Test
@@ -98,9 +114,10 @@ final class StandbyRecoveryTest {
     }
   }
 
-  private void startLeader() {
+  private Candidacy startLeader() {
     Candidacy leader = replicas.add("b").lead("ledger", it -> it.stopSignal().await());
     Await.until(() -> leader.findLeadership().isPresent());
+    return leader;
   }
 
   private void failClaims(FailureCode code) {
@@ -118,7 +135,9 @@ final class StandbyRecoveryTest {
 
           @Override
           public void rehearse() {
-            checks.incrementAndGet();
+            if (checks.incrementAndGet() == 1) {
+              duringFirstCheck.run();
+            }
             if (checkFails) {
               throw new IllegalStateException("the server is read-only");
             }
