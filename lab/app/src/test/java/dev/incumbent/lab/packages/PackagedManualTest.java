@@ -16,9 +16,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The manual in the tarball and in the Debian package: its links and its quick start. */
 @Tag("packages")
+@Isolated("other tests' unpacking can stall the quick start's commits for a whole lease")
 final class PackagedManualTest {
   private static final Pattern CODE = Pattern.compile("(?ms)^ *```.*?^ *```$");
   private static final Pattern LINK =
@@ -47,7 +49,7 @@ final class PackagedManualTest {
 
   @Test
   void theQuickStartRunsInTheUnpackedTarball() throws Exception {
-    unpack("tar -xzf \"$1\" --strip-components=1 -C \"$0\"", Network.tarball());
+    unpack("tar -xzf \"$1\" --strip-components=1 -C \"$0\" && sync -f \"$0\"", Network.tarball());
     String command =
         Files.readAllLines(root.resolve("docs/getting-started/quick-start.md")).stream()
             .filter(line -> line.startsWith("    java "))
