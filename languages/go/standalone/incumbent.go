@@ -668,7 +668,7 @@ func newRequestID() (string, error) {
 }
 
 // Version is the version of this library.
-const Version = "0.9.0"
+const Version = "0.10.0"
 
 // Client runs services and jobs through an agent. The zero value is ready to use, and it is safe
 // for concurrent use.
