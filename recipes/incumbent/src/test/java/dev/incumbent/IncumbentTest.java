@@ -322,7 +322,7 @@ final class IncumbentTest {
   }
 
   /**
-   * An earlier version's session in the record is enough for that (docs/operations/upgrading.md).
+   * An earlier version's session in the record is enough for that (CHANGELOG.md).
    */
   @Test
   void repeatsNoRunThatCannotBeRecorded() throws Exception {

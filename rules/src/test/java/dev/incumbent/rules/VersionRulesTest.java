@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VersionRulesTest {
   static final String VERSION = ProjectFiles.read("pom.xml").split("</?version>", 3)[1];
 
-  private static final String OLD_VERSIONS = "docs/operations/upgrading-old-versions.md";
+  private static final String OLD_VERSIONS = "CHANGELOG.md";
   private static final List<String> PAGES =
       ProjectFiles.list().stream().filter(file -> file.endsWith(".md")).toList();
 
