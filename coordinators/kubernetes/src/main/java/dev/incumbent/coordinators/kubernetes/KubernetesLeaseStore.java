@@ -42,8 +42,8 @@ import java.util.function.Consumer;
  * there was no connection. Anything else is unknown. The library retries only requests that were
  * rejected for an expired credential.
  *
- * <p>For pauses, restarts and restores, see {@code docs/coordinators/kubernetes.md}. No clock of
- * the server or of another process is read.
+ * <p>For pauses, restarts and restores, see {@code docs/guides/kubernetes.md}. No clock of the
+ * server or of another process is read.
  *
  * <p>Threads: thread-safe. A call blocks for at most its timeout.
  */

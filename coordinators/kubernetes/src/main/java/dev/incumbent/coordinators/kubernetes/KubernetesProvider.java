@@ -17,6 +17,35 @@ import java.util.Optional;
  * <p>Credentials come from the pod's service account or from the kubeconfig. They are never
  * printed.
  *
+ * <p>A kubeconfig's {@code tokenFile} is not supported; use {@code token} or {@code exec}. Its
+ * {@code tls-server-name} applies only if {@code server} is an IP address. Requests go through the
+ * HTTP proxy in {@code HTTPS_PROXY}, unless {@code NO_PROXY} matches the API server by suffix,
+ * subnet or wildcard. Without that variable, the JVM's {@code https.proxyHost} and {@code
+ * http.nonProxyHosts} apply.
+ *
+ * <p>The default TTL is 15 s, as in client-go, which tolerates an API server that takes 2 s per
+ * request. A restart of the server loses no acknowledged write. One that has just started can
+ * answer 403 until it has loaded the Roles; that warning needs no action.
+ *
+ * <p>A Lease has its election's name if that is a valid object name. Otherwise it is {@code
+ * 0-incumbent-}, the readable part and a hash. The label {@code incumbent.dev/election} marks these
+ * Leases. A record can have up to 176 KiB, which leaves about 19 KiB for other tools' annotations.
+ * With the API server's default compaction, an election occupies under 1 MB.
+ *
+ * <p>The Lease {@code 0-incumbent-coordinator} holds the cluster id. If it is deleted, a running
+ * client recreates it within 15 s. If a new client without {@code list} comes first, it creates
+ * another id, and the old elections are rejected with an error that names the id to restore.
+ *
+ * <p>With {@code ?pod=NAME}, the leader labels its pod and removes that label from other pods,
+ * usually within a second of the grant, and again every 5 s. The label has the Lease's name,
+ * shortened with a hash above 63 characters.
+ *
+ * <p>If another elector shares a Lease, each side waits until the other releases it, or leaves it
+ * unchanged for {@code leaseDurationSeconds}. A paused election has the holder {@code
+ * incumbent.dev/paused} and a duration of ten years. You cannot pause while another elector leads.
+ * {@code incumbent show} then names its holder, and exits as for an unknown election. In Java, call
+ * {@code Coordinators.foreignHolder}.
+ *
  * <p>Threads: thread-safe.
  */
 public final class KubernetesProvider implements CoordinatorProvider {
