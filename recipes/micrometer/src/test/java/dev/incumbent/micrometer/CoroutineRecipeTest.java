@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compiles and runs the Kotlin code of the manual. */
 @Tag("client")
 class CoroutineRecipeTest {
-  private static final Path PAGE = Path.of("../../docs/guides/reactive.md");
+  private static final Path PAGE = Path.of("../../docs/guides/database-fence.md");
 
   @TempDir Path directory;
 
