@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One entry of a thread's stack of leaderships. The innermost is the current leadership.
  *
+ * <p>A propagated frame hides the stack, so that another leadership's task is checked alike on a
+ * pool and on a caller-runs executor. If the task's leadership is already on the stack, the frames
+ * from there outwards stay visible.
+ *
  * @param isPropagated whether the leadership came with a task, instead of being entered
  * @param outer the entry further up the thread's stack
  */

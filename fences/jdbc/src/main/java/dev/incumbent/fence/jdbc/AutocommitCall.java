@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One execution of a leader's statement in autocommit mode. It runs in a transaction of the fence,
  * and this class makes up for what the driver does differently there.
+ *
+ * <p>On MySQL and MariaDB, a single data statement needs no marker. It ends its transaction only by
+ * failing, because triggers and functions can neither commit nor handle a deadlock. Batches,
+ * scripts and procedure calls keep the savepoint.
  */
 final class AutocommitCall {
   private final Connection target;

@@ -9,6 +9,9 @@ import java.util.concurrent.TimeUnit;
  * pool. A claim that cannot end its holder forfeits its turn to one that may be able to.
  *
  * <p>Threads: confined to the attempt's thread, except for {@link #forfeitIfWanted}.
+ *
+ * <p>Polling needs {@code SKIP LOCKED}, so there is no such limit on H2, SQLite, or MariaDB before
+ * 10.6.
  */
 final class ClaimTurn implements AutoCloseable {
   static final int PER_FENCE = 2;

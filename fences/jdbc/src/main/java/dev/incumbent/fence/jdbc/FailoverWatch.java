@@ -24,11 +24,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Aborts calls that wait for a primary that has vanished or was demoted (L-7). While a call is
- * overdue, or after a read-only error, it probes for the current primary. See {@code
- * docs/internals/jdbc-fence.md}.
+ * overdue, or after a read-only error, it probes for the current primary.
  *
  * <p>Threads: thread-safe. Its loop runs only while there is something to watch, and never calls a
  * driver.
+ *
+ * <p>Only a probe that finds the latest primary has an effect. A call whose server was replaced is
+ * aborted. So is one whose server is unknown, soon after a change, if none of the application's
+ * statements was sent. Any other uncertain call is only reported.
+ *
+ * <p>Behind a pooler, two statements of one connection can reach different servers. The fence's
+ * check therefore names the server of its own transaction, and an unfenced statement is always
+ * uncertain.
  */
 final class FailoverWatch {
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -7,6 +7,10 @@ package dev.incumbent.fence.jdbc;
  *
  * <p>These are expressions over a fence row. In a select list or a {@code SET} clause they are
  * evaluated only for a matching row, and before it is locked. {@code WHERE} ensures neither.
+ *
+ * <p>A writer that locks the row first, and takes this lock only in a trigger, can deadlock with a
+ * claim. If the claim may not terminate it, PostgreSQL fails one side, and a failed claim is
+ * retried.
  */
 final class FenceQueue {
   /** Installed triggers and users' scripts contain this key, so it must not change. */

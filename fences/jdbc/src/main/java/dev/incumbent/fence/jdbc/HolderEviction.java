@@ -17,6 +17,10 @@ import java.util.concurrent.TimeUnit;
  * <p>Each round checks that the change is still waiting, that it has time left, and that the
  * committed token is still smaller. The statement that makes the last check also terminates the
  * session.
+ *
+ * <p>MariaDB's cached view can still name the session that blocked the connection's previous claim,
+ * which then gets the {@code KILL}. If that session cannot be ended, the claim may stop trying, and
+ * wait for its own holder until its deadline.
  */
 final class HolderEviction implements Runnable {
   private static final Logger LOG = System.getLogger(HolderEviction.class.getName());

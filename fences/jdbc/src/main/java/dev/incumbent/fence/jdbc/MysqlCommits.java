@@ -10,6 +10,9 @@ import java.util.concurrent.locks.LockSupport;
  * committing. On a full disk, a commit waits in the middle of a write to the binary log. A killed
  * one abandons that write, which stops MySQL, and leaves MariaDB a log that no replica can read.
  * Terminating it would gain nothing, because every other commit waits behind it.
+ *
+ * <p>The check misses a commit that begins in the round trip before the {@code KILL}, and a
+ * cancellation through ProxySQL, whose session ids are not the server's.
  */
 final class MysqlCommits {
   private static final String STATES =

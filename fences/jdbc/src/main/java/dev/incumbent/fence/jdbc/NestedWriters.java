@@ -11,6 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leaderships that a statement is checked against (S-3).
  *
+ * <p>A transaction locks all their rows before its first fenced statement. Adding a lock later
+ * would replace the savepoint that marks the transaction on MySQL, so a statement that needs
+ * another leadership is rejected.
+ *
+ * <p>An outer leadership counts as having claimed if it, or a later one of its election, claimed
+ * through the same {@link FencedDataSource} object. The table cannot tell that: its row may be
+ * another replica's.
+ *
  * @param all outermost first, each once. The innermost is checked last, so it is the one that the
  *     transaction presents to protected tables (S-14)
  */

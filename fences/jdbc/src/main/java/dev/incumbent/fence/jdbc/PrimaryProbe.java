@@ -18,6 +18,11 @@ import javax.sql.DataSource;
  * pools, and cancelling statements.
  *
  * <p>Threads: thread-safe. Its methods can block for as long as a login does.
+ *
+ * <p>A probe opens its connection as the pool would, because pooled ones may be dead or lead to the
+ * old primary. If that fails, or the pool is unknown, it borrows one. It renews the pools after a
+ * change of primary, and after a read-only error if it finds a server other than the one that
+ * refused.
  */
 final class PrimaryProbe {
   static final int SECONDS = 5;

@@ -14,6 +14,10 @@ import java.util.stream.Collectors;
  *
  * <p>Source: PostgreSQL's "Overview of Trigger Behavior" and "Writing SECURITY DEFINER Functions
  * Safely".
+ *
+ * <p>The catalog is the only record of the protection, so a dump contains it. A shard names its
+ * scope so that the lookup uses the primary key. Event triggers could cover the tables that are
+ * created later, but require a superuser.
  */
 final class ProtectionSql {
   /** Ends the trigger argument that stands for every shard of a group. */

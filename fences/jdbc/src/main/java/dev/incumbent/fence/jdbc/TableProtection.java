@@ -21,6 +21,15 @@ import java.util.stream.Stream;
  * trigger.
  *
  * <p>Immutable. An invalid name causes an {@link IllegalArgumentException}.
+ *
+ * <p>Writes through a view, a function or another trigger are checked. So is a cascading foreign
+ * key, even if no row refers to the changed one. An ordinary table is checked once per statement,
+ * with no round trip.
+ *
+ * <p>Partitions and inheritance children that existed when you protected the table are checked. A
+ * later partition is too, except for {@code TRUNCATE}, and a later inheritance child only through
+ * the parent. If you protected only a partition, writes through its parent are checked, unless it
+ * was attached later.
  */
 public final class TableProtection {
   /** The SQL state of a write without a grant. */

@@ -18,6 +18,14 @@ import org.jspecify.annotations.Nullable;
  * A transaction's lock on its fence rows. Locking a row checks its token and the lease. A read-only
  * transaction only reads the rows, but counts as holding the lock. Failures are only thrown here;
  * {@link ConnectionTransaction} rolls back. Not thread-safe.
+ *
+ * <p>The lock's <em>marker</em> is the transaction's id or a savepoint. In a transaction that began
+ * fenced, it precedes all of the application's savepoints, so none of them can remove it. An
+ * adopted transaction locks again after the end of an older savepoint, whose existence proves that
+ * it is the same transaction.
+ *
+ * <p>Testing a savepoint marker destroys the application's newer savepoints. After a failed
+ * statement, the fence therefore asks only whether a transaction is still open.
  */
 final class TransactionLock {
   final TransactionPrelude prelude;

@@ -31,6 +31,33 @@
  *   <li><b>Setup.</b> {@code JdbcFenceConfig} configures a fence, and {@code JdbcFenceProvider}
  *       opens one by URL. {@code FenceDatabase} holds what all scopes of a fence share.
  * </ul>
+ *
+ * <p><b>Driver objects.</b> The fence does not see what a driver's own object does. You get one by
+ * unwrapping to a class, by unwrapping a connection to a driver's type, or from a driver's own
+ * method. Outside a leadership, any {@code unwrap} or {@code Array} leads to one, and so can an
+ * {@code Array} that another library has wrapped.
+ *
+ * <p><b>Claims through PgBouncer.</b> To terminate a session, a claim needs two free server
+ * connections. In transaction mode it also fails to if its {@code UPDATE} runs on another backend
+ * than the statement that asked for its process id; the claim then waits for the idle timeout. That
+ * is common when other clients keep the pooler busy.
+ *
+ * <p><b>Serializable claims.</b> PostgreSQL's claims switch their own transaction to READ
+ * COMMITTED, because a serializable claim would cause serialization failures in other scopes. The
+ * switch has no effect with {@code preferQueryMode=simple} or {@code prepareThreshold=-1}. There,
+ * pass a READ COMMITTED data source to {@code claimsThrough}.
+ *
+ * <p><b>Further round trips.</b> A transaction that was already open costs one more read and a
+ * second check, and each outer leadership one more check. MariaDB takes up to two more under {@code
+ * sql_mode=ORACLE} and in Druid's pool. One more query identifies a connection's server: once for a
+ * direct connection to PostgreSQL, and at most every 2 s behind a pooler and on MySQL and MariaDB.
+ * Behind ProxySQL, and for read-only transactions behind PgBouncer, each transaction adds that
+ * query.
+ *
+ * <p>On PostgreSQL, a leading {@code LOCK} adds one at READ COMMITTED. Above that level it adds
+ * four, and each further one two. {@code getLargeObjectAPI()} adds a catalog query if the
+ * connection was unwrapped in autocommit mode, as Jdbi's {@code PostgresPlugin} does for each
+ * handle. On MySQL and MariaDB, an autocommit statement with warnings adds one.
  */
 @NullMarked
 package dev.incumbent.fence.jdbc;

@@ -16,6 +16,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /**
  * Sends seeded random sequences of JDBC calls to a fenced and to a plain connection. {@code
  * -Dfence.seeds=N} sets their number, and {@code -Dfence.seed=N} repeats one.
+ *
+ * <p>Rows, counts, keys, warnings, errors and what other sessions see must be equal, except for the
+ * permitted differences, which {@link DocumentedFence} models. In another run a successor claims at
+ * a random call, and nothing may commit afterwards.
  */
 abstract class DifferentialContract {
   abstract Database database();
