@@ -10,8 +10,22 @@ import java.util.stream.Collectors;
 
 /**
  * The values that the job table stores in columns meant for something else, so that earlier
- * versions can share it. These forms are released and fixed
- * (docs/internals/scheduler.md#stored-format).
+ * versions can share it. These forms are released and fixed. Row 0 of a job has:
+ *
+ * <pre>
+ * revision       the version for compare-and-set writes
+ * paused         1 while paused
+ * last_run       the newest run's number
+ * schedule       EXPRESSION ZONE, with Z for UTC; empty for a job that only runs on request
+ * attempts       1 if the schedule is adjusted for daylight saving time
+ * closed         the {@link JobCursor}, in epoch seconds
+ * detail         the skips and the {@link ScheduleChanges}, in epoch seconds
+ * succeeded_at   when the last success before the newest run ended
+ * failures       1 if the job was failing before the newest run
+ * requested_at   the time of a waiting request
+ * scheduled_for  that request's instant; without one, it starts the waiting retry
+ * runner         the application's name
+ * </pre>
  */
 final class JobCodec {
   private static final String ADJUSTED = " adjusted for DST";

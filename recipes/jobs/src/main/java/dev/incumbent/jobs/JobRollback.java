@@ -5,7 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Compares two successive readings of a job's row, to find commits that the database has lost. */
+/**
+ * Compares two successive readings of a job's row, to find commits that the database has lost.
+ *
+ * <p>A row that was missing, or that starts later, is a new job. Removing the table's only job
+ * while it is paused and still scheduled is reported like an emptied table.
+ */
 record JobRollback(JobRow before, JobRow after) {
   /** What was lost; empty if the row has not gone back, or belongs to a new job of that name. */
   Optional<String> describe(Instant now) {

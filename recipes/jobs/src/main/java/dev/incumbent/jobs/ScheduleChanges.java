@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * counts from when that was noticed, so that the job runs. Its own time applies again once the
  * clock has reached it.
  *
+ * <p>If a job runs a new schedule before the time of its deployment, it records what the replaced
+ * one still owed as missed.
+ *
  * @param changes oldest first
  */
 record ScheduleChanges(List<Change> changes) {

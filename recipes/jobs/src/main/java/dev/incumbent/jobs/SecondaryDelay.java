@@ -8,6 +8,10 @@ import java.util.stream.Stream;
 /**
  * How long a secondary replica leaves a job's runs to the others (J-6). The delay never adds up: it
  * counts from when a run could start, and not again after the replica's own attempt.
+ *
+ * <p>It applies to scheduled and requested runs, to retries and to takeovers. A secondary also
+ * takes the runs that the others do not start in time because their slots are full, or because
+ * their {@code pollInterval} is too long to see a request.
  */
 record SecondaryDelay(Duration delay) {
   /** Longer than another replica's poll interval and election, at their defaults. */

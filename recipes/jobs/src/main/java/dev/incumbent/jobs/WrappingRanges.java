@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 /**
  * Splits ranges of days and months that wrap, such as {@code NOV-FEB}, of which the cron library
  * reads only the first value. It reads wrapping weekdays correctly.
+ *
+ * <p>A step in such a range continues across the end, as if every month had 31 days.
  */
 final class WrappingRanges {
   private static final Pattern RANGE =

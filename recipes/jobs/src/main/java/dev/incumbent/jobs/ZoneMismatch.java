@@ -11,6 +11,9 @@ import java.util.Optional;
  * Finds a run at an instant that the stored schedule lacks by this JVM's time zone data. Its runner
  * had other data, so each of the two can run the same local time at its own instant (J-1).
  *
+ * <p>A replica that did not see a run start checks only the newest run, for a day, and not in the
+ * week after a change of the schedule.
+ *
  * @param before the previous poll's row; empty at the first poll
  */
 record ZoneMismatch(Optional<JobRow> before, JobRow after) {

@@ -1,6 +1,12 @@
 package dev.incumbent.jobs.internal;
 
-/** What an application's startup or shutdown keeps a job from starting (J-8). The last prevails. */
+/**
+ * What an application's startup or shutdown keeps a job from starting (J-8). The last prevails.
+ *
+ * <p>A held job has no campaign but, unlike a drained one, keeps its schedule deployed. A leader
+ * checks the hold again after reading the row, because it may have been elected before the
+ * shutdown, or for a request that is gone.
+ */
 public enum JobHold {
   NONE,
   STARTING,
