@@ -28,6 +28,21 @@ import java.lang.annotation.Target;
  * dev.incumbent.jobs.JobRun} or nothing. Calling it yourself is not a run; for that, inject {@link
  * dev.incumbent.jobs.Jobs} and call {@code runNow}. Text attributes take {@code ${…}} placeholders,
  * and durations such as {@code 30s}.
+ *
+ * <p><b>Contexts (J-8).</b> A child context that shares its parent's {@code Jobs} bean holds and
+ * stops only its own methods. After {@code stop()} and {@code start()} on a context, they run again
+ * immediately. Spring 7 also stops cached test contexts, but with the test properties they keep
+ * their jobs. A bean that a test replaces with {@code @MockitoBean} keeps its jobs, which call the
+ * mock without a transaction. With the test properties, so does any other replacement.
+ *
+ * <p><b>Direct calls.</b> The first one logs a warning, unless the method also has {@link
+ * ClusterLock}. The warning needs a proxy, so it misses calls within the bean. A bean without other
+ * advice gets a proxy only if it consists of job methods, private fields and private methods
+ * without annotations.
+ *
+ * <p>None is added to a mock, to a bean in a circular reference, or to a class that is final or has
+ * a superclass, an interface or a {@code synchronized} method. Neither is one added to a class with
+ * instance fields that is nested or contains another class.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

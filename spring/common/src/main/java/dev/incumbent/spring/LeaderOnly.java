@@ -38,6 +38,17 @@ import java.lang.annotation.Target;
  * <p>Not guaranteed: fencing of any other effect, such as an HTTP call, or of work that the method
  * starts on other threads.
  *
+ * <p><b>Catching up.</b> A method catches up once, and its schedule does not move. Runners and
+ * listeners catch up in order on a new thread, where an exception is logged and does not stop the
+ * application. Calls that are skipped during an outage log one warning per method.
+ *
+ * <p><b>Failures.</b> When a method without parameters throws {@code incumbent.max-failures} times
+ * in a row, the leader hands over. While another method of the election is running, that is
+ * postponed for up to 5 min, and a success cancels it. The leader then sets the stop signal and
+ * waits for the running methods. No other call starts meanwhile. If the method fails everywhere,
+ * hand-overs back off from 1 min to 1 h. A replica that is backing off can still win a vacant
+ * election.
+ *
  * @see Unfenced
  */
 @Documented
