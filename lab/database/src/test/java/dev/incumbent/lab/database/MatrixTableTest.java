@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link CompatibilityTest} requires every cell to pass. This checks which cells there are. */
 class MatrixTableTest {
-  private static final Path PAGE = Path.of("../../docs/reference/pools.md");
+  private static final Path PAGE = Path.of("../../docs/reference/jdbc-fence.md");
 
   private static final List<List<?>> DIMENSIONS =
       List.of(
