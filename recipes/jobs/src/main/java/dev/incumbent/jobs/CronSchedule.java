@@ -87,6 +87,9 @@ public final class CronSchedule {
    * result has the picked values in its {@link #expression}, and is {@linkplain #adjustForDst
    * adjusted} for daylight saving time.
    *
+   * <p>{@code H} is one value, and {@code H(0-29)} one in that range. {@code H/15} is every 15th
+   * value, starting at one of the first 15. With five fields, the second is 0.
+   *
    * @throws IllegalArgumentException if it is malformed, or matches no date for some name
    */
   public static CronSchedule parse(String expression, ZoneId zone, String name) {
@@ -272,6 +275,9 @@ public final class CronSchedule {
    *
    * <p>An interval keeps its pace, and is returned as it is: a schedule that has {@code *} or a
    * step in its second, minute or hour, or that has all hours.
+   *
+   * <p>Write {@code 0 0 2,14 * * *} instead of {@code 0 0 2/12 * * *} to get fixed times. Setting
+   * the option counts as a change of the schedule.
    */
   public CronSchedule adjustForDst() {
     return new CronSchedule(expression, zone, hasFixedTimes(), parts);
@@ -360,7 +366,14 @@ public final class CronSchedule {
     return found;
   }
 
-  /** Describes where the instants are probably not the intended ones, for a warning at startup. */
+  /**
+   * Describes where the instants are probably not the intended ones, for a warning at startup.
+   *
+   * <p>If the JVM cannot name the host's zone, its default is a fixed offset such as {@code
+   * GMT+01:00}, which has no daylight saving time. A schedule in that zone logs a warning. Name the
+   * zone. At offset zero, the warning appears only if the host's own zone has daylight saving time,
+   * as with {@code TZ=:/usr/share/zoneinfo/Europe/London} in winter. Hosts on UTC get none.
+   */
   public List<String> findProblems(Instant from) {
     List<String> problems = new ArrayList<>(CronDialects.findProblems(expression));
     findDaylightSavingProblem(from).ifPresent(problems::add);
