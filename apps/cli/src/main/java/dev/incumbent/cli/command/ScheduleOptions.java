@@ -50,17 +50,25 @@ public final class ScheduleOptions {
   @Option(
       names = "--on-unknown",
       paramLabel = "run|skip",
-      description =
-          "With a schedule, what to do if the last run's outcome is unknown, for example because"
-              + " its host died: run again (default), or skip the period.")
+      description = {
+        "With a schedule, what to do if the last run's outcome is unknown, for example because"
+            + " its host died: run again (default), or skip the period.",
+        "Even with skip, a 'run' that survives a lost lease or its tenure repeats its own "
+            + "command, and the successor runs after a hand-over or a failed health check."
+      })
   private OnUnknown onUnknown = OnUnknown.RUN;
 
   @Option(
       names = "--at",
       paramLabel = "HH:MM[:SS]",
-      description =
-          "Start each period at this time of day, so that a late or manual run does not "
-              + "shift the schedule. Implies --every 1d unless --every is given.")
+      description = {
+        "Start each period at this time of day, so that a late or manual run does not "
+            + "shift the schedule. Implies --every 1d unless --every is given.",
+        "The period must divide a day. A caller that is early by up to a tenth of the "
+            + "period, and at most 5 minutes, counts for the coming period.",
+        "If daylight saving time skips the time, the period starts at the change; if it "
+            + "repeats it, at the first occurrence. Periods that divide an hour keep their pace."
+      })
   private @Nullable String at;
 
   @Option(
@@ -70,7 +78,16 @@ public final class ScheduleOptions {
         "Keep running, and start the command on one host at each instant of this cron expression: "
             + "[second] minute hour day month weekday. H, as in 'H H(0-5) * * *', picks a value by "
             + "the election's name.",
-        "The instant is in $INCUMBENT_SCHEDULED_FOR. Missed instants cause one run."
+        "The instant is in $INCUMBENT_SCHEDULED_FOR. Missed instants cause one run.",
+        "That run is for the newest. Instants before the job's first start are ignored, as "
+            + "are those before a change of the expression, unless a run was already due. H "
+            + "implies --adjust-for-dst.",
+        "A failed run does not end 'run'. Each host tries an instant once, and a new process "
+            + "skips an instant that had failed before it started, with a warning. With "
+            + "--max-attempts N, hosts retry until N runs have failed or the next instant comes, "
+            + "after a backoff that grows from 1 s to 1 min.",
+        "Without --timeout, it waits for a coordinator or fence that is unavailable, and "
+            + "opens its HTTP port after the fence has answered. It retries a failed claim."
       })
   private @Nullable String cron;
 
@@ -115,7 +132,7 @@ public final class ScheduleOptions {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "Report the job as overdue if no run has succeeded D after it became due. Default: a tenth of the period plus twice the duration of the last success.")
+          "Report the job as overdue if no run has succeeded D after it became due. Default: a tenth of the period (at least 10s) plus twice the duration of the last success, and at most one period.")
   private @Nullable Duration overdueAfter;
 
   RunConfig.Repetition repetition(Optional<JobSchedule> schedule) {
