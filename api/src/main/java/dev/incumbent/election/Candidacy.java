@@ -38,6 +38,8 @@ public interface Candidacy extends AutoCloseable {
    *
    * <p>The work may call this method, but must not wait for the stage, which waits for the work.
    *
+   * <p>It fails in a paused election, and while the coordinator is unavailable.
+   *
    * @return a stage like that of {@link #handOver}. It fails with the code {@code NOT_FOUND} if
    *     there is no successor, and in the default implementation with {@code REJECTED}
    */

@@ -14,8 +14,21 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * The example of {@code docs/guides/outbox.md}: publishes the rows of the table {@code outbox} at
+ * The example of {@code docs/guides/java.md}: publishes the rows of the table {@code outbox} at
  * least once, from one replica at a time.
+ *
+ * <p>No message is lost. A row is deleted only after it was published. If the broker fails, the
+ * leader steps down, and the next one starts with that row. A message that always fails blocks
+ * those behind it.
+ *
+ * <p>A message can arrive twice, so let consumers deduplicate by its id. A leader that wakes up
+ * from a pause publishes one message late, and the fence then stops it.
+ *
+ * <p>Ids can commit out of order. The relay therefore deletes rows instead of remembering the last
+ * id, which would skip the row of a slow transaction.
+ *
+ * <p>The table is {@code outbox (id BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, payload TEXT
+ * NOT NULL)}.
  */
 public final class OutboxRelay implements AutoCloseable {
   public record Message(long id, String payload) {}
@@ -35,7 +48,6 @@ public final class OutboxRelay implements AutoCloseable {
     start(broker);
   }
 
-  // docs begin
   private void start(Broker broker) {
     LeadOptions fenced = LeadOptions.defaults().fencedBy(database.fence());
     incumbent.lead("outbox", fenced, leadership -> relay(leadership, broker));
@@ -51,8 +63,6 @@ public final class OutboxRelay implements AutoCloseable {
       }
     } while (!leadership.stopSignal().await(Duration.ofSeconds(batch.isEmpty() ? 1 : 0)));
   }
-
-  // docs end
 
   private List<Message> oldest() throws SQLException {
     try (Connection connection = database.getConnection();

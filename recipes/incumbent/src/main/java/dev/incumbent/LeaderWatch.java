@@ -25,6 +25,10 @@ import java.util.function.Consumer;
  * outage. On a compare-and-set store, a dead leader stays named until another candidate replaces
  * it.
  *
+ * <p>A leader that is stopping for a hand-over stays named until its work has returned, and one
+ * that has crashed until it is replaced. {@code coordinator().health()} shows an outage. On a
+ * store, a watch causes as many reads as a standby.
+ *
  * <p>Threads: thread-safe.
  */
 public final class LeaderWatch implements AutoCloseable {
