@@ -30,6 +30,10 @@ import java.util.stream.Stream;
  * later partition is too, except for {@code TRUNCATE}, and a later inheritance child only through
  * the parent. If you protected only a partition, writes through its parent are checked, unless it
  * was attached later.
+ *
+ * <p>A transaction that a successor's claim has terminated gets {@code 57P01}. Above READ
+ * COMMITTED, a claim can cause a serialization failure ({@code 40001}), whose retry gets {@value
+ * #STALE_GRANT}.
  */
 public final class TableProtection {
   /** The SQL state of a write without a grant. */
@@ -124,7 +128,12 @@ public final class TableProtection {
     return new TableProtection(table, more, withLocks, operations, schema);
   }
 
-  /** Protects only these operations, and leaves the others open to every client. */
+  /**
+   * Protects only these operations, and leaves the others open to every client.
+   *
+   * <p>An upsert or a {@code MERGE} needs the grant if any of its actions is protected, even if
+   * that action changes no row.
+   */
   public TableProtection operations(Operation first, Operation... more) {
     Set<Operation> chosen = EnumSet.of(first, more);
     if (chosen.contains(Operation.DELETE)) {
