@@ -50,6 +50,11 @@ import org.jspecify.annotations.Nullable;
  * guaranteed: anything about writes that bypass the fence, or that a shard has an owner at every
  * moment.
  *
+ * <p>Each member holds an election {@code NAME/member/N}, and publishes its address and shards
+ * there. From these, all members compute the same assignment: balanced within one shard, with the
+ * fewest moves. Only the assigned member campaigns for {@code NAME/shard/N}. Members whose views
+ * differ can delay a move, but only the election grants a shard.
+ *
  * <p>Threads: safe for use by any thread. Close it before its {@link Incumbent}.
  */
 public final class Shards implements AutoCloseable {
@@ -361,6 +366,14 @@ public final class Shards implements AutoCloseable {
     /**
      * Allows a rolling change of the count. Instead of being rejected, this member waits, owning
      * nothing, until all members with the previous count have left.
+     *
+     * <p>A router, or a member that notices another count only after its start, logs that and
+     * reports {@code cannot-start}.
+     *
+     * <p>If the old members drain, the new ones start immediately. If one crashes, loses its
+     * connection or is revoked, they wait until its shards have ended and then for one more of its
+     * TTLs, because it may still be working. On a store that takes about three TTLs in total. For
+     * an hour afterwards, the first member after a full restart also waits one TTL.
      */
     public Builder previousCount(int value) {
       previousCount = OptionalInt.of(requireRange("Previous shard count", value, 1, MAX_COUNT));
@@ -422,6 +435,8 @@ public final class Shards implements AutoCloseable {
      * Sets other options of the shards' campaigns, such as fencing actions. A health check runs
      * once a period for the whole member, which resigns its shards when it is unhealthy. The
      * candidate name and {@link CampaignConfig#drainBound} are replaced.
+     *
+     * <p>An unhealthy member reports {@code cannot-start} until it rejoins.
      */
     public Builder options(LeadOptions value) {
       if (value.period().isPresent()) {
