@@ -28,6 +28,14 @@ import org.springframework.context.Lifecycle;
  * stop()} run under the leadership, so it can use {@link
  * dev.incumbent.election.Leadership#executor}.
  *
+ * <p>A component has failed if {@code start()} throws, if it is not running for 5 s, or if the same
+ * Kafka record is rejected for 10 s; the next leader receives that record. A Kafka listener that
+ * returns futures fails at the first rejection. If {@code stop()} throws, the call is repeated
+ * every 5 s while the component is running. A replica rejoins only when its component has stopped.
+ *
+ * <p>At shutdown, components stop before the web server and the other beans. A component that other
+ * code starts on a standby is stopped again within a second.
+ *
  * <p>Threads: immutable. Each component is started and stopped on a thread of its own. Once the
  * replica campaigns, a non-daemon thread keeps the JVM alive until the context closes.
  */

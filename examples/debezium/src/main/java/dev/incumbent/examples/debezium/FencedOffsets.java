@@ -16,7 +16,13 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.runtime.WorkerConfig;
 import org.apache.kafka.connect.storage.MemoryOffsetBackingStore;
 
-/** Keeps an engine's offsets in {@code engine_offset}, so that only the leader can move them. */
+/**
+ * Keeps an engine's offsets in {@code engine_offset}, so that only the leader can move them.
+ *
+ * <p>Debezium's own offset stores bypass the fence, so a former leader could overwrite its
+ * successor's position. {@code FencedOffsets} writes them to the table {@code engine_offset}
+ * through the bound data source, after the sink has committed. Use one such table per engine.
+ */
 public final class FencedOffsets extends MemoryOffsetBackingStore {
   private static final String ID = "offset.storage.fenced.id";
   private static final Map<String, Registration> REGISTERED = new ConcurrentHashMap<>();

@@ -21,7 +21,44 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one Debezium engine for PostgreSQL per leadership, with fenced writes and offsets. */
+/**
+ * Runs one Debezium engine for PostgreSQL per leadership, with fenced writes and offsets. Run this
+ * on every replica:
+ *
+ * <pre>{@code
+ * LeaderEngine engine = new LeaderEngine(database, settings, sink);
+ * HealthConfig health = HealthConfig.of(engine::checkProgress).thresholds(3, 1);
+ * LeadOptions options =
+ *     LeadOptions.defaults()
+ *         .fencedBy(database.fence())
+ *         .campaign(it -> it.health(health).drainBound(Duration.ofSeconds(20)));
+ * incumbent.lead("order-history", options, engine);
+ * }</pre>
+ *
+ * <p>A leader that is stopped finishes its batch and saves the offsets, so nothing is repeated. If
+ * it is killed or paused, another replica continues from the saved offsets after the lease, and the
+ * open batch is rolled back. If the engine hangs, the health check fails, and the leader steps
+ * down.
+ *
+ * <p>Debezium's {@code run()} returns normally when the engine fails, and reports the cause only to
+ * a callback. Work that returns leaves the election, so {@code LeaderEngine} throws instead. It
+ * turns off Debezium's retries, which would compete with the successor for the slot. A change on
+ * which your sink always fails blocks those behind it, on every replica.
+ *
+ * <p>Closing the engine interrupts your sink. {@code LeaderEngine} therefore waits up to 10 s for
+ * the current batch, starts no other, and then closes the engine. If that outlasts the drain bound,
+ * the lease expires, and the fence rejects the rest. Allow for both in your platform's grace
+ * period.
+ *
+ * <p>{@code LeaderEngine} also sets {@code message.prefix.exclude.list=incumbent}, which keeps
+ * Incumbent's own logical messages from your sink.
+ *
+ * <p>A successor terminates its predecessor's replication connection. The fence must be in the
+ * database that has the slot.
+ *
+ * <p>The pool's user needs the role {@code pg_signal_backend}, unless Debezium logs in as the same
+ * user. That role cannot terminate a superuser's session, so do not let Debezium log in as one.
+ */
 public final class LeaderEngine implements LeaderTask {
   /** Stores changes. A change can arrive again after a crash or a pause. */
   public interface Sink {
@@ -58,7 +95,18 @@ public final class LeaderEngine implements LeaderTask {
     stallLimit = Duration.ofMillis(heartbeatMillis).multipliedBy(MISSED_HEARTBEATS);
   }
 
-  /** Fails if neither a change nor a heartbeat has reached the offsets' table for too long. */
+  /**
+   * Fails if neither a change nor a heartbeat has reached the offsets' table for too long.
+   *
+   * <p>The lease is renewed even while the engine hangs. {@code LeaderEngine} turns on Debezium's
+   * heartbeats, which pass through the same queue as the changes, and then to the offsets' table.
+   * {@code checkProgress} fails when no offset has been saved for six heartbeats, by default one
+   * minute, and always passes on a standby. Raise {@code heartbeat.interval.ms} if a batch, or the
+   * first row of a snapshot, can take longer.
+   *
+   * <p>The connector creates heartbeats itself, so they do not show that the server still sends
+   * changes. Monitor the slot's lag in {@code pg_replication_slots} too.
+   */
   public void checkProgress() {
     FencedOffsets.Registration offsets = watched;
     if (offsets != null && offsets.age().compareTo(stallLimit) > 0) {
@@ -81,6 +129,10 @@ public final class LeaderEngine implements LeaderTask {
   /**
    * Ends the replication connection of a paused predecessor. The statement runs after the fence's
    * check and in its transaction, so a former leader cannot do this to its successor.
+   *
+   * <p>A paused leader keeps its replication connection, and PostgreSQL lets only one connection
+   * use a slot. Without help, the successor could not start until {@code wal_sender_timeout} has
+   * passed.
    */
   private void freeSlot(DataSource bound) throws SQLException {
     String terminate =
