@@ -31,6 +31,10 @@ import javax.sql.DataSource;
  * object that was unwrapped to a class or before the audit, and a function that writes inside a
  * {@code SELECT}.
  *
+ * <p>It does see a {@code COMMIT} in a script, and writes through an object that you unwrap to an
+ * interface while the audit is open. That object is then a proxy, which you cannot cast to the
+ * driver's class.
+ *
  * <p>Threads: thread-safe. It also sees the writes of other tests that use the data source at the
  * same time.
  */
