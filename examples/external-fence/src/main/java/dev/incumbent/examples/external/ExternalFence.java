@@ -32,6 +32,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * issues the tokens, so there is no coordinator and no lease.
  *
  * <p>Create one object per name, and keep it. Thread-safe.
+ *
+ * <p>A holder that pauses after a true answer cannot displace a successor that has claimed,
+ * provided that answers are current and the row is not rolled back. If the row is deleted or
+ * restored, the next call claims again.
  */
 public final class ExternalFence {
   private static final SecureRandom RANDOM = new SecureRandom();
