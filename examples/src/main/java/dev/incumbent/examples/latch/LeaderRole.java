@@ -1,6 +1,5 @@
 package dev.incumbent.examples.latch;
 
-// docs begin
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.LeaderWatch;
@@ -52,4 +51,3 @@ public final class LeaderRole {
     return watch.findLeader().map(it -> it.metadata().toUtf8());
   }
 }
-// docs end
