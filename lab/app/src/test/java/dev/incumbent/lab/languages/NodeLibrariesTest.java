@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("languages")
 class NodeLibrariesTest {
-  private static final String PAGE = "docs/guides/node-frameworks.md";
+  private static final String PAGE = "docs/guides/other-languages.md";
 
   @TempDir static Path project;
   @TempDir Path directory;
