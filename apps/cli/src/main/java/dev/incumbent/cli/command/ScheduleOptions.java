@@ -79,7 +79,7 @@ public final class ScheduleOptions {
             + "[second] minute hour day month weekday. H, as in 'H H(0-5) * * *', picks a value by "
             + "the election's name.",
         "The instant is in $INCUMBENT_SCHEDULED_FOR. Missed instants cause one run.",
-        "That run is for the newest. Instants before the job's first start are ignored, as "
+        "That run is for the newest one. Instants before the job's first start are ignored, as "
             + "are those before a change of the expression, unless a run was already due. H "
             + "implies --adjust-for-dst.",
         "A failed run does not end 'run'. Each host tries an instant once, and a new process "
