@@ -3,7 +3,11 @@ package dev.incumbent.cluster.wire;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/** Times a stream's pings, which are answered in order, one at a time. Thread-safe. */
+/**
+ * Times a stream's pings, which are answered in order, one at a time. Thread-safe.
+ *
+ * <p>Every 16th renewal measures the round trip, which the failure detector allows for.
+ */
 final class RoundTrips {
   private final long[] newest = {-1, -1, -1};
   private int next;
