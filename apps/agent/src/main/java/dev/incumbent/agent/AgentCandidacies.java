@@ -13,6 +13,11 @@ import java.util.concurrent.TimeUnit;
  * The candidacies of an agent, by id.
  *
  * <p>Thread-safe. Only {@link #shutDown} blocks.
+ *
+ * <p>A lost candidacy is forgotten three timeouts after its last call, or sooner if the room is
+ * needed. That of an application that has left is closed without waiting for the coordinator (L-8).
+ * Each has a unique candidate name, so a new one never confirms that an earlier one's work has
+ * stopped (A-3).
  */
 final class AgentCandidacies {
   private static final long SHUTDOWN_POLL_MILLIS = 10;

@@ -25,6 +25,10 @@ import java.util.stream.Stream;
  * worker describes it.
  *
  * <p>Thread-safe. One thread applies the changes, so that no call waits for the database.
+ *
+ * <p>An agent's jobs share one candidate name, which is why its next campaign can mark an abandoned
+ * attempt as clean (A-9). While a job cannot be stored, {@code problem} gives the cause and the
+ * agent retries.
  */
 final class AgentJobs {
   private static final long RETRY_SECONDS = 2;

@@ -10,6 +10,10 @@ import org.jetbrains.annotations.ApiStatus;
 /**
  * Distinguishes an outage of an AWS credentials service from a host without credentials, which the
  * SDK's chain reports with the same exception. Not a supported API. Thread-safe.
+ *
+ * <p>A failed lookup is an outage if an earlier one has succeeded, or if a role is expected.
+ * Otherwise it counts as missing credentials, even if only the first lookup of an instance role has
+ * failed. This is tested only with a mock provider.
  */
 @ApiStatus.Internal
 public final class AwsCredentialLookups {

@@ -11,6 +11,11 @@ import java.util.Optional;
 /**
  * What an election knows about its job. Advisory: it compares the wall clocks of different hosts.
  *
+ * <p>If a host dies during a run, a store shows the holder as probably dead until the next caller
+ * takes over. If the first run's host dies and no other calls, the built-in cluster has no schedule
+ * and reports a missing leader. A cluster with a history length of 0 keeps only the time of the
+ * last success.
+ *
  * @param schedule empty if the election is not a scheduled job
  * @param since when the schedule was first seen; a job that has never succeeded is due from then
  * @param failures the latest period's failed runs, if no run has succeeded after them

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * holder's lease, so a later campaign does not have to watch it for another TTL.
  *
  * <p>Threads: for the member's loop.
+ *
+ * <p>A member observes up to 1,000 shards that it would inherit. On a store that bills requests it
+ * observes none, and reads the slots only once per TTL / 5 and when one changes.
  */
 final class ObservedElections {
   private final ShardHost host;

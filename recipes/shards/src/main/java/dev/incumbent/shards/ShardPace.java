@@ -3,7 +3,11 @@ package dev.incumbent.shards;
 import dev.incumbent.election.Candidacy;
 import java.util.concurrent.TimeUnit;
 
-/** The limits on how often a member calls the coordinator. */
+/**
+ * The limits on how often a member calls the coordinator.
+ *
+ * <p>While its lease is in jeopardy, a member takes on no more shards, and logs a warning.
+ */
 final class ShardPace {
   /** The least time between two reads of the slots, and between two reports. */
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -14,6 +14,10 @@ import java.util.stream.Stream;
 /**
  * The slots of a group as one read showed them.
  *
+ * <p>On a store, a member reads the slots that it knows, and the next one, by name: on Kubernetes,
+ * a listing downloads every election. It lists the slots at its start, until it is admitted (H-3),
+ * when that next slot appears, and once per TTL while a shard has no owner.
+ *
  * @param slots every slot that was ever used, in order
  * @param shards the shards' elections, if they were asked for; read after the slots
  * @param askedNanos when the read began: it shows all that happened before

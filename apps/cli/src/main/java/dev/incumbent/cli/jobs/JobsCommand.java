@@ -34,7 +34,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code jobs}: groups the commands for the jobs in an application's database. */
+/**
+ * {@code jobs}: groups the commands for the jobs in an application's database.
+ *
+ * <p>The last line of {@code pause --all} is also printed after a failure, and never has the URL's
+ * password. If one of its jobs has been removed, {@code resume} resumes the others and exits with
+ * 1.
+ */
 @Command(
     name = "jobs",
     description = {

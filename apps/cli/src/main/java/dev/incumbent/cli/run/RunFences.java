@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * so this class tracks the failures and decides when {@code run} gives up.
  *
  * <p>Thread-safe after {@link #open}.
+ *
+ * <p>A claim that fails later ends {@code run} as one at the start does, except under {@code
+ * --cron} without {@code --timeout}. The command does not run, and no attempt is counted.
  */
 public final class RunFences implements AgentFences.Opened, AutoCloseable {
   /** Long enough for a failover of the fence's store. */

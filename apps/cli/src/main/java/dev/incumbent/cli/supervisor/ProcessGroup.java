@@ -17,6 +17,10 @@ import java.util.stream.Stream;
 /**
  * Identifies a process group of the command, so that it can be killed if the watchdog fails.
  *
+ * <p>The groups are those of the watchdog's last scan of {@code /proc}. It scans a few times a
+ * second, or about once a second on a host with 1,000 processes. On an overloaded host the
+ * processes may be killed one by one, so one can briefly see another end.
+ *
  * @param id the group's id, which is its leader's process id
  * @param startTime when the leader started, in kernel clock ticks; detects reuse of the id
  */

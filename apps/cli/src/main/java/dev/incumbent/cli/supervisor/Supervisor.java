@@ -36,6 +36,11 @@ import java.util.function.LongSupplier;
  * the futures never run on the supervising thread.
  *
  * <p>Deadlines are in nanoseconds on {@link SupervisorConfig#nanoClock}.
+ *
+ * <p>A standard stream that the caller has closed is {@code /dev/null} for the command. Signals
+ * that Java uses, such as PIPE and QUIT, are not ignored even if the caller ignores them, and no
+ * signal is blocked. The direct child of {@code su} or {@code sudo} is always stopped, even in
+ * {@code sudo setsid job}, and can get SIGTERM from its parent too.
  */
 public final class Supervisor implements AutoCloseable {
   private final SupervisorLoop loop;

@@ -32,7 +32,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The data of each view, as JSON. Only the dashboard's own scripts read it, so it may change. */
+/**
+ * The data of each view, as JSON. Only the dashboard's own scripts read it, so it may change.
+ *
+ * <p>Fences are listed by name only for predecessors that may still write, because for the leader
+ * the coordinator reports only whether it has claimed them. No deletion is offered while an
+ * election has a recent error.
+ */
 final class DashboardViews {
   private static final int PAGE_SIZE = 50;
   private static final int MAX_SUBJECTS = 8;

@@ -25,7 +25,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The exporter's metrics; {@code docs/reference/metrics.md} lists them. */
+/**
+ * The exporter's metrics; {@code docs/reference/metrics.md} lists them.
+ *
+ * <p>A job in the table has no period and no time of its last failure. Once a later run has
+ * started, its last success has no duration, and the time is that of its end.
+ */
 public final class ElectionMetrics {
   private static final double MILLIS_PER_SECOND = 1_000;
 

@@ -18,6 +18,9 @@ import java.util.concurrent.CompletionException;
  *
  * <p>Threads: one thread calls {@link #refresh}; any may call {@link #overview}, which never
  * blocks.
+ *
+ * <p>It notices a dead leader whose clock was ahead after watching it for a TTL. A single {@code
+ * list} or {@code show} cannot.
  */
 public final class ElectionMonitor {
   private static final Duration MIN_INTERVAL = Duration.ofMillis(100);

@@ -32,6 +32,9 @@ import java.util.function.Supplier;
  * last idle connection to renewals, and if the server is full, they all share what the pool has.
  *
  * <p>Threads: thread-safe.
+ *
+ * <p>H2 cannot abort a connection, so the application's pool can briefly hand out dead ones after
+ * an H2 restart.
  */
 final class ConnectionPool {
   /** Equals a client's number of call threads, so that a burst of calls opens no connection. */

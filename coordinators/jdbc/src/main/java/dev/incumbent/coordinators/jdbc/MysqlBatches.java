@@ -19,6 +19,9 @@ import java.util.function.Function;
  *
  * <p>Source: MySQL's "Locking Reads" and "Locks Set by Different SQL Statements in InnoDB";
  * MariaDB's "Comment Syntax".
+ *
+ * <p>A row that is locked between the read and the update delays that one batch until the lock
+ * timeout.
  */
 final class MysqlBatches implements BatchStatements {
   static final MysqlBatches INSTANCE = new MysqlBatches();

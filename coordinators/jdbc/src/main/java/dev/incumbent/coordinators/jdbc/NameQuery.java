@@ -11,7 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A query for the names in one range of the primary key. Each instance is used once. */
+/**
+ * A query for the names in one range of the primary key. Each instance is used once.
+ *
+ * <p>Of a wide group, a listing returns the held elections and the first one, so that an idle group
+ * stays visible. The prefix {@code GROUP/lock/0} lists them all, including those that are vacant
+ * and paused. Each range of a scan has its own timeout. PostgreSQL, MySQL and MariaDB cancel a slow
+ * one themselves, which keeps the connection.
+ */
 final class NameQuery {
   /** The most rows that one statement of {@link #scanHeld} reads. */
   static final int RANGE_ROWS = 8_192;

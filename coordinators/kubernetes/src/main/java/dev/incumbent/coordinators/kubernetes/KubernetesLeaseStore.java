@@ -46,6 +46,9 @@ import java.util.function.Consumer;
  * server or of another process is read.
  *
  * <p>Threads: thread-safe. A call blocks for at most its timeout.
+ *
+ * <p>If another elector's Lease is deleted, candidates that had seen it wait for its full duration.
+ * A process that starts later does not wait. A request is abandoned after 3/16 of the TTL.
  */
 final class KubernetesLeaseStore implements LeaseStore {
   /**

@@ -27,6 +27,9 @@ import org.jetbrains.annotations.ApiStatus;
  *
  * <p>A probe is a PUT whose condition must fail. It succeeds on a server that ignores conditions,
  * so it targets a scratch object. Methods fail as those of {@link S3Bucket} do. Thread-safe.
+ *
+ * <p>Two probes precede a client's first write. If the client may not write the scratch object, it
+ * logs a warning and continues. The rejection of a server is tested only against a mock.
  */
 @ApiStatus.Internal
 public final class S3Conditions {

@@ -21,6 +21,14 @@ import org.apache.kafka.clients.producer.Producer;
 /**
  * One creation, claim, resumption or move. Its steps run on a thread of their own, because Kafka's
  * clients cannot wait for a deadline that each renewal extends. Each object is used once.
+ *
+ * <p>With one transactional id for all leaders, the last caller of {@code initTransactions} would
+ * win, whatever its token. Each leadership therefore has its own id, {@code TOPIC.TOKEN-GRANT}.
+ *
+ * <p>A claim initializes its producer, appends its token to the fence topic, and checks that no
+ * larger token is there. It then fences the earlier leaders' ids, and appends a checkpoint. The
+ * next claim reads only from that checkpoint, so its cost does not grow with the history. The topic
+ * grows by two small records per leadership and one per replaced producer.
  */
 final class FenceTopicChange {
   private static final long CHECK_EVERY_MILLIS = 50;

@@ -14,6 +14,9 @@ import java.util.function.Predicate;
 /**
  * The sessions that have a slot document. A grant has as many as it has had transactions open at
  * the same time. Thread-safe.
+ *
+ * <p>Their number is not limited. Creating a slot takes six more requests, so a new leader with
+ * many threads starts more slowly.
  */
 final class SessionSlots {
   /** A session that writes for one grant. */
