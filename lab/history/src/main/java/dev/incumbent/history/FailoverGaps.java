@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
  * L-3: decides whether a coordinator failover was long enough to cost a leadership. The gap is
  * measured with linearizable reads, as a lease is with renewals: from the call of the last read
  * that succeeded to the return of the next.
+ *
+ * <p>{@code incumbent run} does not read, so it gets the candidates' longest gap.
  */
 final class FailoverGaps {
   /** L-3's exception: the earliest suspicion of a holder that was lost with the Raft leader. */

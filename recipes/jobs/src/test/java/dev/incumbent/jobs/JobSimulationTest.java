@@ -28,7 +28,14 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs {@link JobSimulation}, on the real code and on code with one defect. */
+/**
+ * Runs {@link JobSimulation}, on the real code and on code with one defect.
+ *
+ * <p>The checker derives what is owed from the replicas' schedules, including withdrawn canaries.
+ * It prints the share of the instants during faults that had to be run or recorded: 96 % in seeds
+ * without clock faults or skips, and 49 % in all. In a seed that deploys while the clock is wrong,
+ * J-4 is checked only after the faults have ended.
+ */
 class JobSimulationTest {
   private static final Path SOURCES = Path.of("src/main/java/dev/incumbent/jobs");
   private static final int SEEDS = 300;

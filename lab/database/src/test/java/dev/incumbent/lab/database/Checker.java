@@ -17,7 +17,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The rules of the run. Each is a pure function that returns its violations. */
+/**
+ * The rules of the run. Each is a pure function that returns its violations.
+ *
+ * <p>Unlike the rule, the check of L-6 includes a hung call that is not yet {@code slow}. So it can
+ * fail if a long fault hangs work that has twice waited for over 40 s in its last 100 calls.
+ */
 final class Checker {
   /** The time that L-6 states. */
   static final Duration REPORT_WITHIN = Duration.ofMinutes(2);

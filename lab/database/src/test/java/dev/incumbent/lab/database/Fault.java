@@ -18,21 +18,31 @@ import org.springframework.jdbc.support.JdbcUtils;
 
 /** What can go wrong. Injecting a fault returns the action that ends it. */
 enum Fault {
+  /** The primary shuts down, and is replaced. PostgreSQL only. */
   SWITCHOVER,
+  /** The primary crashes, and the standby is promoted. */
   CRASH,
+  /** The promoted standby lacks the last commits. */
   LOST_COMMITS,
   BLACK_HOLE,
+  /** One replica keeps using the old primary. PostgreSQL only. */
   SPLIT_BRAIN,
+  /** The primary becomes read-only and keeps its sessions, while new ones reach the standby. */
   DEMOTED_PRIMARY,
+  /** One replica's connections fall silent, and are reset later. */
   PARTITION,
+  /** The primary stops, and starts again. MariaDB is killed. */
   RESTART,
   RESTORE,
   MAX_CONNECTIONS,
   READ_ONLY,
+  /** Stops PostgreSQL if it needs a new WAL segment, and MariaDB if a rollback needs a page. */
   FULL_DISK,
   LOCKED_LEDGER,
   LOCKED_INCUMBENT_TABLE,
+  /** The pools get a new user, and the old one is dropped. */
   ROTATED_USER,
+  /** Requests hold all connections of one replica, or of all. */
   EXHAUSTED_POOL,
   THREAD_SHORTAGE,
   KILLED_REPLICA,

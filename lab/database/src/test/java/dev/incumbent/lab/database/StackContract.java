@@ -8,7 +8,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** What every stack must survive. The cells of one driver share a server, and so each fault. */
+/**
+ * What every stack must survive. The cells of one driver share a server, and so each fault.
+ *
+ * <p>The stale write, the restart and the vanished primary each meet the leader inside a
+ * transaction. After each fault, a cell must commit again. It then borrows all connections that the
+ * elections do not keep, and writes on each. At the end, it closes Incumbent and borrows the whole
+ * pool.
+ */
 final class StackContract {
   private final Database database;
   private final Network network;

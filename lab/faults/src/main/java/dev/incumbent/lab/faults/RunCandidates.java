@@ -20,6 +20,9 @@ import java.util.function.Predicate;
  * not depend on the candidate.
  *
  * <p>Not thread-safe.
+ *
+ * <p>One of the command's two processes ignores SIGTERM. Faults hit only {@code run} itself, so its
+ * watchdog must stop the command.
  */
 final class RunCandidates {
   static final String ELECTION = "command";

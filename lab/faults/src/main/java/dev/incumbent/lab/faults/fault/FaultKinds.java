@@ -9,7 +9,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Every kind of fault, by name. */
+/**
+ * Every kind of fault, by name.
+ *
+ * <p>In these names, {@code leader} means the leaders of the elections {@code counter} and {@code
+ * ledger}, {@code runner} the leading {@code incumbent run}, and {@code raft-leader} the leading
+ * node.
+ */
 public final class FaultKinds {
   private static final Map<String, Fault> ALL = new LinkedHashMap<>();
 

@@ -11,6 +11,10 @@ import dev.incumbent.lab.simulation.runtime.Scheduler;
 /**
  * The invariant checks to which the simulated components report. A check throws {@link
  * ViolationException} at the first violation.
+ *
+ * <p>After a record was deleted or restored, I3 and I7 require only what S-1 and S-2 promise on a
+ * store. Of a leader that survives outages, I7 exempts its own lease, but not its session's; I9
+ * applies to its own deadline.
  */
 public final class InvariantChecks {
   private final boolean checksKeys;

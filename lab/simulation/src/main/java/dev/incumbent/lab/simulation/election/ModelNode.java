@@ -9,6 +9,10 @@ import java.time.Duration;
 /**
  * One process of a model. It sees only its own clock and the messages that reach it. All times are
  * milliseconds on that clock.
+ *
+ * <p>To add an algorithm, extend this class and list it in {@link Algorithm}. Call {@code campaign}
+ * and the {@code record…} methods to have the elections drawn. A new {@link FailureMode} runs
+ * against every row.
  */
 abstract class ModelNode {
   private static final LeaseTimings TIMINGS =

@@ -35,6 +35,9 @@ import java.util.Optional;
  *
  * <p>As in the models, the application ignores the store's answers. If it stopped at its first
  * rejected write, an overlap would end much sooner here than in any other row.
+ *
+ * <p>The simulation replaces Raft with an abstract log, so these rows have no votes, and their
+ * message counts omit replication. In the row without a fence, the writes bypass it.
  */
 final class ProductionTestbed implements Testbed {
   private final SimWorld world;

@@ -8,6 +8,9 @@ import java.util.BitSet;
  * random value. After a failed attempt it unlocks them all, and retries after a random delay.
  *
  * <p>The value is unique but does not grow, so a store can only compare it for equality.
+ *
+ * <p>The votes come from the Redis server beside each node, which outlives the node. Clients keep
+ * polling while another holds the lock; the report omits those votes.
  */
 final class RedlockNode extends ModelNode {
   private static final long ATTEMPT_MILLIS = 100;
