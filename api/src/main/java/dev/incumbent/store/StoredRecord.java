@@ -7,6 +7,8 @@ import dev.incumbent.codec.Bytes;
  * body}. The other fields repeat information from the body for anyone who inspects the store
  * directly.
  *
+ * <p>An adapter can omit {@code token} and {@code holder}, and return 0 and an empty string.
+ *
  * @param version chosen by the protocol. It starts at a random value and advances by a random step
  *     on each write, so that a record that was deleted and recreated, or rolled back and then
  *     written, is not mistaken for the known one. It can be any 64-bit value except 0, including a
