@@ -1,5 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # root and failed are set by the script that sources this one
 # Sourced by ./verify after setup.sh: installs the servers and tools that a suite needs, or prints how to.
+# To use your own copy of a program, set its variable below to its path. The tests also read INCUMBENT_TEST_REDIS,
+# INCUMBENT_TEST_CHROMIUM and INCUMBENT_TEST_GO. A tool from npm must be in a node_modules/.bin with its other packages.
 
 # from_debian PROGRAM PACKAGE…: installs the packages unless the program is there.
 from_debian() {

@@ -4,6 +4,9 @@
 # The record has one line for each step that has ended, with tabs between these fields:
 #   step, fingerprint of the sources, result, seconds, commit, details
 # The result is `passed`, `failed`, `left out`, or `partial` if only a part of the step ran, without a failure.
+# That is the case if it had arguments for mvn, skipped a kind of fault, or ran fewer than 5,000 seeds, or if the sources
+# changed meanwhile. A pass counts until the fingerprint changes. A `+` after a commit means uncommitted changes.
+# To split the steps between two clones and get one table, set INCUMBENT_VERIFY_RECORD to the same absolute path in both.
 
 record=${INCUMBENT_VERIFY_RECORD:-target/verify/steps.tsv}
 
