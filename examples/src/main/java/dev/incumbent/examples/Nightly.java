@@ -14,15 +14,21 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The example in {@code docs/guides/embedded.md}: a replica that embeds a cluster node and runs its
+ * A replica that embeds a cluster node and runs its
  * work when elected.
  *
  * <p>Arguments: this replica's address, its data directory, and the addresses of all replicas.
+ *
+ * <p>Each replica runs the work once and exits, and its node stops with it. Elections require a
+ * majority of the nodes, so the last of three replicas waits until another restarts. A real
+ * application keeps its node open for as long as it runs.
+ *
+ * <p>If some of the work bypasses the fence, omit {@code fencedBy}. A failed leader is then
+ * replaced only after its lease.
  */
 public final class Nightly {
   private Nightly() {}
 
-  // docs begin
   public static void main(String[] args) throws InterruptedException {
     NodeConfig config =
         NodeConfig.of(args[0], Path.of(args[1])) // this replica's address and data directory
@@ -48,5 +54,4 @@ public final class Nightly {
           .join();
     }
   }
-  // docs end
 }

@@ -42,6 +42,14 @@ import java.util.concurrent.TimeoutException;
  * <p>Errors: a refusal to start is a {@link dev.incumbent.error.RejectedException} whose message
  * gives the remedy. {@link #start} throws it if the problem can be detected locally. If it requires
  * a peer's reply, {@link #awaitReady} and {@link #stopped} report it.
+ *
+ * <p>Load: a client keeps one connection to each node. It renews once per session, however many
+ * elections it holds, and renewals are not stored in the log. Nodes truncate their logs after each
+ * snapshot. The Raft leader confirms its leadership with log entries, and each node also syncs a
+ * few small files every 5 s. A Raft leader whose disk stalls for 5 s transfers leadership.
+ *
+ * <p>Logging: a healthy node logs nothing at {@code WARNING} or above. The Raft library logs about
+ * 100 lines at each start. In Spring Boot, set {@code logging.level.org.apache.ratis=warn}.
  */
 public final class Node implements CoordinatorSource, AutoCloseable {
   /** The counter in {@link #status} that is 1 while the node has caught up with its leader. */
