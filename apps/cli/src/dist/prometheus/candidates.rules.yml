@@ -15,6 +15,8 @@ groups:
             $labels.cluster $labels.namespace $labels.job $labels.instance -}}
             {{ range query (printf "topk(8, count by (election) (last_over_time(incumbent_leading{%s}[1d])))" $replica)
             | sortByLabel "election" }}[{{ .Labels.election }}]{{ end }}
+          description: >-
+            Read the cause in the process's log. See docs/operations/troubleshooting.md#no-leader.
       - alert: IncumbentReplicaDown
         expr: >-
           up == 0 and on (cluster, namespace, job, instance)
@@ -25,6 +27,8 @@ groups:
         annotations:
           summary: 'Replica {{ $labels.instance }} cannot be scraped, so its problems raise no alert.'
           elections: *elections
+          description: >-
+            Start the process, or repair its scrape target. Remove the target of a retired replica.
       # Replicas before 0.6 do not name the work.
       - alert: IncumbentWorkProblem
         expr: incumbent_work_problem > 0 or (incumbent_problems > 0 unless ignoring (name) incumbent_work_problem > 0)
@@ -35,6 +39,8 @@ groups:
           summary: >-
             {{ or $labels.name "Work" }} at {{ $labels.instance }} has the problem "{{ $labels.problem }}".
             Its health names the cause.
+          description: >-
+            Read the cause in the replica's health details. See docs/operations/monitoring.md#problems-of-a-replica.
       # A hand-over between two scrapes briefly shows two leaders.
       - alert: IncumbentTwoLeaders
         expr: sum by (cluster, namespace, job, election) (incumbent_leading) > 1
@@ -43,12 +49,16 @@ groups:
           severity: critical
         annotations:
           summary: 'Election {{ $labels.election }} has two leaders. Check that all replicas use one coordinator.'
+          description: >-
+            Compare the replicas' coordinator URIs. Then see docs/operations/troubleshooting.md#rejected-writes.
       - alert: IncumbentStaleWrites
         expr: increase(incumbent_stale_writes_refused_total[5m]) > 0
         labels:
           severity: warning
         annotations:
           summary: 'A write of a former leader{{ with $labels.election }} of {{ . }}{{ end }} was rejected at {{ $labels.instance }}.'
+          description: >-
+            Compare the replicas' coordinator URIs. Then see docs/operations/troubleshooting.md#rejected-writes.
       # Also reports a body that is still running after its lock was revoked, which the exporter cannot see.
       - alert: IncumbentLockBodySlow
         expr: incumbent_lock_held_longest_seconds > 60
@@ -57,6 +67,9 @@ groups:
           severity: warning
         annotations:
           summary: 'A call at {{ $labels.instance }} has run under lock {{ $labels.name }} for over a minute.'
+          description: >-
+            Take a thread dump of the holder, which `incumbent show GROUP` names. If it is stuck, use `incumbent
+            revoke`.
       # A counter appears at the lock's first call, and increase() would miss its first value.
       - alert: IncumbentLockTimeouts
         expr: >-
@@ -69,3 +82,6 @@ groups:
           severity: warning
         annotations:
           summary: 'Calls of lock {{ $labels.name }} are timing out, so their work does not run.'
+          description: >-
+            Run `incumbent show GROUP` to find a long hold. Without one, the message of the LockTimeoutException gives
+            the likely cause.

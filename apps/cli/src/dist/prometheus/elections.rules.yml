@@ -23,6 +23,9 @@ groups:
             $labels.cluster $labels.namespace $labels.job $labels.instance -}}
             {{ with query (printf "%s, election=%q} or %s, group=%q, group!=''}"
             $errors $labels.election $errors $labels.group) }}{{ . | first | label "cause" }}{{ end }}
+          description: >-
+            Fix the error that `incumbent show` prints. Without an error, check that a replica has the job. See
+            docs/operations/troubleshooting.md#my-job-did-not-run.
       - alert: IncumbentJobUnreadable
         expr: last:incumbent_election_problem{problem="unreadable"}
         for: 1m
@@ -30,6 +33,9 @@ groups:
           severity: critical
         annotations:
           summary: 'The exporter cannot read the schedule of job {{ $labels.election }}, and would miss an overdue run.'
+          description: >-
+            Update the exporter's JDK and Incumbent to match the replicas. It does not know the job's time zone or cron
+            syntax.
       - alert: IncumbentJobFailed
         expr: last:incumbent_election_problem{problem="failed"}
         for: 1m
@@ -50,6 +56,9 @@ groups:
         annotations:
           summary: 'A run of job {{ $labels.election }} has failed, and its retries have not succeeded yet.'
           error: *error
+          description: >-
+            Fix the error that `incumbent show` prints. Without an error, check that a replica has the job. See
+            docs/operations/troubleshooting.md#my-job-did-not-run.
       - alert: IncumbentJobSlow
         expr: last:incumbent_election_problem{problem="slow"}
         for: 1m
@@ -57,6 +66,8 @@ groups:
           severity: warning
         annotations:
           summary: 'An attempt of job {{ $labels.election }} has run far longer than its recent successes.'
+          description: >-
+            Compare the attempt with `incumbent jobs history`. If it is stuck, end it with `incumbent jobs cancel`.
       - alert: IncumbentLockLongHold
         expr: last:incumbent_election_problem{problem="long-hold"}
         for: 1m
@@ -64,6 +75,9 @@ groups:
           severity: warning
         annotations:
           summary: 'Lock {{ or $labels.group $labels.election }} may be stuck. `incumbent show` names its holder.'
+          description: >-
+            Take a thread dump of the holder, which `incumbent show GROUP` names. If it is stuck, use `incumbent
+            revoke`.
       # Failing work moves between replicas. The range bridges the time until it fails on the next one.
       - alert: IncumbentWorkFailing
         expr: >-
@@ -75,6 +89,9 @@ groups:
         annotations:
           summary: 'The work of {{ $labels.election }}{{ $labels.group }} is failing. The dashboard shows the error.'
           error: *error
+          description: >-
+            Fix the error. If there is none, look for crashes, pauses or too short a TTL. See
+            docs/operations/troubleshooting.md#leases-keep-expiring.
       - alert: IncumbentElectionNoLeader
         expr: last:incumbent_election_problem{problem="no-leader"}
         for: 1m
@@ -83,6 +100,9 @@ groups:
         annotations:
           summary: 'Election {{ $labels.election }} has no leader.'
           error: *error
+          description: >-
+            Start a replica. If replicas are running, their logs give the cause. This is only the coordinator's view: a
+            leader that survives outages may be cut off and still work.
       - alert: IncumbentElectionNoStandby
         expr: last:incumbent_election_problem{problem="no-standby"}
         for: 10m
@@ -90,6 +110,8 @@ groups:
           severity: warning
         annotations:
           summary: 'No candidate can take over election {{ $labels.election }}.'
+          description: >-
+            Start another replica. If one is running, its log gives the cause.
       # One alert per group. The offset leaves out shards that are only moving.
       - alert: IncumbentShardsUnowned
         expr: >-
@@ -102,6 +124,9 @@ groups:
         annotations:
           summary: '{{ $value }} shards of group {{ $labels.group }} have no owner.'
           error: *error
+          description: >-
+            Start a replica. If replicas are running, their logs give the cause. This is only the coordinator's view: a
+            leader that survives outages may be cut off and still work.
       - alert: IncumbentElectionFlapping
         expr: >-
           count without (election) (last:incumbent_election_problem{problem="flapping", group!=""})
@@ -112,6 +137,9 @@ groups:
         annotations:
           summary: 'The leaders of {{ $labels.election }}{{ $labels.group }} keep failing.'
           error: *error
+          description: >-
+            Fix the error. If there is none, look for crashes, pauses or too short a TTL. See
+            docs/operations/troubleshooting.md#leases-keep-expiring.
       - alert: IncumbentElectionBlocked
         expr: >-
           count without (election) (last:incumbent_election_problem{problem="blocked", group!=""})
@@ -122,6 +150,8 @@ groups:
         annotations:
           summary: 'A lock delay, a failed promotion or a restore blocks {{ $labels.election }}{{ $labels.group }}.'
           error: *error
+          description: >-
+            Run `incumbent show`, which names the obstacle. Repair the fence, or wait for the delay to end.
       - alert: IncumbentElectionPaused
         expr: last:incumbent_election_problem{problem="paused"}
         for: 1h
@@ -129,6 +159,8 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.election }} is still paused.'
+          description: >-
+            Run `incumbent resume` or `incumbent jobs resume`, unless the pause is still intended.
       # While one of the following fires, some of the rules above cannot.
       - alert: IncumbentJobTableUnreadable
         expr: incumbent_exporter_job_table_up == 0 and incumbent_exporter_coordinator_up == 1
@@ -137,6 +169,8 @@ groups:
           severity: warning
         annotations:
           summary: 'The exporter at {{ $labels.instance }} cannot read the job table. Check its --url.'
+          description: >-
+            Read the cause in the exporter's log.
       - alert: IncumbentCoordinatorUnreachable
         expr: incumbent_exporter_coordinator_up == 0
         for: 1m
@@ -144,6 +178,8 @@ groups:
           severity: critical
         annotations:
           summary: 'The exporter at {{ $labels.instance }} cannot read the elections. Their alerts stay as they were.'
+          description: >-
+            Read the cause in the process's log. See docs/operations/troubleshooting.md#no-leader.
       - alert: IncumbentExporterMissing
         expr: >-
           group by (cluster, namespace, job) (last_over_time(incumbent_exporter_coordinator_up[1d]))
@@ -154,3 +190,6 @@ groups:
           severity: critical
         annotations:
           summary: No Incumbent exporter is being scraped.
+          description: >-
+            Start the exporter, or repair its scrape target. If you have removed the installation, silence this alert
+            for a day.

@@ -41,6 +41,9 @@ tests:
             exp_annotations:
               summary: A run of job job/billing has failed, and its retries have not succeeded yet.
               error: ''
+              description: >-
+                Fix the error that `incumbent show` prints. Without an error, check that a replica has the job. See
+                docs/operations/troubleshooting.md#my-job-did-not-run.
   - name: shards that move one after another are not unowned, and those that stay vacant are one alert
     interval: 30s
     input_series:
@@ -55,7 +58,12 @@ tests:
         alertname: IncumbentShardsUnowned
         exp_alerts:
           - exp_labels: {group: mail, problem: no-owner, severity: critical}
-            exp_annotations: {summary: 2 shards of group mail have no owner., error: ''}
+            exp_annotations:
+              summary: 2 shards of group mail have no owner.
+              error: ''
+              description: >-
+                Start a replica. If replicas are running, their logs give the cause. This is only the coordinator's
+                view: a leader that survives outages may be cut off and still work.
   - name: work that fails across hand-overs fires, and a single failure does not
     interval: 30s
     input_series:
@@ -68,7 +76,12 @@ tests:
         alertname: IncumbentWorkFailing
         exp_alerts:
           - exp_labels: {election: outbox, problem: failing, severity: warning}
-            exp_annotations: {summary: The work of outbox is failing. The dashboard shows the error., error: ''}
+            exp_annotations:
+              summary: The work of outbox is failing. The dashboard shows the error.
+              error: ''
+              description: >-
+                Fix the error. If there is none, look for crashes, pauses or too short a TTL. See
+                docs/operations/troubleshooting.md#leases-keep-expiring.
       - eval_time: 6m
         alertname: IncumbentWorkFailing
   - name: the coordinator fails and then the exporter
@@ -83,14 +96,21 @@ tests:
         alertname: IncumbentCoordinatorUnreachable
         exp_alerts:
           - exp_labels: {instance: 'x:9481', severity: critical}
-            exp_annotations: {summary: 'The exporter at x:9481 cannot read the elections. Their alerts stay as they were.'}
+            exp_annotations:
+              summary: 'The exporter at x:9481 cannot read the elections. Their alerts stay as they were.'
+              description: >-
+                Read the cause in the process's log. See docs/operations/troubleshooting.md#no-leader.
       - eval_time: 9m
         alertname: IncumbentExporterMissing
       - eval_time: 16m
         alertname: IncumbentExporterMissing
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: No Incumbent exporter is being scraped.}
+            exp_annotations:
+              summary: No Incumbent exporter is being scraped.
+              description: &ExporterMissing >-
+                Start the exporter, or repair its scrape target. If you have removed the installation, silence this
+                alert for a day.
   - name: an alert names its error, quotes its job, and outlasts an outage of the coordinator
     interval: 1m
     input_series:
@@ -127,7 +147,10 @@ tests:
         alertname: IncumbentWorkProblem
         exp_alerts:
           - exp_labels: {instance: a, problem: slow, name: outbox, severity: warning}
-            exp_annotations: {summary: outbox at a has the problem "slow". Its health names the cause.}
+            exp_annotations:
+              summary: outbox at a has the problem "slow". Its health names the cause.
+              description: >-
+                Read the cause in the replica's health details. See docs/operations/monitoring.md#problems-of-a-replica.
       - eval_time: 50m
         alertname: IncumbentReplicaDown
         exp_alerts:
@@ -135,6 +158,8 @@ tests:
             exp_annotations:
               summary: Replica a cannot be scraped, so its problems raise no alert.
               elections: '[outbox]'
+              description: >-
+                Start the process, or repair its scrape target. Remove the target of a retired replica.
   - name: a stuck lock fires until its release, and one slow call does not
     interval: 30s
     input_series:
@@ -147,12 +172,20 @@ tests:
         alertname: IncumbentLockLongHold
         exp_alerts:
           - exp_labels: {election: orders/lock/*, group: orders, problem: long-hold, severity: warning}
-            exp_annotations: {summary: Lock orders may be stuck. `incumbent show` names its holder.}
+            exp_annotations:
+              summary: Lock orders may be stuck. `incumbent show` names its holder.
+              description: >-
+                Take a thread dump of the holder, which `incumbent show GROUP` names. If it is stuck, use `incumbent
+                revoke`.
       - eval_time: 3m
         alertname: IncumbentLockBodySlow
         exp_alerts:
           - exp_labels: {instance: a, name: orders, severity: warning}
-            exp_annotations: {summary: A call at a has run under lock orders for over a minute.}
+            exp_annotations:
+              summary: A call at a has run under lock orders for over a minute.
+              description: >-
+                Take a thread dump of the holder, which `incumbent show GROUP` names. If it is stuck, use `incumbent
+                revoke`.
       - {eval_time: 6m, alertname: IncumbentLockLongHold}
       - {eval_time: 6m, alertname: IncumbentLockBodySlow}
   - name: timeouts add up over replicas and count from the first call, but rare and old ones do not fire
@@ -170,9 +203,15 @@ tests:
         alertname: IncumbentLockTimeouts
         exp_alerts:
           - exp_labels: {name: orders, severity: warning}
-            exp_annotations: {summary: 'Calls of lock orders are timing out, so their work does not run.'}
+            exp_annotations:
+              summary: 'Calls of lock orders are timing out, so their work does not run.'
+              description: &LockTimeouts >-
+                Run `incumbent show GROUP` to find a long hold. Without one, the message of the LockTimeoutException
+                gives the likely cause.
           - exp_labels: {name: new, severity: warning}
-            exp_annotations: {summary: 'Calls of lock new are timing out, so their work does not run.'}
+            exp_annotations:
+              summary: 'Calls of lock new are timing out, so their work does not run.'
+              description: *LockTimeouts
       - {eval_time: 17m, alertname: IncumbentLockTimeouts}
   - name: only the leaders of one installation are two leaders
     interval: 1m
@@ -188,7 +227,10 @@ tests:
         alertname: IncumbentTwoLeaders
         exp_alerts:
           - exp_labels: {namespace: live, job: shop, election: mail, severity: critical}
-            exp_annotations: {summary: Election mail has two leaders. Check that all replicas use one coordinator.}
+            exp_annotations:
+              summary: Election mail has two leaders. Check that all replicas use one coordinator.
+              description: >-
+                Compare the replicas' coordinator URIs. Then see docs/operations/troubleshooting.md#rejected-writes.
   - name: a healthy installation hides no missing exporter or quorum of another
     interval: 1m
     input_series:
@@ -204,26 +246,38 @@ tests:
         alertname: IncumbentExporterMissing
         exp_alerts:
           - exp_labels: {namespace: live, severity: critical}
-            exp_annotations: {summary: No Incumbent exporter is being scraped.}
+            exp_annotations:
+              summary: No Incumbent exporter is being scraped.
+              description: *ExporterMissing
       - eval_time: 10m
         alertname: IncumbentNoQuorum
         exp_alerts:
           - exp_labels: {namespace: live, severity: critical}
-            exp_annotations: {summary: 'The cluster has no Raft leader, so no lease can be renewed.'}
+            exp_annotations:
+              summary: 'The cluster has no Raft leader, so no lease can be renewed.'
+              description: &NoQuorum >-
+                Start the missing nodes that `incumbent status` names. If they are lost, see docs/operations/backup.md.
+                If you have removed the cluster, silence this alert for a day.
           - exp_labels: {namespace: down, severity: critical}
-            exp_annotations: {summary: 'The cluster has no Raft leader, so no lease can be renewed.'}
+            exp_annotations:
+              summary: 'The cluster has no Raft leader, so no lease can be renewed.'
+              description: *NoQuorum
   - name: an exporter or a node that was never scraped is missing
     alert_rule_test:
       - eval_time: 6m
         alertname: IncumbentExporterMissing
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: No Incumbent exporter is being scraped.}
+            exp_annotations:
+              summary: No Incumbent exporter is being scraped.
+              description: *ExporterMissing
       - eval_time: 6m
         alertname: IncumbentNoQuorum
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: 'The cluster has no Raft leader, so no lease can be renewed.'}
+            exp_annotations:
+              summary: 'The cluster has no Raft leader, so no lease can be renewed.'
+              description: *NoQuorum
   - name: an alert takes its error, elections and outage only from its own installation
     interval: 1m
     input_series:
@@ -239,14 +293,23 @@ tests:
         alertname: IncumbentElectionNoLeader
         exp_alerts:
           - exp_labels: {namespace: live, instance: x, election: outbox, problem: no-leader, severity: critical}
-            exp_annotations: {summary: Election outbox has no leader., error: ''}
+            exp_annotations:
+              summary: Election outbox has no leader.
+              error: ''
+              description: >-
+                Start a replica. If replicas are running, their logs give the cause. This is only the coordinator's
+                view: a leader that survives outages may be cut off and still work.
       - {eval_time: 8m, alertname: IncumbentElectionNoLeader}
       - {eval_time: 8m, alertname: IncumbentReplicaDown}
       - eval_time: 8m
         alertname: IncumbentCannotLead
         exp_alerts:
           - exp_labels: {namespace: live, instance: a, severity: warning}
-            exp_annotations: {summary: The candidates of a cannot lead., elections: '[outbox]'}
+            exp_annotations:
+              summary: The candidates of a cannot lead.
+              elections: '[outbox]'
+              description: >-
+                Read the cause in the process's log. See docs/operations/troubleshooting.md#no-leader.
   - name: the manual's rule finds a killed standby
     interval: 1m
     input_series:

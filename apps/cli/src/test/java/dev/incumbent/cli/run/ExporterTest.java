@@ -29,6 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @ExtendWith(ClassArchive.class)
 class ExporterTest {
+  /** An annotation {@code description} with text, on the same line or as a folded block. */
+  private static final Pattern DESCRIPTION =
+      Pattern.compile("\n {10}description: (>-\n {12}\\S|'?\\w)");
+
   @TempDir Path directory;
   private final List<RunProcess> started = new ArrayList<>();
   private final List<Integer> ports = Ports.free(3);
@@ -116,13 +120,12 @@ class ExporterTest {
   }
 
   @Test
-  void troubleshootingHasASectionForEachAlert() throws Exception {
-    String page = Files.readString(Path.of("../../docs/operations/troubleshooting.md"));
+  void eachAlertDescribesAFirstStep() throws Exception {
     for (String file : List.of("elections", "nodes", "candidates")) {
       String rules = Files.readString(Path.of("src/dist/prometheus/" + file + ".rules.yml"));
-      assertThat(Pattern.compile("alert: (\\w+)").matcher(rules).results().map(it -> it.group(1)))
+      assertThat(Pattern.compile("- alert: ").splitAsStream(rules).skip(1))
           .isNotEmpty()
-          .allSatisfy(alert -> assertThat(page).containsPattern("\n### .*\\b" + alert + "\\b"));
+          .allSatisfy(alert -> assertThat(alert).containsPattern(DESCRIPTION));
     }
   }
 
