@@ -18,6 +18,10 @@ import java.util.stream.Stream;
  * A named lock, or all elections of a lock group, as one entry. The recent figures are lower bounds
  * for the last 15 minutes: histories are short, and only a release records a wait or a timeout.
  *
+ * <p>The coordinator learns of a wait or a timeout only when that replica next acquires and
+ * releases a key of the group, however much later, and keeps as few as four releases of each
+ * election.
+ *
  * @param name the election's, or {@code GROUP/lock/*}
  */
 public record LockEntry(String name, List<ElectionHealth> elections, Instant now) {
