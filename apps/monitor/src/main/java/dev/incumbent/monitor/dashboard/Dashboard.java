@@ -32,6 +32,16 @@ import java.util.function.BiFunction;
  * the coordinator or the job database, so their load does not depend on the number of open pages.
  *
  * <p>Thread-safe.
+ *
+ * <p>It stores nothing, and creates no database, table or cluster id. Timelines come from each
+ * election's history, with the wall-clock times of the hosts that recorded them. If a read fails,
+ * the page shows the cause and the age of its data. If only the job database fails, the elections
+ * stay live.
+ *
+ * <p>The page shows the 50 most urgent causes, the node warnings of {@code incumbent status}, and
+ * each job's newest 20 runs. An election without a leader and without a problem counts as idle.
+ * Commands quote names for a POSIX shell, and have a placeholder for a URL with credentials or
+ * settings.
  */
 public final class Dashboard implements AutoCloseable {
   private static final Map<String, String> TYPES =
