@@ -31,6 +31,10 @@ import java.util.Optional;
  * <p>Not guaranteed: fencing of writes that bypass this class, or across a restore of etcd.
  *
  * <p>Thread-safe. Methods block, so do not call them from a jetcd listener or callback.
+ *
+ * <p>jetcd queues a request while it is disconnected, so an outage usually gives an unknown
+ * outcome, as does a full etcd. The check counts towards etcd's {@code --max-txn-ops}, 128 by
+ * default, and so does the nesting of the else branch.
  */
 public final class EtcdFence extends CompareAndSetFence {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
