@@ -57,6 +57,9 @@ import org.bson.conversions.Bson;
  * second request. The id's own document is read only if that check fails or there is no record.
  *
  * <p>Threads: thread-safe. Each request is limited by the connection's timeout.
+ *
+ * <p>Each client follows the collection with one change stream. Each write puts the whole record in
+ * the oplog, and each linearizable read adds a no-op entry that waits for a majority.
  */
 final class MongoLeaseStore implements LeaseStore {
   static final String COLLECTION = "incumbent_elections";
