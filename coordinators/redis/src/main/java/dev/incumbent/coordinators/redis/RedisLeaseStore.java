@@ -34,6 +34,11 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * random id, running clients and fences would reject the store until an operator stepped in.
  *
  * <p>Thread-safe.
+ *
+ * <p>{@code PREFIX:id} holds the cluster id, and {@code PREFIX:elections} the names. {@code
+ * PREFIX:election:NAME} has readable {@code token} and {@code holder} fields. No key expires.
+ * Elections continue when the server reaches {@code maxmemory}. A server that is a replica, or has
+ * reached {@code maxclients}, is an outage.
  */
 final class RedisLeaseStore implements LeaseStore {
   /** A subscription that is silent for this long is replaced, in case its connection is dead. */

@@ -53,6 +53,8 @@ public final class FencedRedis {
   /**
    * Runs one command, which can be any that Redis allows in a script.
    *
+   * <p>That excludes {@code MULTI} and {@code WAIT}. Blocking commands do not block.
+   *
    * @param arguments at most 3,000
    */
   public RedisReply call(String command, Object... arguments) {
