@@ -34,6 +34,10 @@ import java.util.function.Supplier;
  * request is billed, so the id's object is read again only if a record is missing, or for a ping.
  *
  * <p>Thread-safe. A call blocks for at most nine tenths of the call timeout.
+ *
+ * <p>The JDK keeps up to five idle HTTP connections to a host, which cannot be discarded. If they
+ * go silent, each that is tried costs a timeout, until the JDK closes them, by default after 5 idle
+ * seconds.
  */
 final class S3LeaseStore implements LeaseStore {
   private static final Duration SMALLEST_LEASE = Duration.ofSeconds(2);
