@@ -5,6 +5,10 @@ import java.time.Duration;
 /**
  * A fencing action as a step of a promotion, with its timeout and whether it is required.
  *
+ * <p>The predecessors are the last leadership that reported its promotion and all later ones,
+ * except those that ended cleanly. The steps run in order for each predecessor, oldest first, and
+ * are interrupted at their timeout.
+ *
  * @param timeout the time allowed per predecessor; 1 ms to 10 minutes
  * @param must whether the promotion fails if the action fails. Otherwise the failure is logged and
  *     the promotion continues

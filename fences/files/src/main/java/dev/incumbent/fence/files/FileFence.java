@@ -36,6 +36,10 @@ import java.util.function.Predicate;
  * failing disk can outlast the claim's deadline.
  *
  * <p>Thread-safe. Any number of processes on one host can open the same directory.
+ *
+ * <p>If another user's process, such as a run by hand as root, is killed during a write, later
+ * claims fail with "permission denied". Give its directory in {@code .incumbent/staging} to the
+ * candidates' user with {@code chown}.
  */
 public final class FileFence implements ContentFence {
   private record AppenderKey(GrantId grant, Path log) {}

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Authenticate the caller first.</b> Anyone who can claim a huge token blocks all writers.
  *
  * <p>Thread-safe.
+ *
+ * <p>A proxy cannot do the check instead, because a request that it has checked can still take
+ * effect after the next claim.
  */
 public final class ClaimEndpoint {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -7,6 +7,14 @@ import java.util.Map;
  * The response that a service sends for a claim or a failed write, in any HTTP framework. Copy all
  * three parts to the real response. Immutable and thread-safe.
  *
+ * <p>The header {@code Fencing-Result} starts with {@code CLAIMED} for a committed claim, whose
+ * status is 204. A response without this header never confirms a claim.
+ *
+ * <p>For status 400 it starts with {@code REJECTED}, for 503 with {@code UNAVAILABLE}, and for 500
+ * with {@code OUTCOME_UNKNOWN}. For 409 it starts with {@code STALE_TOKEN} if a successor has
+ * claimed the fence, {@code LEADERSHIP_LOST} if the fence is below the token, and {@code REJECTED}
+ * if it is missing or belongs to another election.
+ *
  * @param body plain text, to be sent as UTF-8; empty for status 204
  */
 public record FencingResponse(int status, Map<String, String> headers, String body) {
