@@ -14,8 +14,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * A replica that embeds a cluster node and runs its
- * work when elected.
+ * A replica that embeds a cluster node and runs its work when elected.
  *
  * <p>Arguments: this replica's address, its data directory, and the addresses of all replicas.
  *

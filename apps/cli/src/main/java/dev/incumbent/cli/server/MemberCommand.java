@@ -36,9 +36,9 @@ public final class MemberCommand {
       "Waits up to 3m, or --timeout. Exits with 2 if the change is not safe, and with 4 if it may"
           + " be incomplete; you can repeat it. The first change raises the format level, after"
           + " which no node can roll back to a release without this command."
-+ " Exits with 1 if the address is not, or no longer, a member's. Exits with 3 if"
-+ " there is no leader, or the new node does not answer or catch up: check both of"
-+ " its ports.";
+          + " Exits with 1 if the address is not, or no longer, a member's. Exits with 3 if"
+          + " there is no leader, or the new node does not answer or catch up: check both of"
+          + " its ports.";
 
   /** {@code member list}. */
   @Command(
@@ -144,8 +144,8 @@ public final class MemberCommand {
       description = {
         "Makes a member the Raft leader. Applications with a TTL of 3s or more keep leading.",
         "Waits up to 30s, or --timeout. A node with --preferred-leader takes it back within about 5m."
-+ " Exits with 1 if it is not a member, with 2 if it is not up or a replacement is"
-+ " incomplete, and with 3 if it does not take over in time."
+            + " Exits with 1 if it is not a member, with 2 if it is not up or a replacement is"
+            + " incomplete, and with 3 if it does not take over in time."
       })
   public static final class MoveLeader implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "HOST[:PORT]", description = "The member's address.")

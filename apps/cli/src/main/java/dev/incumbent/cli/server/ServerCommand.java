@@ -26,9 +26,9 @@ import picocli.CommandLine.Option;
       "Runs one node of the built-in cluster, which is formed with 1, 3, 5 or 7 nodes.",
       "Prints one line on stdout when it is ready. On SIGTERM it hands over Raft "
           + "leadership, redirects its clients, and exits with 0 within 5 s."
-+ " SIGINT does the same, and SIGHUP is ignored. It exits with 2 if it cannot"
-+ " start or continue, as on a full disk. Neither that nor SIGKILL loses an"
-+ " acknowledged change."
+          + " SIGINT does the same, and SIGHUP is ignored. It exits with 2 if it cannot"
+          + " start or continue, as on a full disk. Neither that nor SIGKILL loses an"
+          + " acknowledged change."
     })
 public final class ServerCommand implements Runnable {
   private static final Duration POLL = Duration.ofHours(1);
@@ -122,8 +122,8 @@ public final class ServerCommand implements Runnable {
       names = "--check",
       description =
           "Validate the settings and the data directory, and exit without starting a node."
-+ " Does not check whether the ports are free, the log is intact or the peers"
-+ " answer.")
+              + " Does not check whether the ports are free, the log is intact or the peers"
+              + " answer.")
   private boolean check;
 
   private final GlobalOptions options;

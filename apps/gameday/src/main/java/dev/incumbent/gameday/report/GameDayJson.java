@@ -13,9 +13,7 @@ import dev.incumbent.gameday.observation.EnumNames;
 import dev.incumbent.gameday.observation.TimelineEvent;
 import java.util.List;
 
-/**
- * Formats a game day as JSON. The fields are documented in {@code docs/reference/json.md}.
- */
+/** Formats a game day as JSON. The fields are documented in {@code docs/reference/json.md}. */
 public final class GameDayJson {
   private GameDayJson() {}
 
