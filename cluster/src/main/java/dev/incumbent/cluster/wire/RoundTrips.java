@@ -3,11 +3,7 @@ package dev.incumbent.cluster.wire;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/**
- * Times a stream's pings, which are answered in order, one at a time. Thread-safe.
- *
- * <p>Every 16th renewal measures the round trip, which the failure detector allows for.
- */
+/** Times a stream's pings, which are answered in order, one at a time. Thread-safe. */
 final class RoundTrips {
   private final long[] newest = {-1, -1, -1};
   private int next;

@@ -14,9 +14,6 @@ import java.util.concurrent.TimeUnit;
  * Finds what keeps PostgreSQL from pruning the election table, and names it after a timeout.
  *
  * <p>Threads: thread-safe.
- *
- * <p>A snapshot matters once it is 300 transactions behind, and either 10 minutes old or the table
- * has 300 dead versions per election.
  */
 final class OldSnapshot {
   private static final Logger LOG = System.getLogger(OldSnapshot.class.getName());

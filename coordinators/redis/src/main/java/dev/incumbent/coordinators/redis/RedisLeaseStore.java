@@ -39,6 +39,9 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * PREFIX:election:NAME} has readable {@code token} and {@code holder} fields. No key expires.
  * Elections continue when the server reaches {@code maxmemory}. A server that is a replica, or has
  * reached {@code maxclients}, is an outage.
+ *
+ * <p>Each read or write is one script, and each write is announced on {@code PREFIX:changes}.
+ * {@code INFO} counts the commands within scripts too: about five per script.
  */
 final class RedisLeaseStore implements LeaseStore {
   /** A subscription that is silent for this long is replaced, in case its connection is dead. */

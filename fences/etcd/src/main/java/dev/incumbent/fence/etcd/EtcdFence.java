@@ -35,6 +35,9 @@ import java.util.Optional;
  * <p>jetcd queues a request while it is disconnected, so an outage usually gives an unknown
  * outcome, as does a full etcd. The check counts towards etcd's {@code --max-txn-ops}, 128 by
  * default, and so does the nesting of the else branch.
+ *
+ * <p>jetcd's {@code autoRetry} is off, so a transaction is repeated only after etcd has rejected
+ * its auth token. etcd has no clock for keys, so the time of a claim is unknown.
  */
 public final class EtcdFence extends CompareAndSetFence {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
