@@ -18,7 +18,10 @@ final class ExclusionsTest {
   private static final Pattern EXCLUDED =
       Pattern.compile("(?s)<exclusion>.*?<artifactId>(.*?)</artifactId>");
 
-  /** The etcd adapter also gets {@code netty-codec-base} from a dependency without exclusions. */
+  /**
+   * The etcd adapter also gets {@code netty-codec-base} from a dependency without exclusions.
+   * Without {@code apache5-client}, the AWS SDK uses another of its clients.
+   */
   @Test
   void publishedModulesExcludeNothingThatAnApplicationCouldLose() {
     assertThat(ArtifactsTest.publishedModules())
@@ -27,7 +30,10 @@ final class ExclusionsTest {
                 exclusions(ProjectFiles.read(it + "/pom.xml")).stream()
                     .map(name -> it + ": " + name)
                     .toList())
-        .containsExactly("coordinators/etcd: netty-codec-base");
+        .containsExactlyInAnyOrder(
+            "coordinators/etcd: netty-codec-base",
+            "coordinators/s3: apache5-client",
+            "coordinators/dynamodb: apache5-client");
   }
 
   @Test
@@ -37,7 +43,7 @@ final class ExclusionsTest {
         "<exclusions><exclusion><artifactId>netty-nio-client</artifactId></exclusion></exclusions>";
     String pom = ProjectFiles.read("coordinators/s3/pom.xml").replace(sdk, sdk + exclusion);
 
-    assertThat(exclusions(pom)).containsExactly("netty-nio-client");
+    assertThat(exclusions(pom)).contains("netty-nio-client");
   }
 
   private static List<String> exclusions(String pom) {
