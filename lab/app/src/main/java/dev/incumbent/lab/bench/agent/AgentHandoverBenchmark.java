@@ -28,7 +28,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Planned hand-overs between two candidates, with an agent each or with the Java client. */
+/**
+ * Planned hand-overs between two candidates, with an agent each or with the Java client.
+ *
+ * <p>{@code agent-handover} alternates two unfenced candidates in the benchmark's JVM, which use
+ * either an agent each, over keep-alive connections, or the Java client. A third client requests
+ * each hand-over.
+ */
 public final class AgentHandoverBenchmark implements BenchmarkProcedure {
   private static final ElectionName ELECTION = new ElectionName("bench");
   private static final long PAUSE_MILLIS = 20;

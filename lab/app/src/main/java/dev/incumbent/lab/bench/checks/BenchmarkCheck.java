@@ -18,6 +18,10 @@ import java.util.TreeSet;
 /**
  * Checks one round: the leaderships that the candidates reported, against the grants and ends that
  * the coordinator sent to an observer.
+ *
+ * <p>Tokens must increase, leaderships must not overlap, and the observed history must pass the
+ * checker. A leadership may end without another cause only if its process or a node reported a
+ * stall (I12). Competitors are checked by their timestamps alone, and do not affect the exit code.
  */
 public final class BenchmarkCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

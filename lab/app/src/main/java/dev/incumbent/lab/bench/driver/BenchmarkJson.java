@@ -5,7 +5,15 @@ import com.google.gson.JsonObject;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.output.Output;
 
-/** Formats a result as the JSON object that {@code --json} prints last. */
+/**
+ * Formats a result as the JSON object that {@code --json} prints last.
+ *
+ * <p>With {@code --json}, {@code bench} prints one object with {@code name}, {@code unit}, {@code
+ * better}, {@code machine}, {@code verdict}, {@code ours} and {@code peers}. Each side has {@code
+ * median}, {@code min}, {@code max}, {@code n}, {@code values}, {@code settings} and {@code
+ * violations}, {@code p99} from 100 measurements, {@code never} for those that timed out, and
+ * {@code beside} for secondary figures. A competitor also has {@code ratio}.
+ */
 public final class BenchmarkJson {
   private BenchmarkJson() {}
 

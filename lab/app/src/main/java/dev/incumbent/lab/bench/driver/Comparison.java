@@ -19,6 +19,11 @@ import java.util.function.Consumer;
  * measured by {@link RateComparison} instead.
  *
  * <p>Not thread-safe, except for {@link #close}.
+ *
+ * <p>Candidates timestamp events with {@code System.nanoTime()}, which on Linux is one clock for
+ * all processes. Each turn starts new processes, which settle for three seconds and then warm up,
+ * every system by the same rule: 50 times for hand-overs, once for crashes and pauses, and twice
+ * for {@code mass-acquire}.
  */
 public final class Comparison implements AutoCloseable {
   private final TemporaryDirectory directory = new TemporaryDirectory("incumbent-bench-");

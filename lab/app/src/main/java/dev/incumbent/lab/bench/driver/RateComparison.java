@@ -16,6 +16,22 @@ import java.util.stream.Stream;
  * Measures the rates of systems that all stay up, in {@link AlternatingSlices}.
  *
  * <p>Not thread-safe, except for {@link #close}.
+ *
+ * <p>{@code writes}, {@code cycles} and {@code renewals} keep all systems up, and connect each
+ * client to its leading server. The systems warm up in turns of 2 s, for 90 s each ({@code
+ * --warm-up}); the first turn is reported as {@code cold}. Then each works for one slice of 0.5 to
+ * 2 s per round ({@code --runs}), and every second round runs in reverse order. Idle systems use
+ * CPU too, so compare rates only within one run.
+ *
+ * <p>A ratio is the geometric mean of the rounds' ratios, with a 95 % confidence interval from
+ * Student's t. That covers the noise within a run, but not the differences between two starts of a
+ * JVM. In JSON, each of {@code pairedRatios} has {@code system}, {@code against}, {@code value},
+ * {@code low} and {@code high}. A system is warm if its row {@code JIT compilers} is small beside
+ * its {@code CPU}.
+ *
+ * <p>The row {@code incumbent} has the launcher's JVM options. If these change the compilers,
+ * {@code incumbent-equal-compilers} has the JVM's defaults, as ZooKeeper and all clients do. {@code
+ * --as-shipped} leaves it out.
  */
 final class RateComparison implements AutoCloseable {
   private final RateWorkload workload;

@@ -8,6 +8,10 @@ import dev.incumbent.lab.bench.driver.Workload;
 
 /**
  * Crashes the leader's process. Measures from {@code kill -9} to the start of the successor's work.
+ *
+ * <p>{@code crash} reads the clock before it sends SIGKILL. A new process replaces the dead one
+ * three seconds before the next crash. Incumbent sees the connection close; the competitors wait
+ * for silence.
  */
 public final class CrashBenchmark implements Workload {
   /** Long enough for the replacement process to campaign, and for the machine to be idle again. */

@@ -9,6 +9,9 @@ import dev.incumbent.lab.bench.driver.Workload;
 /**
  * Planned hand-overs between processes. Measures from the return of the old leader's work, which is
  * when it releases, to the start of the successor's work, which is after it has claimed any fences.
+ *
+ * <p>{@code handover} runs every 50 ms. A competitor's leader is told to release ({@code resign},
+ * {@code LeaderLatch.close}), and campaigns again immediately.
  */
 public final class HandoverBenchmark implements Workload {
   /**

@@ -13,6 +13,10 @@ import java.time.Duration;
  * Pauses the leader's process. Measures from SIGSTOP to the start of the successor's work. It also
  * measures how long after SIGCONT the old leader believes that it leads, and how many of its writes
  * are accepted.
+ *
+ * <p>{@code pause} resumes the old leader 1.5 s after its successor starts, with an order to write.
+ * An accepted write of Incumbent's is a violation (S-3). A competitor writes once, unfenced, if it
+ * still believes that it leads.
  */
 public final class PauseBenchmark implements Workload {
   private static final String STALE_BELIEF = "old one believes after SIGCONT";

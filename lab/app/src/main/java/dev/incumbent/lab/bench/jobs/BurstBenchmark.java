@@ -25,6 +25,23 @@ import java.util.function.Consumer;
 /**
  * {@code bench jobs-burst}: one-row jobs that are due together, on three replicas. The schedulers
  * take turns on one server, each with new processes and a new database, for several rounds.
+ *
+ * <p>The times run from the instant to the first, median and last row, by the database's clock.
+ * Costs are divided by the number of runs. They are counted from 5 s before the instant until 1.5 s
+ * after the last run, so they include campaigns, resignations and polling. Statements include
+ * {@code BEGIN} and {@code COMMIT}, and commits are transactions that wrote or locked a row. The
+ * server's CPU time is that of all its processes. The command exits with 1 if Incumbent misses or
+ * doubles a run.
+ *
+ * <p>On PostgreSQL, a run has six round trips of its own: it reads the job's row, records the
+ * start, checks the fence, and sends the job's statement, the completion and the commit. Its
+ * election adds about four, which runs share in batches: each replica's reads of the record, the
+ * grant with its claim, the promotion's report and the release.
+ *
+ * <p>The same processes run five bursts: the first is cold, and the last is warm. Before that, each
+ * of Incumbent's jobs gets a full history of 100 runs and 20 leaderships. Only the proxy counts
+ * round trips, so they require added latency. db-scheduler's time includes up to 1 s until its next
+ * poll, so repeat with {@code --runs N}.
  */
 public final class BurstBenchmark implements AutoCloseable {
   public static final String NAME = BurstReport.BENCHMARK;

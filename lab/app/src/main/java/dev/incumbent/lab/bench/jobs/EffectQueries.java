@@ -7,6 +7,12 @@ import java.time.Instant;
 /**
  * Checks one scheduler by the rows committed in its database, for the instants from {@code from} up
  * to but excluding {@code to}.
+ *
+ * <p>A doubled effect is a second row for one job and instant, and a missed run is an instant
+ * without a row. A stale commit was committed although a later run of the same job had started.
+ * Lateness is the time from an instant to the start of its first run that committed. Missed runs
+ * are not in it. Resumed after is the time from a kill to the next start of each job that it cut
+ * short. For ShedLock, that is the job's next instant.
  */
 record EffectQueries(BenchDatabase server, String database, Instant from, Instant to) {
   long due() {

@@ -32,6 +32,26 @@ import java.util.function.Consumer;
 /**
  * Runs the same jobs and faults with each scheduler, at the same time and in separate databases of
  * one PostgreSQL server. Afterwards it measures the load of idle jobs.
+ *
+ * <p>In each minute, every scheduler has one replica stopped for 25 s, two killed and one sent
+ * SIGTERM. In the first minute, a restart of the database replaces the second kill. A fault hits a
+ * replica half a second after it started a run. A replica that has ended is restarted, after 4 s if
+ * it was killed. One that starts while the database is down exits, and counts as an unexpected
+ * exit.
+ *
+ * <p>Then fresh replicas hold 200 jobs that are not due, and {@code pg_stat_statements} counts
+ * their statements and written rows for up to 30 s.
+ *
+ * <p>As a control, Incumbent's replicas run one more job, of many transactions, and each pause hits
+ * the replica that runs it. The job writes each step twice: through the plain pool and through the
+ * fence. A write is stale if it follows one with a larger token. The command exits with 1 if
+ * Incumbent has a doubled effect, a missed run, a stale commit or a stale fenced write.
+ *
+ * <p>Limits of the comparison: ShedLock and db-scheduler do not promise to repeat an interrupted or
+ * failed run at these settings, and their jobs commit separately from the scheduler's record.
+ * ShedLock passes no scheduled instant and a revived db-scheduler run has a new time, so their jobs
+ * round that time down to the schedule. db-scheduler polls in batches, so one crash cuts more of
+ * its runs short.
  */
 public final class JobsBenchmark implements AutoCloseable {
   public static final String NAME = JobsReport.BENCHMARK;

@@ -26,6 +26,11 @@ import java.util.concurrent.TimeUnit;
 /**
  * {@code bench jobs --lateness}: how late the jobs start without faults. All systems stay up, and
  * each has its own part of every period, so that their runs do not compete.
+ *
+ * <p>With {@code --lateness}, there are no faults, and {@code --against} also takes another
+ * version's {@code incumbent.jar}. Each system has 12 such jobs in its own 6 s of the period, three
+ * at a time. Three periods warm up and seven count, so the JVMs are still mostly cold. A ratio
+ * pairs the periods' medians.
  */
 public final class LatenessBenchmark {
   private static final Duration PERIOD = Duration.ofSeconds(JobWorkload.PERIOD_SECONDS);

@@ -2,7 +2,14 @@ package dev.incumbent.lab.bench.locks;
 
 import dev.incumbent.lab.Figure;
 
-/** A cost of one acquisition. */
+/**
+ * A cost of one acquisition.
+ *
+ * <p>Round trips, flushes, WAL and the server's CPU time are PostgreSQL's, and include the body's.
+ * Flushes are counted as commits of transactions that wrote or locked a row; concurrent commits can
+ * share one flush of the disk. Allocation, thread starts and the client's CPU time cover its whole
+ * process, the last including the JIT compiler.
+ */
 enum LockCost {
   TIME("time", "ms", "ms", 2),
   ROUND_TRIPS("round trips", "round trips", "trips", 1),

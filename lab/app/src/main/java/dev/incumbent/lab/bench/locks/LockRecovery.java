@@ -6,6 +6,12 @@ import java.util.OptionalLong;
 /**
  * How one system copes with calls that keep arriving, through a stall and above its capacity.
  *
+ * <p>The recovery case runs once, on a wide group, with 10 ms added to each round trip. Calls for
+ * fresh keys arrive at a fixed rate on up to 4,000 threads, and each waits 2 s. First the client's
+ * sockets withhold all replies for 20 s, at 30 calls a second. Of the 240 calls in the next 8 s,
+ * the report shows the first success and the failures. Then calls arrive for 12 s at three times
+ * the best rate of 32 or 128 threads. Those that complete in the last 8 s count, however late.
+ *
  * @param recoveryMillis from the stall's end to the first success of a later call, if there was one
  * @param failures among the calls that arrived after the stall
  * @param bestRate of threads that wait for their answers, before or after the overload

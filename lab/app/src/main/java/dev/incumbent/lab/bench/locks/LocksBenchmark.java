@@ -30,6 +30,23 @@ import java.util.zip.ZipFile;
  * {@code bench locks}: acquisitions per second on PostgreSQL beside Spring Integration's {@code
  * JdbcLockRegistry}, and on the built-in cluster beside Curator's {@code InterProcessMutex}. The
  * compared systems stay up, and take turns in short slices.
+ *
+ * <p>On two processors, the JVM is still compiling Incumbent after the default warm-up. For its
+ * final rates, use {@code --warm-up 150s}, which adds 8 minutes.
+ *
+ * <p>Each system has one process with default settings, in which 1 or 8 threads lock one key, or 8
+ * threads lock random keys out of 1,000. The cluster and Curator also run with an empty body and no
+ * fence. Threads that want one key queue inside their process, except with Curator, so the
+ * benchmark does not measure hand-overs between processes.
+ *
+ * <p>{@code used-key} and {@code new-key} make the calls of a {@code @Transactional} method with a
+ * wide {@code @ClusterLock}. The first cycles through 1,000 keys, more than the client caches. Both
+ * sides run without Spring, so its own CPU time is missing; {@code SpringRequestTest} checks that
+ * the starter makes as many round trips and commits.
+ *
+ * <p>In one more case, a second process holds a key, and eight threads keep timing out on it after
+ * 10 ms. The rate is that of one more thread, which locks another key. Its costs include those of
+ * the timeouts.
  */
 public final class LocksBenchmark implements AutoCloseable {
   public static final String NAME = LocksReport.NAME;

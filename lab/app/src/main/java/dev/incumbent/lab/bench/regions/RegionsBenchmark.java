@@ -36,6 +36,20 @@ import java.util.stream.Stream;
 /**
  * {@code bench regions}: the built-in cluster and etcd on the same three hosts at the same time,
  * over links that delay and lose packets. The first host is the primary region.
+ *
+ * <p>{@code ./incumbent bench regions} creates three network namespaces, so it requires root, and
+ * also {@code etcd}, gcc and {@code libnetfilter-queue-dev}. Both systems run in them at the same
+ * time, for about 13 minutes. It does not use {@code netem}, which some kernels lack. Instead
+ * iptables drops 1 % of the packets in each direction, independently of each other, and a netfilter
+ * queue holds each of the others for half of the round trip, ±2.5 ms. Packets can overtake each
+ * other. TCP is the kernel's own.
+ *
+ * <p>One election has a candidate in each of the first two regions. Its leader writes 256 bytes at
+ * a time, and one write is sampled every half second for {@code --duration} (10 min). Another
+ * election has its leader in the third region, 110 ms from the Raft leader. Then the primary region
+ * is cut off without a reset, and reconnected, {@code --runs} times (3). Before each cut, both the
+ * Raft leader and the application's leader are moved back. Only the last return is left to the
+ * preferred node, for up to a minute.
  */
 public final class RegionsBenchmark {
   public static final String NAME = "regions";

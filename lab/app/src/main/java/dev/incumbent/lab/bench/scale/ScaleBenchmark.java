@@ -22,6 +22,10 @@ import java.util.function.Predicate;
  * Holds a growing number of elections on one cluster. At each step, measures the largest server's
  * memory, and the rate at which one more election is acquired and released.
  *
+ * <p>{@code scale} reports resident memory (VmRSS), with 1 GiB of heap and G1 for every JVM.
+ * Incumbent holds 5,000 elections per session, {@code AFTER_LEASE}. {@code mass-…} and {@code
+ * scale} have a limit of 150 s per 100,000 elections.
+ *
  * @param elections the number that one process holds at the last step
  */
 public record ScaleBenchmark(int elections) implements Workload {

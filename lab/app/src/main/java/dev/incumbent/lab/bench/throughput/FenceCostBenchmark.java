@@ -13,6 +13,13 @@ import dev.incumbent.lab.faults.machine.Postgres;
  * Measures the overhead of the JDBC fence on a small transaction, in percent of the unfenced time.
  * The leader alternates batches with and without the fence, in one process and on one connection.
  * It also measures what {@code FencedDataSource} adds to the CPU time of a large read.
+ *
+ * <p>{@code fence-cost} alternates 20 plain one-row transactions, 20 fenced ones, 20 with an extra
+ * {@code SELECT 1} and 20 fenced ones on a protected table, on one connection. The trigger's cost
+ * is the difference between the two fenced kinds, as a share of a plain transaction. The faster the
+ * disk syncs, the larger each share. It then alternates ten transactions that each read 1,000 rows
+ * of ten columns from HikariCP, ten from a {@code FencedDataSource} around it, and ten as the
+ * leader, and compares the calling thread's CPU time.
  */
 public final class FenceCostBenchmark implements Workload {
   private static final String FLOOR = "an empty statement in its place";

@@ -10,6 +10,11 @@ import java.util.List;
  * Measures the operations per second of clients in the leader's process. Each client has one
  * operation in flight.
  *
+ * <p>{@code writes} has one key and one outstanding write per thread. Incumbent's writes are
+ * fenced, and each answer must be the key's next version (S-9). The competitors' writes are
+ * unconditional. {@code cycles} gives each thread an uncontended election. ZooKeeper uses {@code
+ * InterProcessMutex}, its faster recipe.
+ *
  * @param command the stdin command that selects the operation
  */
 public record OperationRate(String command, int clients) implements RateWorkload {
