@@ -154,6 +154,9 @@ final class ReleaseTest {
         .contains("#wide-groups");
     assertThat(workspace.file(site + "/javadoc/dev/incumbent/Incumbent.html")).isNotEmptyFile();
     assertThat(workspace.file(site + "/election-lab.html")).isNotEmptyFile();
+    assertThat(workspace.file(site + "/help.html"))
+        .content()
+        .contains("incumbent fence move", "--to-election");
   }
 
   @Test
