@@ -62,7 +62,9 @@ public final class CandidateOptions {
   @Option(
       names = "--health",
       paramLabel = "COMMAND",
-      description = "Campaign only while this shell command exits with 0.")
+      description =
+          "Campaign only while this shell command exits with 0."
+              + " Three consecutive failures end a leadership.")
   private @Nullable String health;
 
   @Option(

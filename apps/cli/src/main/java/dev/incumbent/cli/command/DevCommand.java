@@ -69,7 +69,9 @@ public final class DevCommand implements Runnable {
       names = "--hosts",
       description =
           "Run each node in its own network namespace, so that a game day can partition "
-              + "it. Requires root and Linux.")
+              + "it. Requires root and Linux."
+              + " Nodes get the addresses 10.77.N.1, with --insecure-network. 'faults --clean'"
+              + " removes any leftovers.")
   private boolean hosts;
 
   @Mixin private final BrowserOptions browser = new BrowserOptions();

@@ -32,7 +32,10 @@ public final class HandoverCommand implements Runnable {
   @Option(
       names = "--to",
       paramLabel = "NAME",
-      description = "The candidate that should become the leader. Default: the first waiting one.")
+      description =
+          "The candidate that should become the leader. Default: the first waiting one."
+              + " It must have a priority above -1000. If there is none, exit with 1 without"
+              + " disturbing the leader.")
   private @Nullable String to;
 
   private final GlobalOptions options;

@@ -36,7 +36,8 @@ public final class ObserveCommand implements Runnable {
   @Parameters(
       arity = "0..*",
       paramLabel = "ELECTION",
-      description = "The elections to observe. Default: all.")
+      description =
+          "The elections to observe. Default: all." + " Those of a wide lock group must be named.")
   private List<String> elections = List.of();
 
   private final GlobalOptions options;

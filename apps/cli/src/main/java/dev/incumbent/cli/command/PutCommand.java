@@ -19,7 +19,9 @@ import picocli.CommandLine.Parameters;
     name = "put",
     description = {
       "Writes a key as the leader, and prints its new version.",
-      "Under 'incumbent run', the election, token and grant are taken from the environment."
+      "Under 'incumbent run', the election, token and grant are taken from the environment.",
+      "An outdated token exits with 1, and one larger than any granted with 2. If that"
+          + " one really was granted, the coordinator has been rolled back: stop writing."
     })
 public final class PutCommand implements Runnable {
   private static final int MAX_VALUE_BYTES = 64 * 1024;

@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
       "Checks whether the coordinator and this host can hold elections.",
       "It briefly leads the election 'incumbent-doctor', and touches no other.",
       "--timeout defaults to 10s."
+          + " A check fails if it takes longer than that plus two TTLs plus one minute."
     },
     footer = "Exits with 1 if a check fails. Warnings do not change the exit code.")
 public final class DoctorCommand implements Callable<Integer> {

@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
     name = "create",
     description = {
       "Creates a fence for an election.",
+      "It also succeeds if the same cluster and election already have the fence.",
       "Run it once, like a migration. Running it at every startup would hide the loss of a fence."
     },
     footer = FenceOptions.FOOTER)

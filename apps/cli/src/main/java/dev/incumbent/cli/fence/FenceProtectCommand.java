@@ -27,7 +27,9 @@ import picocli.CommandLine.Option;
     name = "protect",
     description = {
       "Makes PostgreSQL reject every write to a table that is not the current leader's.",
-      "Name all permitted writers: the command replaces the table's earlier protection."
+      "Name all permitted writers: the command replaces the table's earlier protection.",
+      "Like 'unprotect', it is idempotent. Both exit with 2 for a missing table or"
+          + " privilege, and with 3 if the database is unreachable or the table stays locked."
     },
     footer = FenceOptions.FOOTER)
 public final class FenceProtectCommand implements Callable<Integer> {

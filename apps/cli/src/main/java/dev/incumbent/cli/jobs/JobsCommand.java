@@ -45,7 +45,9 @@ import picocli.CommandLine.Parameters;
     name = "jobs",
     description = {
       "Inspects and controls the scheduled jobs in an application's database.",
-      "'list' also shows the scheduled commands of 'incumbent run'."
+      "'list' also shows the scheduled commands of 'incumbent run'.",
+      "Exits with 1 if the job or its table does not exist, and with 3 if the database"
+          + " is unreachable or rejects the user."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
