@@ -12,6 +12,10 @@ import dev.incumbent.lab.bench.driver.Workload;
  * <p>{@code crash} reads the clock before it sends SIGKILL. A new process replaces the dead one
  * three seconds before the next crash. Incumbent sees the connection close; the competitors wait
  * for silence.
+ *
+ * <p>A crash is noticed only after the kernel has freed the process's memory. On two processors,
+ * that took 2.7 ms for a JVM of 38 MiB, and 23 ms for 341 MiB. The coordinator then took 5 ms, and
+ * the client 2 ms.
  */
 public final class CrashBenchmark implements Workload {
   /** Long enough for the replacement process to campaign, and for the machine to be idle again. */

@@ -28,9 +28,9 @@ import java.util.concurrent.TimeUnit;
  * each has its own part of every period, so that their runs do not compete.
  *
  * <p>With {@code --lateness}, there are no faults, and {@code --against} also takes another
- * version's {@code incumbent.jar}. Each system has 12 such jobs in its own 6 s of the period, three
- * at a time. Three periods warm up and seven count, so the JVMs are still mostly cold. A ratio
- * pairs the periods' medians.
+ * version's {@code incumbent.jar}. Each system has 12 jobs in its own 6 s of the period, three at a
+ * time. Three periods warm up and seven count, so the JVMs are still mostly cold. A ratio pairs the
+ * periods' medians.
  */
 public final class LatenessBenchmark {
   private static final Duration PERIOD = Duration.ofSeconds(JobWorkload.PERIOD_SECONDS);

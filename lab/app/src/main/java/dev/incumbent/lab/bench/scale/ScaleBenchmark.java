@@ -26,6 +26,8 @@ import java.util.function.Predicate;
  * Incumbent holds 5,000 elections per session, {@code AFTER_LEASE}. {@code mass-…} and {@code
  * scale} have a limit of 150 s per 100,000 elections.
  *
+ * <p>A held election takes 391 bytes of state.
+ *
  * @param elections the number that one process holds at the last step
  */
 public record ScaleBenchmark(int elections) implements Workload {

@@ -15,6 +15,11 @@ import java.util.List;
  * unconditional. {@code cycles} gives each thread an uncontended election. ZooKeeper uses {@code
  * InterProcessMutex}, its faster recipe.
  *
+ * <p>In a profile of {@code writes} on two processors, one write passed through about ten server
+ * threads. They blocked 16 times and used 0.8 ms of CPU, and the disk got 2.1 flushes. Over half of
+ * the allocation was in Ratis. TLS cost 5 to 34 % of the rate: a write waits for four records,
+ * whose cipher takes 24 to 44 µs each without the optimizing compiler.
+ *
  * @param command the stdin command that selects the operation
  */
 public record OperationRate(String command, int clients) implements RateWorkload {
