@@ -93,6 +93,14 @@ final class HandOverRequests {
         "leadership " + grant.token() + " ended before it was handed over");
   }
 
+  /** The request names no token, so it applies to whichever leadership it finds. */
+  private Failure acceptedLate() {
+    String why =
+        "leadership %s ended before the reply arrived, so the hand-over may have stopped a later"
+            + " leader. Check which candidate leads before you try again";
+    return Failure.of(FailureCode.OUTCOME_UNKNOWN, why.formatted(grant.token()));
+  }
+
   private final class HandOverAnswer implements PendingRequest.Sink {
     private final long call;
 
@@ -104,8 +112,8 @@ final class HandOverRequests {
     public void answered(OperationResult result) {
       if (result instanceof OperationResult.Failed failed) {
         failed(failed.failure());
-      } else if (ended) {
-        failed(endedBefore());
+      } else if (ended || !result.equals(new OperationResult.Noted(grant.token()))) {
+        failed(acceptedLate());
       } else {
         waiting.add(call);
       }

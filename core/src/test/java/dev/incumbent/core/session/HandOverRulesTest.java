@@ -89,6 +89,33 @@ final class HandOverRulesTest {
   }
 
   @Test
+  void reportsAnUnknownOutcomeIfTheRequestReachesALaterLeadership() {
+    ClientRig rig = ClientRig.leading();
+    rig.tell(new ClientEvent.HandOver(7, 1, OTHER));
+
+    assertUnknownOnceAcceptedFor(new FencingToken(2), rig);
+  }
+
+  @Test
+  void reportsAnUnknownOutcomeIfTheReplyArrivesAfterTheRelease() {
+    ClientRig rig = ClientRig.leading();
+    rig.tell(new ClientEvent.HandOver(7, 1, OTHER));
+    rig.event(handOver());
+    rig.tell(new ClientEvent.WorkReturned(1, ONE));
+    rig.answer(A, rig.lastRequest(Operation.Release.class), DONE);
+
+    assertUnknownOnceAcceptedFor(ONE, rig);
+  }
+
+  private static void assertUnknownOnceAcceptedFor(FencingToken token, ClientRig rig) {
+    rig.answer(
+        A, rig.lastRequest(Operation.RequestHandover.class), new OperationResult.Noted(token));
+    assertThat(rig.acted(ClientAction.Fail.class))
+        .extracting(it -> it.failure().code())
+        .containsExactly(FailureCode.OUTCOME_UNKNOWN);
+  }
+
+  @Test
   void refusesToHandOverWhatItDoesNotHold() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
 
