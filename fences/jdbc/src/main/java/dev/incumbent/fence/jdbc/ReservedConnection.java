@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * One connection that is kept out of a pool. A caller that finds it in use waits for it and for the
  * pool at the same time, and gets whichever connection comes first. It is regularly exchanged for a
  * fresh one, so that the pool's maximum lifetime and validation still apply.
+ *
+ * <p>A wait for the pool cannot be cancelled. So a fetch whose caller got the reserved connection
+ * serves the next caller, and none starts while there are as many fetches as waiters. The renewal
+ * and the replacement of a discarded connection are not counted.
  *
  * <p>Threads: thread-safe.
  */
@@ -36,10 +41,13 @@ final class ReservedConnection {
   private final Executor threads;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** At most one for each claim in progress. Guarded by this, like {@link #idle}. */
+  /** At most one for each call in progress. Guarded by this, like {@link #idle}. */
   private final Queue<CompletableFuture<Connection>> waiters = new ArrayDeque<>();
 
   private @Nullable Connection idle;
+
+  /** The threads in {@link #fetchForWaiters}. Guarded by this. */
+  private int fetches;
 
   /** The driver connection that was last reserved. Others may only compare it. */
   volatile @Nullable Connection lastKept;
@@ -60,14 +68,14 @@ final class ReservedConnection {
     return reserved;
   }
 
-  /** Lends a connection that {@code close} returns here. Waits no longer than the pool would. */
+  /** Lends a connection that {@code close} returns here. Waits for at most two pool timeouts. */
   Connection borrow() throws SQLException, InterruptedException {
     CompletableFuture<Connection> waiter = new CompletableFuture<>();
     while (true) {
       Connection kept = takeIdleOrEnqueue(waiter);
       if (kept == null) {
-        if (!FenceDatabase.tryExecute(threads, () -> fetch(waiter))) {
-          fetch(waiter);
+        if (!ensureFetch()) {
+          fetch(currentWaiters());
         }
         return lend(await(waiter));
       }
@@ -109,17 +117,48 @@ final class ReservedConnection {
     }
   }
 
-  /** Borrows from the pool. The oldest waiter gets the connection; {@code waiter} gets an error. */
-  private void fetch(@Nullable CompletableFuture<Connection> waiter) {
+  /** Returns false if a waiter needs another fetch, and no thread could be started. */
+  private synchronized boolean ensureFetch() {
+    if (fetches < waiters.size()) {
+      if (!FenceDatabase.tryExecute(threads, this::fetchForWaiters)) {
+        return false;
+      }
+      fetches++;
+    }
+    return true;
+  }
+
+  private void fetchForWaiters() {
+    while (true) {
+      fetch(currentWaiters());
+      synchronized (this) {
+        if (fetches > waiters.size()) {
+          fetches--;
+          return;
+        }
+      }
+    }
+  }
+
+  private synchronized List<CompletableFuture<Connection>> currentWaiters() {
+    return List.copyOf(waiters);
+  }
+
+  /**
+   * Borrows from the pool for the oldest waiter. An error goes only to one of {@code present},
+   * because a later waiter has not had the pool's full timeout.
+   */
+  private void fetch(List<CompletableFuture<Connection>> present) {
     try {
       Connection live = takeLive();
       lastKept = DriverConnections.physical(live);
       offer(live);
-    } catch (SQLException | RuntimeException | OutOfMemoryError e) {
+    } catch (SQLException | RuntimeException | Error e) {
       LOG.log(Level.DEBUG, "The pool did not provide a connection for claims", e);
-      if (waiter != null && dequeue(waiter)) {
-        waiter.completeExceptionally(e);
-      }
+      present.stream()
+          .filter(this::dequeue)
+          .findFirst()
+          .ifPresent(it -> it.completeExceptionally(e));
     }
   }
 
@@ -180,7 +219,7 @@ final class ReservedConnection {
       return;
     }
     DriverConnections.discard(connection);
-    boolean unused = FenceDatabase.tryExecute(threads, () -> fetch(null));
+    boolean unused = FenceDatabase.tryExecute(threads, () -> fetch(List.of()));
   }
 
   private void renewUntilClosed(Duration renewal) {
@@ -193,7 +232,7 @@ final class ReservedConnection {
         } else if (kept != null) {
           DriverConnections.discard(kept);
         }
-        fetch(null);
+        fetch(List.of());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

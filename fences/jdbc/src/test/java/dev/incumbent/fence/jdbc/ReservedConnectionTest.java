@@ -13,6 +13,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -65,6 +67,58 @@ final class ReservedConnectionTest {
       reserved.borrow().close();
     }
     closeAndAwaitRelease(reserved);
+  }
+
+  @Test
+  void startsNoMoreFetchesThanThereAreWaiters() throws Exception {
+    ReservedConnection reserved = ReservedConnection.take(pool::getConnection, threads, NEVER);
+    Step reopen = pool.shut();
+    Connection lent = reserved.borrow();
+    for (int i = 0; i < 20; i++) {
+      Future<Connection> next = waitingFor(reserved);
+      lent.close();
+      lent = next.get(30, TimeUnit.SECONDS);
+    }
+    lent.close();
+    reopen.run();
+
+    closeAndAwaitRelease(reserved);
+    assertThat(opened).as("the reserved connection and one fetch").hasSize(2);
+  }
+
+  @Test
+  void failsAWaiterOnlyAfterAFullTimeoutOfThePool() throws Exception {
+    AtomicInteger calls = new AtomicInteger();
+    Semaphore timeouts = new Semaphore(0);
+    ReservedConnection.ConnectionSupplier exhausted =
+        () -> {
+          int call = calls.getAndIncrement();
+          if (call == 0) {
+            return pool.getConnection();
+          }
+          timeouts.acquireUninterruptibly();
+          throw new SQLException("timeout " + call);
+        };
+    ReservedConnection reserved = ReservedConnection.take(exhausted, threads, NEVER);
+    Connection first = reserved.borrow();
+    Future<Connection> second = waitingFor(reserved);
+    Await.until("it has asked the pool", timeouts::hasQueuedThreads);
+    first.close();
+    Future<Connection> third = waitingFor(reserved);
+
+    timeouts.release(2);
+
+    assertThatThrownBy(() -> third.get(30, TimeUnit.SECONDS)).hasRootCauseMessage("timeout 2");
+    second.get().close();
+    closeAndAwaitRelease(reserved);
+  }
+
+  private static Future<Connection> waitingFor(ReservedConnection reserved) {
+    FutureTask<Connection> borrowing = new FutureTask<>(reserved::borrow);
+    Thread thread = new Thread(borrowing);
+    thread.start();
+    Await.until("it waits", () -> thread.getState() == Thread.State.WAITING);
+    return borrowing;
   }
 
   /** HikariCP starts a thread to open a connection. */
