@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,15 @@ record NestedWriters(List<FencedWriter> all) {
       all.add(0, bound);
     }
     return new NestedWriters(all);
+  }
+
+  /** Adds those of {@code others} that are missing, as the outermost. */
+  NestedWriters with(List<FencedWriter> others) {
+    return new NestedWriters(Stream.concat(missing(others).stream(), all.stream()).toList());
+  }
+
+  List<FencedWriter> missing(List<FencedWriter> others) {
+    return others.stream().filter(it -> !contains(all, it)).toList();
   }
 
   FencedWriter innermost() {

@@ -37,6 +37,9 @@ final class TransactionLock {
   /** The rows that are locked or about to be: one per leadership, outermost first. */
   private final List<ElectionRow> taken = new ArrayList<>();
 
+  /** The leaderships whose rows {@link #extend} has put in front. */
+  private final Set<FencedWriter> added = new HashSet<>();
+
   /** The innermost row's lock; present once all rows have passed the check. */
   private @Nullable LockedFence held;
 
@@ -123,6 +126,24 @@ final class TransactionLock {
     return Objects.requireNonNull(last);
   }
 
+  /**
+   * Adds a batch's rows to a held lock, whose marker stays. Each batch repeats this, because a
+   * rollback to a savepoint can release the rows, although only together with the earlier batch.
+   * The innermost row is locked last again, to be the one that protected tables see (S-14).
+   */
+  void extend(List<FencedWriter> others) throws SQLException {
+    for (FencedWriter other : others) {
+      if (added.add(other)) {
+        taken.add(0, rows.take(target, other));
+      }
+    }
+    for (ElectionRow row : taken) {
+      var unused =
+          row.fence().hold(watched, /* mayBeReadOnly= */ false, /* isOneStatement= */ true);
+      row.fence().requireClaimVisible(target);
+    }
+  }
+
   void noteSavepoint(Object savepoint) {
     if (held != null) {
       newerSavepoints.add(savepoint);
@@ -167,6 +188,7 @@ final class TransactionLock {
   void clear() {
     taken.forEach(rows::giveBack);
     taken.clear();
+    added.clear();
     watched.endTransaction();
     prelude.reset();
     held = null;

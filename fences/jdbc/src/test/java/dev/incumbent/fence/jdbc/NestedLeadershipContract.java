@@ -18,6 +18,7 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;
 import java.sql.Connection;
 import java.sql.Savepoint;
+import java.sql.Statement;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -243,6 +244,98 @@ abstract class NestedLeadershipContract {
     assertThat(outer.entries()).containsExactly("before", "kept");
   }
 
+  @Test
+  final void s3_checksABatchAgainstItsEntriesAndTheExecutingThread() throws Exception {
+    try (Connection connection = outer.dataSource().getConnection();
+        Statement batch = connection.createStatement()) {
+      inner.lead(20, () -> add(batch, "both lead"));
+      outer.lead(10, batch::executeBatch);
+
+      inner.lead(20, () -> add(batch, "stale entry"));
+      outer.lead(10, () -> add(batch, "valid entry after it"));
+      inner.claim(21);
+      assertStale(20, () -> outer.lead(10, batch::executeBatch));
+      assertThat(batch.executeBatch()).isEmpty();
+
+      inner.lead(20, () -> add(batch, "executed by the successor"));
+      assertStale(20, () -> inner.lead(21, batch::executeBatch));
+
+      inner.lead(21, () -> add(batch, "stale thread"));
+      outer.claim(11);
+      assertStale(10, () -> outer.lead(10, batch::executeBatch));
+    }
+    assertThat(outer.entries()).containsExactly("both lead");
+  }
+
+  @Test
+  final void s3_checksABatchInTheOpenTransactionOfAnotherLeadership() throws Exception {
+    try (Connection connection = begin();
+        Statement batch = connection.createStatement()) {
+      outer.lead(10, () -> write(connection, "first"));
+      Savepoint before = connection.setSavepoint();
+      inner.lead(20, () -> add(batch, "undone"));
+      batch.executeBatch();
+      connection.rollback(before);
+      connection.commit();
+
+      outer.lead(10, () -> write(connection, "second"));
+      for (int i = 0; i < 6; i++) {
+        String entry = "valid " + i;
+        inner.lead(20, () -> add(batch, entry));
+        batch.executeBatch();
+      }
+      outer.lead(10, () -> write(connection, "third"));
+      connection.commit();
+
+      inner.lead(20, () -> add(batch, "stale"));
+      inner.claim(21);
+      outer.lead(10, () -> write(connection, "rolled back with it"));
+      assertStale(20, batch::executeBatch);
+      assertStale(20, connection::commit);
+      connection.rollback();
+      assertThat(batch.executeBatch()).isEmpty();
+    }
+    assertThat(outer.entries()).hasSize(9).contains("first", "second", "third", "valid 5");
+  }
+
+  @Test
+  final void rejectsTheCommitIfTheLeaseOfAnExecutedBatchHasExpired() throws Exception {
+    Leadership expiring = leadership(inner, 20);
+    try (Connection connection = begin();
+        Statement batch = connection.createStatement()) {
+      CurrentLeadership.call(expiring, () -> add(batch, "late"));
+      outer.lead(10, () -> write(connection, "first"));
+      batch.executeBatch();
+      expiring.giveUp("expired");
+      assertThatThrownBy(connection::commit).isInstanceOf(LeadershipLostException.class);
+    }
+    assertThat(outer.entries()).isEmpty();
+  }
+
+  @Test
+  final void anOptOutTakesPrecedenceOverTheEntriesOfABatch() throws Exception {
+    outer.claim(11);
+    try (Connection connection = outer.dataSource().getConnection();
+        Statement batch = connection.createStatement()) {
+      outer.lead(10, () -> add(batch, "a"));
+      withoutFence(batch::executeBatch);
+      outer.lead(10, () -> add(batch, "b"));
+      outer.lead(10, () -> withoutFence(() -> inner.lead(20, batch::executeBatch)));
+      outer.lead(10, () -> add(batch, "c"));
+      connection.setAutoCommit(false);
+      inner.lead(20, () -> write(connection, "d"));
+      withoutFence(batch::executeBatch);
+      connection.commit();
+    }
+    assertThat(outer.entries()).containsExactly("a", "b", "c", "d");
+  }
+
+  final boolean add(Statement batch, String entry) throws Exception {
+    batch.addBatch(
+        "INSERT INTO ledger VALUES ('%s', '%s', 0)".formatted(outer.ledger().scope(), entry));
+    return true;
+  }
+
   /** Where there are sessions that a claim can end. */
   abstract static class WithSessions extends NestedLeadershipContract {
     @Test
@@ -254,6 +347,23 @@ abstract class NestedLeadershipContract {
     @Test
     final void s3_aClaimOfTheInnerElectionEndsTheOpenTransaction() throws Exception {
       assertStale(20, () -> commitAfter(() -> inner.claim(21)));
+      assertThat(outer.entries()).isEmpty();
+    }
+
+    @Test
+    final void s3_aClaimEndsTheTransactionThatExecutedItsPredecessorsBatch() throws Exception {
+      try (Connection connection = begin();
+          Statement batch = connection.createStatement()) {
+        outer.lead(10, () -> write(connection, "first"));
+        Savepoint before = connection.setSavepoint();
+        inner.lead(20, () -> add(batch, "undone, with its lock"));
+        batch.executeBatch();
+        connection.rollback(before);
+        inner.lead(20, () -> add(batch, "uncommitted"));
+        batch.executeBatch();
+        inner.claim(21);
+        assertStale(20, connection::commit);
+      }
       assertThat(outer.entries()).isEmpty();
     }
 
