@@ -5,6 +5,7 @@ import java.io.Reader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
+import java.sql.Statement;
 import java.sql.Wrapper;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PgStatement;
 import org.postgresql.util.ByteStreamWriter;
 
-/** What PostgreSQL's driver knows without a round trip. Every method also works without it. */
+/** What PostgreSQL's driver offers beyond the JDBC API. Every method also works without it. */
 final class PostgresDriver {
   private PostgresDriver() {}
 
@@ -54,6 +55,19 @@ final class PostgresDriver {
     driver.clearWarnings();
     addWarnings(driver, earlier);
     return added;
+  }
+
+  /**
+   * Cancels a running statement. {@link Statement#cancel} is the last resort, because it holds up
+   * the statement's own thread, past its network timeout, while the server is unreachable.
+   */
+  static void cancel(Connection connection, Statement running) throws SQLException {
+    BaseConnection driver = find(connection);
+    if (driver == null) {
+      running.cancel();
+    } else {
+      driver.cancelQuery();
+    }
   }
 
   /** Appends to the warnings of a statement or a connection. */

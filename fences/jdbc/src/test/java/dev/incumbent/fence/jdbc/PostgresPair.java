@@ -50,6 +50,15 @@ final class PostgresPair implements Database {
     }
   }
 
+  /** Returns the promoted standby. The former primary keeps running. */
+  DataSource promote() throws SQLException {
+    DataSource promoted = new Address(standby.url(), "postgres", "").dataSource();
+    try (Connection connection = promoted.getConnection()) {
+      UnnamedStatements.execute(connection, "SELECT pg_promote()");
+    }
+    return promoted;
+  }
+
   /** A URL that lists the standby before the primary. */
   String urlOfBoth() {
     return "jdbc:postgresql://127.0.0.1:%s,127.0.0.1:%s/postgres"

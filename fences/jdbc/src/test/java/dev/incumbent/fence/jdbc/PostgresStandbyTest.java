@@ -8,6 +8,7 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -131,8 +132,41 @@ final class PostgresStandbyTest {
     assertThat(scene.fence().createScope(Scene.SPACE)).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"on", "off"})
+  void l11_confirmsNothingWithoutTheStandbyAndLeavesNoSessionWaiting(String synchronousCommit)
+      throws Exception {
+    Scene scene = Scene.claimed(pair, 5);
+    JdbcFence fence = fenceWith(scene, "synchronous_commit=" + synchronousCommit);
+    assertThat(fence.confirms(Scene.claim(5))).isTrue();
+    pair.cutStandbyOff();
+    Duration lease = Duration.ofSeconds(2);
+    Claim claim = new Claim(Scene.SPACE, new FencingToken(5), Scene.grant(5), () -> lease);
+
+    assertThatThrownBy(() -> fence.confirms(claim)).isInstanceOf(SQLException.class);
+
+    Await.until("its wait is cancelled", () -> !pair.isAnybodyWaiting());
+    pair.bringStandbyBack();
+    assertThat(fence.confirms(Scene.claim(5))).isTrue();
+  }
+
   @Test
-  void aStartWritesNoLogicalMessage() throws Exception {
+  void l11_takesNoAnswerFromAReadOnlyPrimary() throws Exception {
+    JdbcFence fence = fenceWith(Scene.claimed(pair, 5), "default_transaction_read_only=on");
+
+    assertThatThrownBy(() -> fence.confirms(Scene.claim(5))).hasMessageContaining("read-only");
+    assertThatThrownBy(() -> fence.confirms(Scene.claim(6))).hasMessageContaining("read-only");
+  }
+
+  private JdbcFence fenceWith(Scene scene, String setting) {
+    String url = pair.address().url() + "?options=--" + setting;
+    return JdbcFence.of(
+        new Database.Address(url, "postgres", "").dataSource(), scene.scope(), "ledger");
+  }
+
+  @Test
+  void neitherAStartNorAConfirmationWritesALogicalMessage() throws Exception {
+    Scene scene = Scene.claimed(pair, 5);
     pair.run("CREATE SCHEMA fresh");
     pair.run("SELECT pg_create_logical_replication_slot('capture', 'test_decoding')");
     FencedDataSource fenced = FencedDataSource.builder(pair.dataSource()).schema("fresh").build();
@@ -141,6 +175,7 @@ final class PostgresStandbyTest {
       fenced.create();
       fenced.fence().rehearse();
     }
+    assertThat(scene.fence().confirms(Scene.claim(5))).isTrue();
 
     try (Connection connection = pair.dataSource().getConnection()) {
       String changes = "SELECT data FROM pg_logical_slot_get_changes('capture', NULL, NULL)";

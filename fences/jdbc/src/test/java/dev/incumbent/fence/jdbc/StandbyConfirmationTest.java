@@ -17,11 +17,13 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** L-11 on a real standby whose replication has stopped, so that it lacks the latest claim. */
+/** L-11 on real servers that lack the latest claim: a stalled standby, or a deposed primary. */
 final class StandbyConfirmationTest {
   @Test
   @Tag("postgresql")
@@ -37,6 +39,35 @@ final class StandbyConfirmationTest {
       }
     } finally {
       primary.destroy();
+    }
+  }
+
+  @Test
+  @Tag("postgresql")
+  void l11_takesNoAnswerFromADeposedPostgresPrimary() throws Exception {
+    PostgresPair pair = new PostgresPair();
+    try {
+      Scene scene = Scene.bare(pair);
+      scene.fence().createScope(Scene.SPACE);
+      AtomicReference<Fence> current = new AtomicReference<>(scene.fence());
+      FenceKit kit =
+          kit(
+              current::get,
+              () -> current.getAndSet(JdbcFence.of(pair.promote(), scene.scope(), "ledger")));
+      FutureTask<Boolean> check =
+          new FutureTask<>(
+              () -> {
+                kit.l11_takesNoAnswerFromAStandby();
+                return true;
+              });
+
+      new Thread(check).start();
+
+      // Each question would wait for half of the kit's long lease.
+      Await.until("the check has ended", () -> pair.cancelWaits() == 0 && check.isDone());
+      check.get();
+    } finally {
+      pair.stop();
     }
   }
 
@@ -81,16 +112,8 @@ final class StandbyConfirmationTest {
     fence.create();
     fence.createScope(Scene.SPACE);
     JdbcFence lagging = JdbcFence.of(standby, "orders", "ledger");
-    FenceKit kit =
-        new FenceKit() {
-          @Override
-          protected FenceUnderTest fence() {
-            return FenceUnderTest.of(Scene.SPACE, () -> fence, (writer, effect) -> {}, Set::of)
-                .laggingStandby(() -> stoppedAtFirstClaim(lagging, stopReplication));
-          }
-        };
+    FenceKit kit = kit(() -> fence, () -> stoppedAtFirstClaim(lagging, stopReplication));
 
-    kit.openFence();
     kit.l11_takesNoAnswerFromAStandby();
 
     assertThat(lagging.findRecord().orElseThrow().token()).as("the standby's token").isOne();
@@ -98,6 +121,20 @@ final class StandbyConfirmationTest {
     for (JdbcFence asked : List.of(lagging, unreplicated)) {
       assertThatThrownBy(() -> asked.confirms(Scene.claim(1))).hasMessageContaining("standby");
     }
+  }
+
+  private static FenceKit kit(FenceUnderTest.Handles current, FenceUnderTest.Handles lagging)
+      throws Exception {
+    FenceKit kit =
+        new FenceKit() {
+          @Override
+          protected FenceUnderTest fence() {
+            return FenceUnderTest.of(Scene.SPACE, current, (writer, effect) -> {}, Set::of)
+                .laggingStandby(lagging);
+          }
+        };
+    kit.openFence();
+    return kit;
   }
 
   private static Fence stoppedAtFirstClaim(JdbcFence lagging, Step stopReplication)
