@@ -34,7 +34,8 @@ public enum Released {
   FIFTH("2f0aa298"),
   SIXTH("1c662c70"),
   SEVENTH("7c66c5f7"),
-  EIGHTH("ad3bf07d");
+  EIGHTH("ad3bf07d"),
+  NINTH("502dd70a");
 
   private final String commit;
 

@@ -105,6 +105,7 @@ final class ReleasedClusterTest {
           case SIXTH -> 7_842_134_583_994L;
           case SEVENTH -> 7_871_693_690_744L;
           case EIGHTH -> 7_890_136_204_744L;
+          case NINTH -> 7_910_662_773_244L;
         };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());

@@ -21,7 +21,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Two of the four processes run a release, so a holder of each version is paused and replaced. */
 @Tag("postgresql")
 @ParameterizedClass
-@CsvSource({"SIXTH, false", "SEVENTH, false", "SEVENTH, true", "EIGHTH, false", "EIGHTH, true"})
+@CsvSource({
+  "SIXTH, false",
+  "SEVENTH, false",
+  "SEVENTH, true",
+  "EIGHTH, false",
+  "EIGHTH, true",
+  "NINTH, false",
+  "NINTH, true"
+})
 final class MixedLockedCountersTest extends PostgresLockedCountersTest {
   /** Has no class of this version but the program. */
   private static String released = "";

@@ -11,10 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** L-11 beside a standby of 0.8.0, which does not know the option. */
+/** L-11 beside a standby of a release. Version 0.8.0 does not know the option. */
 @Tag("postgresql")
 final class MixedOutageTest extends OutageFixture {
   private static final String STANDBY =
@@ -41,10 +42,12 @@ final class MixedOutageTest extends OutageFixture {
   @BeforeAll
   static void buildReleasedJar() throws Exception {
     ReleasedJar.EIGHTH.path();
+    ReleasedJar.NINTH.path();
   }
 
-  @Test
-  void l11_itWaitsDuringAnOutageAndReplacesAnIsolatedLeader() throws Exception {
+  @ParameterizedTest
+  @EnumSource(from = "EIGHTH")
+  void l11_itWaitsDuringAnOutageAndReplacesAnIsolatedLeader(ReleasedJar release) throws Exception {
     Replica leader = leader();
     Path log = directory.resolve("standby.log");
     Process standby =
@@ -52,7 +55,7 @@ final class MixedOutageTest extends OutageFixture {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                ReleasedJar.EIGHTH.path().toString(),
+                release.path().toString(),
                 Files.writeString(directory.resolve("Standby.java"), STANDBY).toString(),
                 elections.url(),
                 database.url())

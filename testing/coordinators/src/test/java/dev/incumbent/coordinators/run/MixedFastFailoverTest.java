@@ -65,6 +65,7 @@ final class MixedFastFailoverTest {
     ReleasedJar.SIXTH.path();
     ReleasedJar.SEVENTH.path();
     ReleasedJar.EIGHTH.path();
+    ReleasedJar.NINTH.path();
   }
 
   @BeforeEach

@@ -20,7 +20,8 @@ public enum ReleasedJar {
   FIFTH("2f0aa298"),
   SIXTH("1c662c70"),
   SEVENTH("7c66c5f7"),
-  EIGHTH("ad3bf07d");
+  EIGHTH("ad3bf07d"),
+  NINTH("502dd70a");
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final long BUILD_MINUTES = 15;
