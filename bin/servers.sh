@@ -191,7 +191,7 @@ need_servers() {
         # The package depends on one, whichever JDK runs the build.
         from_debian '/usr/lib/jvm/java-*-openjdk-*/bin/java' default-jre-headless
         ;;
-      lab)
+      lab | members)
         from_debian gcc gcc
         from_debian /usr/include/stdio.h libc6-dev
         ;;

@@ -51,6 +51,16 @@ final class ContactWatch {
     return ages.get(ages.size() / 2);
   }
 
+  /** Returns the index that a majority has stored without counting this node; -1 if none. */
+  long replicatedWithout(String self, Collection<String> voters) {
+    return voters.stream()
+        .map(id -> id.equals(self) ? -1 : find(id).map(FollowerInfo::getMatchIndex).orElse(-1L))
+        .sorted()
+        .skip((voters.size() - 1) / 2)
+        .findFirst()
+        .orElse(-1L);
+  }
+
   /** Returns the follower with the highest match index among the given voters. */
   Optional<String> mostCaughtUp(String self, Collection<RaftPeer> voters) {
     Optional<String> best = Optional.empty();

@@ -40,8 +40,14 @@ public interface Engine extends AutoCloseable {
   /** Returns this node's current view. It is cheap enough to call for every request. */
   EngineStatus status();
 
-  /** Adds the counters of each {@link LatencyHistogram}. */
+  /** Adds the counters of each {@link LatencyHistogram}, and {@code disk.too.slow}. */
   void addLatencies(Map<String, Long> counters);
+
+  /** Returns whether this node's syncs are too slow for elections. A sole voter needs no votes. */
+  boolean isDiskTooSlow();
+
+  /** Returns whether this node began to hand over because of its disk since the last call. */
+  boolean pollDiskHandOver();
 
   /** Returns the voters of the group. */
   Voters voters();

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
  * Protects the term and vote from a full disk. Ratis then replaces their file with an empty one,
  * and the node could never start again.
  *
- * <p>A hard link to the file is created before any message or log entry depends on its contents. A
- * version that Ratis failed to write was therefore never revealed to a peer, so a node that starts
- * with an empty file can safely continue from the link (S-8). A link needs no disk space.
+ * <p>A hard link to the file is created before any reply, won election or log entry depends on its
+ * contents. A version that Ratis failed to write was therefore never relied on, so a node that
+ * starts with an empty file can safely continue from the link (S-8). A link needs no disk space.
  *
  * <p>Threads: thread-safe; updates of the link are serialized.
  */

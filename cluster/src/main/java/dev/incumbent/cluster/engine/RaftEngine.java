@@ -23,6 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -57,7 +58,10 @@ public final class RaftEngine implements Engine {
   private final GroupDirectory directory;
   private final ContactWatch contact = new ContactWatch();
   private final LatencyHistogram syncs = new LatencyHistogram();
+  private final SlowSyncs slowSyncs;
+  private final LongConsumer onLogSync;
   private final LeaderDisk disk;
+  private final AtomicBoolean diskHandOver = new AtomicBoolean();
   private final EngineListener listener;
   private final ProgressWatch progress;
   private final CatchUp catchUp;
@@ -84,8 +88,11 @@ public final class RaftEngine implements Engine {
     this.config = config;
     this.events = new EngineEvents(listener, this::onLeader, nodeId);
     this.snapshots = new SnapshotWriter(nodeId, config.limits(), events);
-    this.directory = new GroupDirectory(config.directory(), config.group().groupId(), sync);
-    this.disk = new LeaderDisk(config.timings().requestTimeout());
+    this.slowSyncs = new SlowSyncs(config.timings());
+    this.onLogSync = nanos -> slowSyncs.record(syncs.record(nanos));
+    this.directory =
+        new GroupDirectory(config.directory(), config.group().groupId(), sync, slowSyncs);
+    this.disk = new LeaderDisk(config.timings());
     this.listener = listener;
     this.progress = new ProgressWatch(config.timings().electionTimeoutMax(), System.nanoTime());
     this.catchUp = new CatchUp(config.timings());
@@ -124,7 +131,7 @@ public final class RaftEngine implements Engine {
     directory.prepare();
     directory.check(RatisSettings.maxStoredEntryBytes(config.limits()));
     socket = Optional.of(bind(config.bind()));
-    SyncMetrics.BY_MEMBER.put(memberName(), syncs);
+    SyncMetrics.BY_MEMBER.put(memberName(), onLogSync);
     RaftServer server = server(machine);
     try {
       running = Optional.of(parts(server));
@@ -139,7 +146,8 @@ public final class RaftEngine implements Engine {
     parts.line().start();
     parts.commits().start();
     LeaderClasses.loadInBackground(nodeId());
-    long tickMillis = config.timings().electionTimeoutMin().toMillis() / 2;
+    long tickMillis =
+        Math.min(config.timings().electionTimeoutMin().toMillis() / 2, LeaderDisk.PERIOD_MILLIS);
     var unused =
         control.scheduleWithFixedDelay(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
   }
@@ -236,6 +244,12 @@ public final class RaftEngine implements Engine {
   public void addLatencies(Map<String, Long> counters) {
     submitter.latency().addTo(counters, LatencyHistogram.COMMIT);
     syncs.addTo(counters, LatencyHistogram.DISK_SYNC);
+    counters.put("disk.too.slow", isDiskTooSlow() ? 1L : 0L);
+  }
+
+  @Override
+  public boolean isDiskTooSlow() {
+    return slowSyncs.isTooSlow() && running.orElseThrow().status().voters().size() > 1;
   }
 
   @Override
@@ -288,7 +302,7 @@ public final class RaftEngine implements Engine {
 
   /**
    * Polls for what Ratis does not report: a stuck node, a lost leader, pending snapshot work, and a
-   * leader whose disk hangs.
+   * slow disk.
    */
   private void tick() {
     try {
@@ -300,18 +314,29 @@ public final class RaftEngine implements Engine {
       if (snapshots.isPollDue()) {
         parts.control().askForSnapshot();
       }
-      if (disk.hangs(parts.node(), System.nanoTime())) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "Node {0} is the Raft leader, but its disk is not responding; transferring"
-                + " leadership to another node",
-            nodeId());
-        transfer(Optional.empty(), config.timings().requestTimeout(), new CompletableFuture<>());
-      }
+      checkDisk(parts);
     } catch (RuntimeException
         | Error e) { // An exception that escaped would cancel the periodic task.
       Daemon.report(LOG, "A periodic check of the Raft node failed", e);
     }
+  }
+
+  private void checkDisk(Running parts) {
+    if (isDiskTooSlow()) {
+      slowSyncs.warn(System.nanoTime());
+    }
+    var log = parts.node().getRaftLog();
+    long last = parts.node().getInfo().isLeader() ? log.getNextIndex() - 1 : -1;
+    long replicated = contact.replicatedWithout(nodeId(), parts.status().voters().keySet());
+    if (disk.shouldHandOver(last, log.getFlushIndex(), replicated, System.nanoTime())) {
+      diskHandOver.set(true);
+      transfer(Optional.empty(), config.timings().requestTimeout(), new CompletableFuture<>());
+    }
+  }
+
+  @Override
+  public boolean pollDiskHandOver() {
+    return diskHandOver.getAndSet(false);
   }
 
   private void checkProgress(RaftServer.Division node) {
@@ -361,7 +386,7 @@ public final class RaftEngine implements Engine {
   }
 
   private void shutDown() {
-    SyncMetrics.BY_MEMBER.remove(memberName(), syncs);
+    SyncMetrics.BY_MEMBER.remove(memberName(), onLogSync);
     submitter.close();
     running.map(Running::line).ifPresent(LeaderProcessWatch::close);
     running.map(Running::commits).ifPresent(CommitRecorder::close);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
@@ -27,8 +28,8 @@ import org.jetbrains.annotations.ApiStatus;
  */
 @ApiStatus.Internal
 public final class SyncMetrics extends MetricRegistries {
-  /** The histograms of the running engines, by their Ratis group member id. */
-  static final Map<String, LatencyHistogram> BY_MEMBER = new ConcurrentHashMap<>();
+  /** Receives each running engine's sync times in nanoseconds, by its Ratis group member id. */
+  static final Map<String, LongConsumer> BY_MEMBER = new ConcurrentHashMap<>();
 
   @Override
   public void clear() {}
@@ -75,13 +76,17 @@ public final class SyncMetrics extends MetricRegistries {
 
     @Override
     public Timekeeper timer(String name) {
-      LatencyHistogram syncs = BY_MEMBER.get(info.getPrefix());
+      LongConsumer syncs = BY_MEMBER.get(info.getPrefix());
       if (syncs == null || !name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)) {
         return TIMER;
       }
       return () -> {
         long startNanos = System.nanoTime();
-        return () -> syncs.record(System.nanoTime() - startNanos);
+        return () -> {
+          long nanos = System.nanoTime() - startNanos;
+          syncs.accept(nanos);
+          return nanos;
+        };
       };
     }
 

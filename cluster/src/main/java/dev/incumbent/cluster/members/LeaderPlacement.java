@@ -13,12 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Moves the Raft leadership, for an operator or to a preferred node.
+ * Moves the Raft leadership, for an operator, to a preferred node, or off an unreachable one.
  *
  * <p>A preferred node asks the leader whenever it has followed it, caught up, for {@link #STABLE}.
  * A leader that agrees first tells all members, and each then rejects such requests for {@link
  * #INTERVAL}. So a preferred node that keeps crashing cannot cause more elections, although nothing
- * is stored. The interval also starts when an operator moves the leadership off a preferred node.
+ * is stored. The interval also starts when an operator moves the leadership off a preferred node,
+ * and when a leader hands over because of a fault of its own.
  *
  * <p>Threads: one calls {@link #check}, and one at a time {@link #move}. Both block.
  */
@@ -37,6 +38,7 @@ final class LeaderPlacement {
   private final KnownMembers known;
   private final MemberCalls calls;
   private final MemberSurvey survey;
+  private final LeaderReachability reachability;
   private volatile long heldUntilNanos = System.nanoTime();
   private volatile long nextMoveNanos = System.nanoTime();
   private long stableSinceNanos;
@@ -48,6 +50,7 @@ final class LeaderPlacement {
     this.known = known;
     this.calls = calls;
     this.survey = new MemberSurvey(host, calls);
+    this.reachability = new LeaderReachability(host, calls);
   }
 
   /** Rejects automatic transfers for the next {@link #INTERVAL}. */
@@ -55,11 +58,32 @@ final class LeaderPlacement {
     heldUntilNanos = System.nanoTime() + INTERVAL.toNanos();
   }
 
-  /** Asks for the leadership if this node is preferred and stable. Called about once a second. */
+  private void holdAll(FormedCluster group) throws InterruptedException {
+    hold();
+    var unused = calls.callAll(group.fronts(), new MemberMessage.HoldLeader());
+  }
+
+  /** Starts the automatic transfers and holds that are due. Called about once a second. */
   void check() throws InterruptedException {
+    Optional<Engine> engine = host.engine();
+    if (engine.isPresent()) {
+      checkFaults(engine.get(), known.group().orElseThrow());
+    }
+    checkPreference();
+  }
+
+  private void checkFaults(Engine engine, FormedCluster group) throws InterruptedException {
+    Optional<Member> successor = reachability.successor(engine, group);
+    if ((successor.isPresent() && transfer(engine, successor.get())) || engine.pollDiskHandOver()) {
+      holdAll(group);
+    }
+  }
+
+  /** Asks for the leadership if this node is preferred and stable. */
+  private void checkPreference() throws InterruptedException {
     Optional<EngineStatus> following =
         host.engine()
-            .filter(it -> host.isPreferredLeader() && it.isCaughtUp())
+            .filter(it -> host.isPreferredLeader() && it.isCaughtUp() && !it.isDiskTooSlow())
             .map(Engine::status)
             .filter(it -> it.role() == EngineStatus.Role.FOLLOWER)
             .filter(
@@ -126,18 +150,21 @@ final class LeaderPlacement {
           request.target() + " is down or behind. Wait until 'member list' shows it as up");
     }
     if (request.automatic() || host.isPreferredLeader()) {
-      hold();
-      var unused = calls.callAll(group.fronts(), new MemberMessage.HoldLeader());
+      holdAll(group);
     }
-    nextMoveNanos = System.nanoTime() + 2 * TRANSFER_TIMEOUT.toNanos();
-    Optional<String> id = Optional.of(target.get().node().toString());
-    return engine.transferLeadership(id, TRANSFER_TIMEOUT).toCompletableFuture().join()
+    return transfer(engine, target.get())
         ? Optional.empty()
         : Optional.of(
             Failure.of(
                 FailureCode.UNAVAILABLE,
                 request.target()
                     + " did not take over in time. List the members, and try again if it does not lead"));
+  }
+
+  private boolean transfer(Engine engine, Member target) {
+    nextMoveNanos = System.nanoTime() + 2 * TRANSFER_TIMEOUT.toNanos();
+    Optional<String> id = Optional.of(target.node().toString());
+    return engine.transferLeadership(id, TRANSFER_TIMEOUT).toCompletableFuture().join();
   }
 
   private static Optional<Failure> rejected(String why) {

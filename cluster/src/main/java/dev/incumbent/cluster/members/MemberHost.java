@@ -31,6 +31,9 @@ public interface MemberHost {
   /** Returns the maximum election timeout. */
   Duration electionTimeout();
 
+  /** Returns how many messages have arrived on the streams that clients and followers opened. */
+  long messagesReceived();
+
   /** Returns the node's engine, once it is running. */
   Optional<Engine> engine();
 

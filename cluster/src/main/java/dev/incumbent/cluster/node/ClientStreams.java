@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Connects the clients' streams on the front port to the session host.
@@ -53,6 +54,7 @@ final class ClientStreams implements StreamListener {
 
   private final NodeLoop loop;
   private final Bounds bounds;
+  private final AtomicLong received = new AtomicLong();
   private final Map<Long, WireStream> streams = new LinkedHashMap<>();
   private final Queue<WireStream> withoutRoom = new ArrayDeque<>();
   private Optional<HostDriver> host = Optional.empty();
@@ -101,8 +103,14 @@ final class ClientStreams implements StreamListener {
     deliver(new HostEvent.StreamOpened(stream.id(), stream.principal()));
   }
 
+  /** Returns how many messages have arrived on incoming streams. Any thread may call it. */
+  long messagesReceived() {
+    return received.get();
+  }
+
   @Override
   public void received(WireStream stream, byte[] message) {
+    received.incrementAndGet();
     loop.arrived(() -> receive(stream, message));
   }
 

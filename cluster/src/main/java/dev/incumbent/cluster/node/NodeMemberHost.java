@@ -29,6 +29,7 @@ final class NodeMemberHost implements MemberHost {
   private final FormedCluster.Member self;
   private final EngineSlot engine;
   private final ClientStreams clients;
+  private final PeerLinks peers;
   private final TransportSecurity security;
   private final Runnable onRemoved;
   private final Consumer<Throwable> onFailure;
@@ -40,6 +41,7 @@ final class NodeMemberHost implements MemberHost {
       RandomId node,
       EngineSlot engine,
       ClientStreams clients,
+      PeerLinks peers,
       TransportSecurity security,
       Runnable onRemoved,
       Consumer<Throwable> onFailure) {
@@ -47,6 +49,7 @@ final class NodeMemberHost implements MemberHost {
     this.self = new FormedCluster.Member(node, config.listen(), config.raft());
     this.engine = engine;
     this.clients = clients;
+    this.peers = peers;
     this.security = security;
     this.onRemoved = onRemoved;
     this.onFailure = onFailure;
@@ -109,6 +112,11 @@ final class NodeMemberHost implements MemberHost {
   @Override
   public Optional<Engine> engine() {
     return engine.engine();
+  }
+
+  @Override
+  public long messagesReceived() {
+    return clients.messagesReceived() + peers.messagesReceived();
   }
 
   @Override

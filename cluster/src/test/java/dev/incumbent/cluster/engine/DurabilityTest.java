@@ -54,7 +54,7 @@ class DurabilityTest {
   }
 
   @Test
-  void s8_theOwnVoteIsSyncedBeforeOthersAreAskedForTheirs() throws IOException {
+  void s8_aCandidateCountsNoVoteBeforeItsOwnIsSynced() throws IOException {
     try (EngineCluster cluster = new EngineCluster(directory, 3).timings(PATIENT).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
@@ -70,12 +70,38 @@ class DurabilityTest {
               transfer.isTried()
                   && sync.waiting() > 0
                   && candidate.engine().status().term() > term);
-      // Long enough for a request that left too early to arrive: these go to the same peers.
+      // An early request may raise the others' terms, but its replies must elect no leader.
+      long first = candidate.engine().status().term();
       Await.until(
-          "the leader writes on", () -> leader.submit("b") instanceof SubmitOutcome.Applied);
-      assertTermsOfOthers(cluster, candidate, term);
+          "the round ends",
+          () -> {
+            assertThat(candidate.engine().status().role())
+                .isIn(EngineStatus.Role.CANDIDATE, EngineStatus.Role.FOLLOWER);
+            return candidate.engine().status().term() > first;
+          });
       sync.release();
-      Await.until("the vote is asked for", () -> leader.engine().status().term() > term);
+      cluster.write("b");
+    }
+  }
+
+  @Test
+  void reportsDisksThatAreTooSlowWhileThereIsNoLeader() throws IOException {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
+      cluster.write("a");
+      Node leader = cluster.leader();
+      Engine survivor = cluster.other(leader).engine();
+      cluster.ids().forEach(id -> cluster.sync(id).delayDirectories(Duration.ofMillis(1_100)));
+
+      cluster.stop(leader.id());
+
+      Await.until("it reports its disk", survivor::isDiskTooSlow);
+      cluster.ids().forEach(id -> cluster.sync(id).delayDirectories(Duration.ZERO));
+      Await.until(
+          "the report ends",
+          () -> {
+            cluster.write("b");
+            return !survivor.isDiskTooSlow();
+          });
     }
   }
 
@@ -97,14 +123,6 @@ class DurabilityTest {
       assertThat(candidate.engine().status().role()).isEqualTo(EngineStatus.Role.CANDIDATE);
       voters.forEach(voter -> cluster.sync(voter.id()).release());
       cluster.write("b");
-    }
-  }
-
-  private static void assertTermsOfOthers(EngineCluster cluster, Node candidate, long term) {
-    for (Node node : cluster.nodes()) {
-      if (!node.id().equals(candidate.id())) {
-        assertThat(node.engine().status().term()).as(node.id()).isEqualTo(term);
-      }
     }
   }
 

@@ -2,35 +2,96 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.util.stream.LongStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+/** A minute of a leader's checks in virtual time, with a busy log and with a quiet one. */
 class LeaderDiskTest {
-  private static final long SECOND = 1_000_000_000L;
+  private static final long NEVER = 999_999;
+  private static final List<Integer> ENTRY_PERIODS_MILLIS = List.of(1, 330, 1_000);
 
-  private final LeaderDisk disk = new LeaderDisk(Duration.ofSeconds(1));
+  @ParameterizedTest
+  @CsvSource({"900, 3000", "1500, 1200", "4000, 1200", "999999, 1200"})
+  void handsOverToHealthyFollowersInTime(long syncMillis, long boundMillis) {
+    for (int period : ENTRY_PERIODS_MILLIS) {
+      assertThat(handOvers(period, now -> syncMillis, now -> 20).get(0)).isLessThan(boundMillis);
+    }
+  }
 
-  @Test
-  void theFirstCheckIsNoAlarmWhateverTheClockReads() {
-    assertThat(disk.hangs(true, -1, 86_400 * SECOND)).isFalse();
+  @ParameterizedTest
+  @CsvSource({"5, 2", "400, 2", "900, 900", "900, 850", "1500, 1400", "1500, 400", "2, 4000"})
+  void staysUnlessOnlyItsOwnDiskIsSlow(long ownMillis, long followersMillis) {
+    for (int period : ENTRY_PERIODS_MILLIS) {
+      assertThat(handOvers(period, now -> ownMillis, now -> followersMillis)).isEmpty();
+    }
   }
 
   @Test
-  void aPauseOfTheProcessIsNoAlarm() {
-    assertThat(disk.hangs(false, 7, 0)).isFalse();
-    assertThat(disk.hangs(true, 7, 60 * SECOND)).isFalse();
-    assertThat(disk.hangs(true, 7, 120 * SECOND)).isFalse();
+  void staysIfTheFollowersAloneAreNoMajority() {
+    assertThat(handOvers(330, now -> 1_500, now -> NEVER)).isEmpty();
+    assertThat(handOvers(330, now -> NEVER, now -> NEVER)).isEmpty();
   }
 
   @Test
-  void aProgressingDiskRaisesNoAlarm() {
-    assertThat(LongStream.range(0, 20).filter(s -> disk.hangs(true, s / 4, s * SECOND))).isEmpty();
+  void toleratesOccasionalSlowSyncs() {
+    for (int period : ENTRY_PERIODS_MILLIS) {
+      assertThat(handOvers(period, now -> now % 3_000 < 400 ? 900 : 2, now -> 2)).isEmpty();
+    }
   }
 
   @Test
-  void reportsAHangingDiskOnceInEachBound() {
-    assertThat(LongStream.range(0, 14).filter(s -> disk.hangs(true, 7, s * SECOND)))
-        .containsExactly(6L, 12L);
+  void backsOff() {
+    assertThat(handOvers(1, now -> 1_500, now -> 2)).hasSize(4);
+  }
+
+  @Test
+  void keepsTryingToLeaveAHungDiskEvenForSlowFollowers() {
+    assertThat(handOvers(1, now -> NEVER, now -> 400)).hasSize(11);
+  }
+
+  @Test
+  void ignoresPausesOfTheProcess() {
+    LeaderDisk disk = new LeaderDisk(EngineTimings.defaults());
+    for (int minute = 1; minute <= 4; minute++) {
+      assertThat(disk.shouldHandOver(8, 7, 8, TimeUnit.MINUTES.toNanos(minute))).isFalse();
+    }
+  }
+
+  /** Each operator gives the duration of a sync that starts at a time. All are milliseconds. */
+  private static List<Long> handOvers(
+      int entryPeriod, LongUnaryOperator ownSync, LongUnaryOperator followersSync) {
+    LeaderDisk watch = new LeaderDisk(EngineTimings.defaults());
+    Disk own = new Disk();
+    Disk followers = new Disk();
+    List<Long> times = new ArrayList<>();
+    for (long now = 0; now < 60_000; now++) {
+      long last = 1 + now / entryPeriod;
+      own.advance(now, last, ownSync);
+      followers.advance(now, last, followersSync);
+      long nanos = TimeUnit.MILLISECONDS.toNanos(now);
+      if (now % 75 == 0 && watch.shouldHandOver(last, own.stored, followers.stored, nanos)) {
+        times.add(now);
+      }
+    }
+    return times;
+  }
+
+  private static final class Disk {
+    private long stored;
+    private long syncing;
+    private long doneMillis;
+
+    void advance(long now, long last, LongUnaryOperator sync) {
+      if (now >= doneMillis) {
+        stored = syncing;
+        syncing = last;
+        doneMillis = last > stored ? now + sync.applyAsLong(now) : now;
+      }
+    }
   }
 }

@@ -6,11 +6,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +36,29 @@ final class WatchedSync implements DirectorySync {
   private boolean lying;
   private int waiting;
   private int count;
+  private volatile Duration directoryDelay = Duration.ZERO;
 
   @Override
   public void sync(Path directory) throws IOException {
     Map<String, Object> names = names(directory);
     pass(directory);
+    sleep(directoryDelay);
     DirectorySync.system().sync(directory);
     remember(directory, names);
+  }
+
+  /** Makes each further sync of a directory take this much longer. */
+  void delayDirectories(Duration each) {
+    directoryDelay = each;
+  }
+
+  /** Ignores interrupts, as a sync does. */
+  private static void sleep(Duration duration) {
+    if (!duration.isZero()) {
+      new CompletableFuture<Boolean>()
+          .completeOnTimeout(true, duration.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
   }
 
   private synchronized void pass(Path directory) throws IOException {

@@ -125,7 +125,7 @@ class LeaderPlacementTest {
     public void closed(WireStream stream, boolean byOtherSide) {}
   }
 
-  private static String askAsPreferred(ChangingCluster cluster, int leader, int preferred)
+  static String askAsPreferred(ChangingCluster cluster, int leader, int preferred)
       throws InterruptedException {
     MemberMessage request =
         new MemberMessage.MoveLeader(Address.parse(cluster.address(preferred)), true, "test");

@@ -6,9 +6,9 @@ import java.util.List;
 
 /**
  * A node in a process of its own, until its input ends: {@code ADDRESS RAFT_PORT FOLDER PEERS
- * ELECTION_TIMEOUT_MIN ELECTION_TIMEOUT_MAX}.
+ * ELECTION_TIMEOUT_MIN ELECTION_TIMEOUT_MAX PREFERRED}.
  */
-final class NodeProcess {
+public final class NodeProcess {
   private NodeProcess() {}
 
   public static void main(String[] arguments) throws Exception {
@@ -17,6 +17,7 @@ final class NodeProcess {
             .raftPort(Integer.parseInt(arguments[1]))
             .peers(List.of(arguments[3].split(",")))
             .electionTimeout(Duration.parse(arguments[4]), Duration.parse(arguments[5]))
+            .preferredLeader(Boolean.parseBoolean(arguments[6]))
             .bootstrap(true)
             .build();
     try (Node node = Node.start(config)) {
@@ -28,6 +29,10 @@ final class NodeProcess {
   }
 
   static Process start(NodeConfig config, Path log) throws Exception {
+    return builder(config, log).start();
+  }
+
+  public static ProcessBuilder builder(NodeConfig config, Path log) {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx256m",
@@ -41,8 +46,8 @@ final class NodeProcess {
             config.data().toString(),
             String.join(",", config.peers().stream().map(Object::toString).toList()),
             config.timings().electionTimeoutMin().toString(),
-            config.timings().electionTimeoutMax().toString())
-        .redirectError(log.toFile())
-        .start();
+            config.timings().electionTimeoutMax().toString(),
+            Boolean.toString(config.preferredLeader()))
+        .redirectError(log.toFile());
   }
 }

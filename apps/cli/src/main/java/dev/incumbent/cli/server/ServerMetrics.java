@@ -87,6 +87,7 @@ final class ServerMetrics {
         "1 while the changed credential file cannot be used."),
     DISK_FREE(
         "disk.free.bytes", "disk_free_bytes", "Free space on the disk of the data directory."),
+    DISK_SLOW("disk.too.slow", "disk_too_slow", "1 while syncs are too slow for Raft elections."),
     DISK_FULL(
         "disk.nearly.full",
         "disk_nearly_full",

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -21,6 +22,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -30,9 +32,9 @@ import org.apache.ratis.util.PeerProxyMap;
 /**
  * Implements the Ratis RPC interface: sends requests to peers, and listens for theirs.
  *
- * <p>Guarantees: a node's own vote is synced before it requests votes, and the changes from a
- * peer's request are synced before the reply is sent (S-8). Syncing the leader's own log is not the
- * transport's job.
+ * <p>Guarantees: a node's own vote is synced before it requests votes that count, and the changes
+ * from a peer's request are synced before the reply is sent (S-8). Syncing the leader's own log is
+ * not the transport's job.
  *
  * <p>Threads: called on Ratis threads. A request blocks until its reply, except for {@link
  * #append}.
@@ -48,8 +50,12 @@ final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerL
   private final PeerTransport.Settings settings;
   private final EntryReceiver entries;
   private final PeerRequests requests;
+  private final EarlyVotes earlyVotes;
   private final PeerAuthenticator authenticator;
   private volatile Optional<PeerListener> listener = Optional.empty();
+
+  /** A vote may take the whole election timeout, or raising that would not help a slow disk. */
+  private final long electionMillis;
 
   /** The newest leadership of this node, and its followers. */
   private Optional<LeaderState> leadership = Optional.empty();
@@ -59,12 +65,16 @@ final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerL
   PeerRpc(PeerTransport.Settings settings, RaftServer server) {
     super(server::getId, id -> new PeerProxyMap<>(id.toString(), peer -> connect(settings, peer)));
     this.settings = settings;
+    this.electionMillis =
+        RaftServerConfigKeys.Rpc.timeoutMax(server.getProperties()).toLong(TimeUnit.MILLISECONDS);
+    this.earlyVotes = new EarlyVotes(server, settings, this::sendVote);
     this.authenticator = new PeerAuthenticator(settings.security());
     this.entries = new EntryReceiver(server, settings.threads(), bulkMillis());
     this.requests =
         new PeerRequests(
             server,
             entries,
+            earlyVotes,
             new SnapshotReceiver(server, entries, settings.hooks()),
             new TransitionVoting(server, RaftGroupId.valueOf(settings.self().formation())));
   }
@@ -175,12 +185,22 @@ final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerL
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     settings.hooks().requireProgress();
-    if (!request.getPreVote()) {
-      entries.awaitReplaced(settings.requestMillis());
-      settings.hooks().beforeMessage();
+    try {
+      if (!request.getPreVote()) {
+        entries.awaitReplaced(settings.requestMillis());
+        settings.hooks().beforeMessage();
+      }
+      return RequestVoteReplyProto.parseFrom(await(sendVote(request)));
+    } finally {
+      // A new term follows a granted pre-vote, and a round that has timed out.
+      earlyVotes.expectCampaign();
     }
-    return RequestVoteReplyProto.parseFrom(
-        await(quickly(PeerFrame.Kind.VOTE, request.getServerRequest(), request)));
+  }
+
+  private CompletableFuture<byte[]> sendVote(RequestVoteRequestProto request) throws IOException {
+    long millis = Math.max(settings.requestMillis(), request.getPreVote() ? 0 : electionMillis);
+    return peer(request.getServerRequest())
+        .callQuickly(PeerFrame.Kind.VOTE, request.toByteArray(), millis);
   }
 
   @Override

@@ -132,7 +132,7 @@ final class TransitionVoting {
         .build();
   }
 
-  private static TermIndex lastEntry(RaftServer.Division node) {
+  static TermIndex lastEntry(RaftServer.Division node) {
     return Optional.ofNullable(node.getRaftLog().getLastEntryTermIndex())
         .or(
             () ->
