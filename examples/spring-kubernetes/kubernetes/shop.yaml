@@ -42,5 +42,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: INCUMBENT_PRIORITY # raise it with each version
               value: "1"
+            - name: JDK_JAVA_OPTIONS # otherwise a client that ran out of memory stays stopped in a ready pod
+              value: -XX:+ExitOnOutOfMemoryError
           readinessProbe:
             httpGet: {path: /actuator/health/readiness, port: 8080}
