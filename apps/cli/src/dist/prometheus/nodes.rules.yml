@@ -39,13 +39,15 @@ groups:
         expr: >-
           rate(incumbent_node_disk_sync_duration_seconds_bucket{le="0.25"}[5m])
           / ignoring (le) rate(incumbent_node_disk_sync_duration_seconds_count[5m]) < 0.9
+          or incumbent_node_disk_too_slow == 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: 'Over 10% of the log syncs of node {{ $labels.instance }} take more than 250 ms.'
+          summary: 'The syncs of node {{ $labels.instance }} are too slow for Raft elections, or over 10% exceed 250 ms.'
           description: >-
-            Give the node's data directory a disk of its own.
+            Give the node's data directory a disk of its own. While incumbent_node_disk_too_slow is 1, Raft elections
+            may fail: raise election-timeout-max on every node to five times the duration of a sync.
       - alert: IncumbentSlowCommit
         expr: >-
           rate(incumbent_node_commit_duration_seconds_bucket{le="0.5"}[5m])
