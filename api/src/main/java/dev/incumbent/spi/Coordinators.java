@@ -21,13 +21,15 @@ import java.util.stream.Collectors;
  *
  * <p>If a library that an adapter needs is missing or incompatible, connecting throws {@code
  * IllegalStateException}. An error that appears only in a later call is reported in the log and the
- * health. Both name the library to upgrade.
+ * health. Both name the library to upgrade. {@code mvn dependency:tree} shows which dependency
+ * selected its version.
  *
- * <p>A client of a store reports there a denied login or call, and six consecutive failures to
- * write or read a record. Changes to that election then fail with {@code NO_QUORUM}, while other
- * elections continue. The client retries slowly and recovers without a restart. If the store
- * throttles a request, the client pauses for as long as the store asks, up to a minute. Leaders
- * keep renewing at their usual interval, and a release waits for the next renewal.
+ * <p>A client of a store immediately reports a denied login or call in its log and health. It also
+ * reports six consecutive failures to write a record, or to read one while other calls succeed.
+ * Changes to that election then fail with {@code NO_QUORUM}, while other elections continue. The
+ * client retries slowly and recovers without a restart. If the store throttles a request, the
+ * client pauses for as long as the store asks, up to a minute. Leaders keep renewing at their usual
+ * interval, and a release waits for the next renewal.
  */
 public final class Coordinators {
   private static final Pattern ADDRESS =

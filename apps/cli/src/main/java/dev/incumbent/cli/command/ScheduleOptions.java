@@ -86,8 +86,10 @@ public final class ScheduleOptions {
             + "skips an instant that had failed before it started, with a warning. With "
             + "--max-attempts N, hosts retry until N runs have failed or the next instant comes, "
             + "after a backoff that grows from 1 s to 1 min.",
-        "Without --timeout, it waits for a coordinator or fence that is unavailable, and "
-            + "opens its HTTP port after the fence has answered. It retries a failed claim."
+        "Without --timeout, it waits for a coordinator that is down, full or read-only. It also "
+            + "waits for a fence's store that is down, and opens its HTTP port after that. A mistake "
+            + "such as a wrong password still ends it at the start. Once it is running, it retries "
+            + "every failed claim. After passing on INT, TERM or HUP, it exits with 128+n."
       })
   private @Nullable String cron;
 

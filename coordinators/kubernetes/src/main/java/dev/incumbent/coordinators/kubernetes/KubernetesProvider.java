@@ -38,7 +38,8 @@ import java.util.Optional;
  *
  * <p>With {@code ?pod=NAME}, the leader labels its pod and removes that label from other pods,
  * usually within a second of the grant, and again every 5 s. The label has the Lease's name,
- * shortened with a hash above 63 characters.
+ * shortened with a hash above 63 characters. Requests can reach a former leader, or a leader that
+ * is not ready, so check the leadership in the pod and the token in the store.
  *
  * <p>If another elector shares a Lease, each side waits until the other releases it, or leaves it
  * unchanged for {@code leaseDurationSeconds}. A paused election has the holder {@code
