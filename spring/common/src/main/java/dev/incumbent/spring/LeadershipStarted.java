@@ -9,6 +9,7 @@ import dev.incumbent.election.Leadership;
  *
  * <p>Listeners run under the leadership, so their writes are fenced, and they finish before the
  * first {@link LeaderOnly} method runs. If a listener throws an exception, the replica releases the
- * leadership and rejoins the election after a backoff.
+ * leadership and rejoins the election after a backoff. A listener that runs for over a minute is
+ * reported as {@code slow}.
  */
 public record LeadershipStarted(Leadership leadership) {}
