@@ -120,7 +120,8 @@ public interface Elections {
 
   /**
    * Lists the elections that need an operator's attention, in order of name: those that are paused,
-   * whose last promotion failed, or whose next grant is delayed.
+   * whose last promotion failed, or whose next grant is delayed. On a compare-and-set store, it
+   * examines only the first 1,000 elections.
    *
    * @param limit 1 to 1,000
    */

@@ -105,15 +105,12 @@ class MigrationRecipesTest {
     }
   }
 
-  // docs begin
   @Retention(RetentionPolicy.RUNTIME)
   @ClusterJob(name = "", cron = "0 0 3 * * *", maxAttempts = 1)
   public @interface NightlyJob {
     @AliasFor(annotation = ClusterJob.class)
     String name();
   }
-
-  // docs end
 
   static class Reports {
     private final List<String> sent = new CopyOnWriteArrayList<>();
