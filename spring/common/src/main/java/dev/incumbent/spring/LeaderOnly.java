@@ -18,7 +18,8 @@ import java.lang.annotation.Target;
  *
  * <p><b>On a replica that is not the leader</b>, calls to a {@code void} or {@code @Scheduled}
  * method are skipped. Any other method throws {@link NotLeadingException}, because its caller
- * expects a result. That includes calls from the work of another election, which get a warning.
+ * expects a result. That includes calls from the work of another election, which get a warning. A
+ * call from a {@link ClusterJob} throws.
  *
  * <p><b>At startup</b>, calls wait for the election, for at most {@code incumbent.startup-wait}. A
  * new leader makes up for the {@code fixedDelay} or {@code fixedRate} call that it skipped last,
@@ -43,11 +44,11 @@ import java.lang.annotation.Target;
  * application. Calls that are skipped during an outage log one warning per method.
  *
  * <p><b>Failures.</b> When a method without parameters throws {@code incumbent.max-failures} times
- * in a row, the leader hands over. While another method of the election is running, that is
- * postponed for up to 5 min, and a success cancels it. The leader then sets the stop signal and
- * waits for the running methods. No other call starts meanwhile. If the method fails everywhere,
- * hand-overs back off from 1 min to 1 h. A replica that is backing off can still win a vacant
- * election.
+ * in a row, the leader hands over to a waiting replica, if there is one. While another method of
+ * the election is running, that is postponed for up to 5 min, and a success cancels it. The leader
+ * then sets the stop signal and waits for the running methods. No other call starts meanwhile. If
+ * the method fails everywhere, hand-overs back off from 1 min to 1 h. A replica that is backing off
+ * can still win a vacant election.
  *
  * @see Unfenced
  */
