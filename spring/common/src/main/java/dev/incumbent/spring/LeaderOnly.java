@@ -21,9 +21,15 @@ import java.lang.annotation.Target;
  * expects a result. That includes calls from the work of another election, which get a warning. A
  * call from a {@link ClusterJob} throws.
  *
- * <p><b>At startup</b>, calls wait for the election, for at most {@code incumbent.startup-wait}. A
- * new leader makes up for the {@code fixedDelay} or {@code fixedRate} call that it skipped last,
- * and in its first hour for runners and startup listeners. It does not make up for a cron tick.
+ * <p><b>At startup</b>, a call waits until the replica is elected, or sees the leader renew its
+ * lease. So the first run of a job, a runner and a startup listener all run on the leader. If the
+ * coordinator does not answer within {@code incumbent.startup-wait}, the call is skipped with a
+ * warning. So is a call made while beans are still being created, for example from
+ * {@code @PostConstruct}.
+ *
+ * <p>A new leader makes up for the {@code fixedDelay} or {@code fixedRate} call that it skipped
+ * last, and in its first hour for runners and startup listeners. It does not make up for a cron
+ * tick.
  *
  * <p><b>Proxies.</b> As with {@code @Transactional}, a call from within the same bean bypasses this
  * annotation, and the method must not be final, private or static. The check runs inside
@@ -43,12 +49,13 @@ import java.lang.annotation.Target;
  * listeners catch up in order on a new thread, where an exception is logged and does not stop the
  * application. Calls that are skipped during an outage log one warning per method.
  *
- * <p><b>Failures.</b> When a method without parameters throws {@code incumbent.max-failures} times
- * in a row, the leader hands over to a waiting replica, if there is one. While another method of
- * the election is running, that is postponed for up to 5 min, and a success cancels it. The leader
- * then sets the stop signal and waits for the running methods. No other call starts meanwhile. If
- * the method fails everywhere, hand-overs back off from 1 min to 1 h. A replica that is backing off
- * can still win a vacant election.
+ * <p><b>Failures.</b> Exceptions reach the caller or the scheduler as usual. When a method without
+ * parameters throws {@code incumbent.max-failures} times in a row, the leader hands over to a
+ * waiting replica, if there is one. While another method of the election is running, that is
+ * postponed for up to 5 min, and a success cancels it. The leader then sets the stop signal and
+ * waits for the running methods. No other call starts meanwhile. If the method fails everywhere,
+ * hand-overs back off from 1 min to 1 h. A replica that is backing off can still win a vacant
+ * election.
  *
  * @see Unfenced
  */
