@@ -58,7 +58,8 @@ groups:
         annotations:
           summary: 'A write of a former leader{{ with $labels.election }} of {{ . }}{{ end }} was rejected at {{ $labels.instance }}.'
           description: >-
-            Compare the replicas' coordinator URIs. Then see docs/operations/troubleshooting.md#rejected-writes.
+            Look for a long pause of the former leader, and check that all replicas use one coordinator. See
+            docs/operations/troubleshooting.md#rejected-writes.
       # Also reports a body that is still running after its lock was revoked, which the exporter cannot see.
       - alert: IncumbentLockBodySlow
         expr: incumbent_lock_held_longest_seconds > 60

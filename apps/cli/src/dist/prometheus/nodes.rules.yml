@@ -75,7 +75,8 @@ groups:
         annotations:
           summary: 'The certificate of node {{ $labels.instance }} expires within 28 days.'
           description: >-
-            Issue a new credential, and replace the file. See docs/operations/security.md.
+            Renew it with `incumbent certs rotate` or your own CA. If the CA expires too, replace that first. See
+            docs/operations/security.md.
       - alert: IncumbentClientCertificateExpires
         expr: incumbent_node_peer_certificate_expiry_timestamp_seconds < time() + 28 * 86400
         labels:
@@ -83,7 +84,8 @@ groups:
         annotations:
           summary: 'The certificate of a client or peer of node {{ $labels.instance }} expires within 28 days.'
           description: >-
-            Issue a new credential, and replace the file. See docs/operations/security.md.
+            Find the client with `incumbent clients`. Issue a new credential, and replace its file. See
+            docs/operations/security.md.
       - alert: IncumbentCredentialNotReloaded
         expr: incumbent_node_credential_reload_failed == 1
         for: 5m

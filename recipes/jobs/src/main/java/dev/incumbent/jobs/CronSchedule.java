@@ -72,7 +72,8 @@ public final class CronSchedule {
   }
 
   /**
-   * Parses an expression. Ranges of days, months and weekdays may wrap, as in {@code NOV-FEB}.
+   * Parses an expression. Ranges of days, months and weekdays may wrap, as in {@code NOV-FEB}. A
+   * step in such a range continues across the end, as if every month had 31 days.
    *
    * @throws IllegalArgumentException if it is malformed, matches no date, or has an {@code H}
    */

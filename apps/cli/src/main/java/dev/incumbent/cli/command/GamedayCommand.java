@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
           + "split-brain-attempt.",
       "Exits with 0 if the result is clean, 1 if a rule or an SLO was violated or a "
           + "rule could not be checked, 2 if a precondition fails, and 3 if no coordinator is "
-          + "available.",
+          + "available. After signal n, it exits with 128+n.",
       "See docs/operations/game-days.md."
     })
 public final class GamedayCommand implements Callable<Integer> {

@@ -23,14 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/**
- * Checks a coordinator through its public port, up to the first failure that blocks the rest.
- *
- * <p>The checks wait out a rate limit (HTTP 429), and repeat a rejected write for up to {@code
- * --timeout}. Clocks are compared only if the coordinator reports its time. On etcd, ZooKeeper,
- * Consul and Kubernetes, durability settings cannot be read, and {@code login} also fails if the
- * cluster id cannot be created.
- */
+/** Checks a coordinator through its public port, up to the first failure that blocks the rest. */
 final class CoordinatorChecks {
   private static final String PRIVILEGES =
       "Use the primary, and a user with the privileges listed in docs/coordinators.";

@@ -34,6 +34,10 @@ import picocli.CommandLine.Option;
       "It briefly leads the election 'incumbent-doctor', and touches no other.",
       "--timeout defaults to 10s."
           + " A check fails if it takes longer than that plus two TTLs plus one minute."
+          + " It waits out a rate limit, and repeats a rejected write for up to --timeout.",
+      "It compares clocks only if the coordinator reports its time, and sees only its own pauses."
+          + " On etcd, ZooKeeper, Consul and Kubernetes, it cannot read durability settings, and"
+          + " 'login' also fails if the cluster id cannot be created."
     },
     footer = "Exits with 1 if a check fails. Warnings do not change the exit code.")
 public final class DoctorCommand implements Callable<Integer> {

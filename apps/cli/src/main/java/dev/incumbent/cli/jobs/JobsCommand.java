@@ -34,13 +34,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code jobs}: groups the commands for the jobs in an application's database.
- *
- * <p>The last line of {@code pause --all} is also printed after a failure, and never has the URL's
- * password. If one of its jobs has been removed, {@code resume} resumes the others and exits with
- * 1.
- */
+/** {@code jobs}: groups the commands for the jobs in an application's database. */
 @Command(
     name = "jobs",
     description = {
@@ -238,7 +232,8 @@ public final class JobsCommand {
     @Option(
         names = "--all",
         description =
-            "Pause every job in the table, and print the command that resumes those that were not paused before.")
+            "Pause every job in the table, and print the command that resumes those that were not paused before."
+                + " It is also printed after a failure, and never has the URL's password.")
     private boolean all;
 
     public PauseJob(GlobalOptions options) {
@@ -324,7 +319,8 @@ public final class JobsCommand {
   /** {@code jobs resume}. */
   @Command(
       name = "resume",
-      description = "Resumes paused jobs. By default, each runs once if it missed any runs.")
+      description = "Resumes paused jobs. By default, each runs once if it missed any runs.",
+      footer = "If one of the jobs has been removed, it resumes the others and exits with 1.")
   public static final class ResumeJob extends JobsSubcommand implements Runnable {
     @Parameters(
         paramLabel = "NAME",
