@@ -28,7 +28,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Creates a client's credential: one PEM file with a new private key.",
       "The prefix 'orders/' matches orders/eu and the job orders.settle. 'orders' also matches"
-          + " orders itself, but not orders-archive. 'orders*' matches all of them."
+          + " orders itself, but not orders-archive. 'orders*' matches all of them.",
+      "The first two also match the shards of the group orders, and 'orders' the job orders."
+          + " 'job/nightly' matches the job but not the election nightly. '*' matches every election."
     })
 public final class CertsIssueCommand implements Callable<Integer> {
   private static final long MAX_DAYS = Validity.DEFAULT.toDays();
