@@ -26,9 +26,6 @@ import java.util.function.Function;
  * system's cron has started. It is a candidate only during a turn.
  *
  * <p>{@link #run} blocks the calling thread. Signals arrive on the JVM's signal thread.
- *
- * <p>It exits with 3 if the store rejects its login at the start, or is down for longer than a
- * {@code --timeout}.
  */
 public final class CronRunner {
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
