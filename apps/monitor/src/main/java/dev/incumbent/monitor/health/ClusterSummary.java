@@ -11,7 +11,8 @@ import java.util.Optional;
  * What the reports of the built-in cluster's nodes say about the cluster as a whole.
  *
  * @param members how many voters it has
- * @param failuresTolerated how many more of them may fail
+ * @param failuresTolerated how many more of them may fail; one that has not caught up counts as
+ *     failed
  * @param formatLevel the highest that a node reports
  * @param lost the members at whose addresses an empty node waits, known only without a quorum
  */
@@ -34,11 +35,17 @@ public record ClusterSummary(
   }
 
   private static ClusterSummary of(List<NodeView> views, List<NodeView.Voter> voters) {
+    List<NodeView> inQuorum =
+        views.stream()
+            .filter(NodeView::quorum)
+            .filter(it -> voters.stream().anyMatch(voter -> voter.node().equals(it.node())))
+            .toList();
+    // A follower whose disk hangs still answers heartbeats. Early releases lack the counter.
     long working =
-        voters.stream()
-            .filter(
-                voter ->
-                    views.stream().anyMatch(it -> it.node().equals(voter.node()) && it.quorum()))
+        inQuorum.stream()
+            .filter(it -> it.counters().getOrDefault("log.caught.up", 1L) > 0)
+            .map(NodeView::node)
+            .distinct()
             .count();
     List<String> warnings = new ArrayList<>();
     if (voters.size() % 2 == 0) {
@@ -63,7 +70,7 @@ public record ClusterSummary(
             .map(NodeView.Voter::address)
             .filter(
                 address ->
-                    working == 0
+                    inQuorum.isEmpty()
                         && views.stream()
                             .anyMatch(it -> it.counters().containsKey("member.lost:" + address)))
             .toList());
