@@ -6,6 +6,7 @@ import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.cluster.members.ClusterMembers;
 import dev.incumbent.cluster.tls.TransportSecurity;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.session.NodeView;
 import dev.incumbent.spi.ClientConfig;
@@ -57,6 +58,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
 
   private final NodeConfig config;
   private final NodeRuntime runtime;
+  private volatile List<WorkProblem> problems = List.of();
 
   private Node(NodeConfig config) {
     requireSupportedSystem();
@@ -74,6 +76,10 @@ public final class Node implements CoordinatorSource, AutoCloseable {
    */
   public static Node start(NodeConfig config) {
     Node node = new Node(config);
+    var unused =
+        node.runtime
+            .stopped()
+            .whenComplete((done, why) -> Optional.ofNullable(why).ifPresent(node::reportFailure));
     node.runtime.start();
     return node;
   }
@@ -145,13 +151,26 @@ public final class Node implements CoordinatorSource, AutoCloseable {
   /**
    * Connects an ordinary client to the whole cluster, with the node's credential if it has one.
    * Close the client before the node.
+   *
+   * <p>If this node fails, the client continues on the other nodes, and reports the failure in
+   * {@link Coordinator#problems}.
    */
   @Override
   public Coordinator connect(ClientConfig clientConfig) {
-    return ClusterProvider.connect(
-        runtime.members().stream().map(Address::toString).toList(),
-        Objects.requireNonNull(clientConfig, "config"),
-        runtime.security());
+    Coordinator client =
+        ClusterProvider.connect(
+            runtime.members().stream().map(Address::toString).toList(),
+            Objects.requireNonNull(clientConfig, "config"),
+            runtime.security());
+    var unused = client.reportProblems(() -> problems);
+    return client;
+  }
+
+  private void reportFailure(Throwable why) {
+    String cause =
+        "The embedded node at %s has stopped: %s. Fix the cause, and restart this replica before any other."
+            .formatted(address(), why.getMessage());
+    problems = List.of(new WorkProblem(WorkProblem.Kind.FAILING, "node", cause));
   }
 
   /**

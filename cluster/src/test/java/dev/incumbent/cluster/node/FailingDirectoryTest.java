@@ -3,6 +3,7 @@ package dev.incumbent.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.election.Coordinator;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
@@ -43,6 +44,15 @@ class FailingDirectoryTest {
       assertThatThrownBy(() -> damaged.awaitReady(TestCluster.BOUND))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("had committed entry");
+      try (Coordinator own = damaged.connect(ClientConfig.of("own"));
+          Coordinator other = cluster.node(1).connect(ClientConfig.of("other"))) {
+        Await.until("the other nodes serve its client", () -> own.health().canLead());
+        assertThat(own.problems())
+            .singleElement()
+            .asString()
+            .contains("FAILING", damaged.address(), "had committed entry");
+        assertThat(other.problems()).isEmpty();
+      }
       int port = cluster.config(0).build().listen().port();
       try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         assertThatThrownBy(() -> cluster.start(0, false))
