@@ -7,6 +7,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Observation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.spi.Secrets;
 import dev.incumbent.threads.internal.Interrupts;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
  */
 final class HealthNotifier {
   private static final int MAX_OBSERVERS = 1_000;
+  private static final long FIRST_PAUSE_NANOS = 10_000_000_000L;
+  private static final long MAX_PAUSE_NANOS = 60_000_000_000L;
   private static final Logger LOG = System.getLogger("dev.incumbent.client");
 
   /**
@@ -35,12 +38,14 @@ final class HealthNotifier {
    *
    * @param obstacle why a candidate cannot lead although the coordinator is available
    * @param overdue why the first overdue job is overdue
+   * @param cause the last one logged, so that a new one is a change for the observers
    */
   private record Known(
       ClientAction.Availability availability,
       long sinceNanos,
       Optional<String> obstacle,
-      Optional<String> overdue) {}
+      Optional<String> overdue,
+      String cause) {}
 
   private final ConcurrentSkipListMap<Long, LatestValueNotifier<Optional<Known>>> observers =
       new ConcurrentSkipListMap<>();
@@ -51,6 +56,9 @@ final class HealthNotifier {
   private final SlowCallbacks slow;
   private final Supplier<String> trouble;
   private volatile Known known;
+  private String loggedCause = "";
+  private long loggedNanos;
+  private long pauseNanos;
 
   /**
    * @param trouble why a reachable coordinator cannot serve; empty if unknown
@@ -65,7 +73,8 @@ final class HealthNotifier {
                 CoordinatorHealth.State.UNREACHABLE, CoordinatorHealth.NOT_TRIED, false),
             clocks.nanos(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            "");
   }
 
   CoordinatorHealth now() {
@@ -73,9 +82,44 @@ final class HealthNotifier {
   }
 
   synchronized void changed(ClientAction.Availability action) {
+    if (!isInOutage()) {
+      loggedCause = "";
+      loggedNanos = clocks.nanos();
+      pauseNanos = FIRST_PAUSE_NANOS;
+    }
+    if (loggedCause.isEmpty() && (action.denied() || action.why().equals(trouble.get()))) {
+      loggedCause = action.why(); // The protocol logs a first denial or refusal immediately.
+    }
     boolean isSame = action.state() == known.availability().state();
     long since = isSame ? known.sinceNanos() : clocks.nanos();
-    tell(new Known(action, since, known.obstacle(), known.overdue()));
+    tell(new Known(action, since, known.obstacle(), known.overdue(), loggedCause));
+  }
+
+  boolean isInOutage() {
+    ClientAction.Availability it = known.availability();
+    return it.state() == CoordinatorHealth.State.DEGRADED
+        || (it.state() == CoordinatorHealth.State.UNREACHABLE
+            && !it.why().equals(CoordinatorHealth.NOT_TRIED));
+  }
+
+  /**
+   * Returns a line to log, and notifies the observers, if a lasting outage has a new cause. The
+   * pause between lines grows, because some causes differ each time, by a port or a duration.
+   */
+  synchronized Optional<String> takeNewCause() {
+    if (!isInOutage() || clocks.nanos() - loggedNanos < pauseNanos) {
+      return Optional.empty();
+    }
+    boolean denied = known.availability().denied();
+    String cause = denied ? known.availability().why() : why(known);
+    if (cause.equals(loggedCause)) {
+      return Optional.empty();
+    }
+    loggedCause = cause;
+    loggedNanos = clocks.nanos();
+    pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+    changed(known.availability());
+    return Optional.of(Secrets.mask(denied ? cause : "elections are unavailable: " + cause));
   }
 
   /**
@@ -83,7 +127,7 @@ final class HealthNotifier {
    */
   synchronized void obstructed(Optional<String> why) {
     if (!why.equals(known.obstacle())) {
-      tell(new Known(known.availability(), known.sinceNanos(), why, known.overdue()));
+      tell(new Known(known.availability(), known.sinceNanos(), why, known.overdue(), loggedCause));
     }
   }
 
@@ -95,7 +139,9 @@ final class HealthNotifier {
         it -> overdueJobs.put(election.value(), it), () -> overdueJobs.remove(election.value()));
     Optional<String> first = overdueJobs.values().stream().findFirst();
     if (!first.equals(known.overdue())) {
-      tell(new Known(known.availability(), known.sinceNanos(), known.obstacle(), first));
+      tell(
+          new Known(
+              known.availability(), known.sinceNanos(), known.obstacle(), first, loggedCause));
     }
   }
 

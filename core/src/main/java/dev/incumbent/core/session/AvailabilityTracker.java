@@ -7,11 +7,15 @@ import java.util.Optional;
 /**
  * Derives the coordinator's availability from the client's streams and renewals. It is evaluated
  * after every event and reported when it changes. The first report waits until every node has
- * rejected the client, or none has responded for a long time. Not thread-safe.
+ * rejected the client, or none has responded for a long time. A new cause of the same state is
+ * reported at a limited rate. Not thread-safe.
  */
 final class AvailabilityTracker {
   /** A shorter silence may only mean that this machine is busy. */
   private static final long SILENCE_NANOS = 30_000_000_000L;
+
+  private static final long NEW_CAUSE_NANOS = 5_000_000_000L;
+  private static final ClientTimers.Key TIMER = new ClientTimers.Key(ClientTimers.Kind.CAUSE, 0);
 
   private final ClientStep step;
   private final NodeLinks links;
@@ -20,6 +24,8 @@ final class AvailabilityTracker {
   private final long startedNanos;
   private State reported = State.UNREACHABLE;
   private boolean explained;
+  private String reportedWhy = "";
+  private long reportedNanos;
   private Optional<String> denial = Optional.empty();
   private Optional<String> reportedDenial = Optional.empty();
 
@@ -40,12 +46,25 @@ final class AvailabilityTracker {
   void assess() {
     State state = state();
     Optional<String> cause = denial();
-    if (state != reported || !cause.equals(reportedDenial) || (!explained && canExplain())) {
+    if (state != reported
+        || !cause.equals(reportedDenial)
+        || (explained ? isNewCauseDue() : canExplain())) {
       reported = state;
       reportedDenial = cause;
       explained = true;
-      step.act(new ClientAction.Availability(state, why(state), cause.isPresent()));
+      reportedWhy = why(state);
+      reportedNanos = step.nanos();
+      step.timers().cancel(TIMER);
+      step.act(new ClientAction.Availability(state, reportedWhy, cause.isPresent()));
     }
+  }
+
+  private boolean isNewCauseDue() {
+    if (why(reported).equals(reportedWhy)) {
+      return false;
+    }
+    step.timers().set(TIMER, reportedNanos + NEW_CAUSE_NANOS, () -> {});
+    return step.nanos() - reportedNanos >= NEW_CAUSE_NANOS;
   }
 
   private Optional<String> denial() {

@@ -21,6 +21,9 @@ final class NodeLink {
   private static final long LONG_UP_NANOS = 1_000_000_000;
   private static final long FAST_FAILURE_NANOS = 250_000_000;
 
+  /** A refusal says more than a timeout, but only while it may still be the cause. */
+  private static final long REFUSAL_LASTS_NANOS = 10_000_000_000L;
+
   /** The state of the connection. */
   enum State {
     WAITING,
@@ -35,6 +38,7 @@ final class NodeLink {
   private long connection;
   private long upSinceNanos;
   private long heardAtNanos;
+  private long refusedAtNanos;
   private int silences;
   private List<String> members = List.of();
   private boolean turnedDown;
@@ -105,6 +109,7 @@ final class NodeLink {
   void refused(String why) {
     turnDown();
     refusal = Optional.of(why);
+    refusedAtNanos = heardAtNanos;
   }
 
   /** Whether a connection has failed since the link was last up. */
@@ -171,6 +176,7 @@ final class NodeLink {
     denial = Optional.empty();
     state = State.WAITING;
     lastError = why;
+    refusal = refusal.filter(it -> nowNanos - refusedAtNanos < REFUSAL_LASTS_NANOS);
     if (wasUpForLong) {
       backoff.reset();
     }
