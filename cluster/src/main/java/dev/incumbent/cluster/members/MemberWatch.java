@@ -7,6 +7,7 @@ import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.FormedCluster.Member;
 import dev.incumbent.cluster.folder.RandomId;
+import dev.incumbent.cluster.wire.FailureStreak;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * node       finds                                          does
  * no leader  -                                              exchanges lists with the peers it knows
+ * no leader  that it had one before                         logs the lost quorum
  * no leader  waiting nodes at a majority of the addresses   reports it ({@link LostMembers})
  * leader     a silent member                                sends it the list
  * leader     a waiting node at the address of a member      replaces that member
@@ -40,6 +42,9 @@ final class MemberWatch {
   private final MemberCalls calls;
   private final MemberSurvey survey;
   private final LostMembers lost;
+  private final FailureStreak quorum =
+      new FailureStreak("reaching a quorum", Duration.ofSeconds(1));
+  private boolean hadQuorum;
   private long contactNanos = System.nanoTime();
 
   MemberWatch(MemberHost host, KnownMembers known, MemberCalls calls, LostMembers lost) {
@@ -64,8 +69,15 @@ final class MemberWatch {
             .filter(it -> it.contact().ageNanos().orElse(Long.MAX_VALUE) < limitNanos)
             .isPresent()) {
       contactNanos = System.nanoTime();
+      hadQuorum = true;
+      quorum.succeeded();
       lost.update(group.get(), Map.of());
     } else if (System.nanoTime() - contactNanos >= limitNanos) {
+      if (hadQuorum) {
+        quorum.failed(
+            "this node has lost contact with the majority of %s, so it grants and renews nothing. Check those nodes and their Raft ports"
+                .formatted(group.get().fronts()));
+      }
       exchangeLists(group.get());
       return Optional.empty();
     }

@@ -1,10 +1,10 @@
 package dev.incumbent.cluster.membership;
 
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.wire.FailureStreak;
 import dev.incumbent.core.codec.CodecException;
 import dev.incumbent.time.RandomSource;
-import java.lang.System.Logger.Level;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -13,14 +13,11 @@ import java.util.function.Consumer;
  * <p>Threads: call {@link #ask} on the membership thread.
  */
 final class PeerAsking {
-  private static final System.Logger LOG = System.getLogger(PeerAsking.class.getName());
-
-  /** The maximum number of distinct failure messages that a node logs in its lifetime. */
-  private static final int MAX_LOGGED_FAILURES = 256;
-
   private final MembershipThread thread;
   private final PeerCalls peers;
-  private final TreeSet<String> loggedFailures = new TreeSet<>();
+
+  /** One for each address that a member has had since this node started. */
+  private final TreeMap<Address, FailureStreak> failures = new TreeMap<>();
 
   PeerAsking(MembershipThread thread, PeerCalls peers) {
     this.thread = thread;
@@ -53,14 +50,17 @@ final class PeerAsking {
       fail(peer, String.valueOf(e.getMessage()), failed);
       return;
     }
+    failuresOf(peer).succeeded();
     replied.accept(reply);
   }
 
   private void fail(Address peer, String why, Runnable failed) {
-    if (loggedFailures.size() < MAX_LOGGED_FAILURES && loggedFailures.add(peer + " " + why)) {
-      LOG.log(Level.DEBUG, "{0} is not responding: {1}", peer, why);
-    }
+    failuresOf(peer).failed(why);
     failed.run();
+  }
+
+  private FailureStreak failuresOf(Address peer) {
+    return failures.computeIfAbsent(peer, it -> new FailureStreak("calling the client port " + it));
   }
 
   /**

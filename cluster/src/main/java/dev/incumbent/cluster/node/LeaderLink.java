@@ -2,6 +2,7 @@ package dev.incumbent.cluster.node;
 
 import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.front.PeerChannels;
+import dev.incumbent.cluster.wire.FailureStreak;
 import dev.incumbent.cluster.wire.RefusalLog;
 import dev.incumbent.cluster.wire.StreamListener;
 import dev.incumbent.cluster.wire.WireStream;
@@ -28,6 +29,7 @@ final class LeaderLink {
   private final PeerGreeting greeting;
   private final LinkParts parts;
   private final Listener listener;
+  private final FailureStreak failures;
   private Optional<WireStream> stream = Optional.empty();
   private long pauseNanos = MIN_PAUSE_NANOS;
   private boolean greeted;
@@ -54,6 +56,7 @@ final class LeaderLink {
     this.greeting = greeting;
     this.parts = parts;
     this.listener = listener;
+    this.failures = new FailureStreak("the stream to the Raft leader at " + leader.front());
   }
 
   FormedCluster.Member leader() {
@@ -105,6 +108,7 @@ final class LeaderLink {
         && greeting.rejection(hello).isEmpty()
         && hello.node().equals(node())) {
       greeted = true;
+      failures.succeeded();
       pauseNanos = MIN_PAUSE_NANOS;
       listener.up(node());
     } else {
@@ -115,6 +119,7 @@ final class LeaderLink {
   }
 
   private void lost() {
+    stream.ifPresent(it -> failures.failed(it.why()));
     down();
     long half = pauseNanos / 2;
     pauseNanos = Math.min(MAX_PAUSE_NANOS, pauseNanos * 2);

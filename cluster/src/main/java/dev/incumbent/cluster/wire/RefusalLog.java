@@ -28,11 +28,15 @@ public final class RefusalLog {
   }
 
   public void warn(String line) {
-    String bounded = line.length() > LONGEST ? line.substring(0, LONGEST) + "…" : line;
-    String plain = bounded.replaceAll("[\\p{Cntrl}\\p{Cf}\\u2028\\u2029]", "?");
+    String plain = plain(line);
     if (shouldLog(plain, System.nanoTime())) {
       log.log(Level.WARNING, plain);
     }
+  }
+
+  static String plain(String line) {
+    String bounded = line.length() > LONGEST ? line.substring(0, LONGEST) + "…" : line;
+    return bounded.replaceAll("[\\p{Cntrl}\\p{Cf}\\u2028\\u2029]", "?");
   }
 
   synchronized boolean shouldLog(String line, long nanos) {

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cluster.engine.EngineCluster.Node;
+import dev.incumbent.cluster.wire.NodeLogLines;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +71,40 @@ class SlowFollowerTest {
         });
     assertThat(lost).isTrue();
     assertThat(follower.machine().restores()).isEqualTo(1);
+  }
+
+  @Test
+  void failingEntriesBackOffAndAreLoggedWhileHeartbeatsContinue() throws IOException {
+    assertBacksOff(following(), MessageProxy.Message::hasEntries, 30);
+  }
+
+  /** The chunks that succeed must not hide that no transfer does. */
+  @Test
+  void failingSnapshotsBackOffAndAreLoggedWhileHeartbeatsContinue() throws IOException {
+    assertBacksOff(fallenBehind(), MessageProxy.Message::isLastPiece, 13);
+  }
+
+  /** The warning takes 10 s, and a busy machine only makes fewer attempts in that time. */
+  private void assertBacksOff(
+      Node follower, Predicate<MessageProxy.Message> fails, int maxAttempts) {
+    Map<Long, Integer> attemptsByTerm = new ConcurrentHashMap<>();
+    try (NodeLogLines log = new NodeLogLines()) {
+      proxy.rule(
+          message -> {
+            if (!fails.test(message)) {
+              return count(message);
+            }
+            attemptsByTerm.merge(message.term(), 1, Integer::sum);
+            return false;
+          });
+      proxy.mend();
+      cluster.write("b");
+      log.await("WARNING sending data to 127.0.0.1:" + proxy.port() + " keeps failing");
+      assertThat(attemptsByTerm.values()).isNotEmpty().allMatch(it -> it <= maxAttempts);
+      assertThat(heartbeats).hasValueGreaterThan(HEARTBEATS);
+      proxy.rule(message -> true);
+      Await.until("it catches up", () -> follower.machine().texts().contains("b"));
+    }
   }
 
   /** Otherwise nobody could hand over to it until something else is written. */

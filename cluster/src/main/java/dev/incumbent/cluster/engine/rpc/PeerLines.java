@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.engine.rpc;
 
+import dev.incumbent.cluster.wire.FailureStreak;
 import java.io.Closeable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,11 +18,16 @@ final class PeerLines implements Closeable {
   private final PeerLine bulk;
   private final PeerLine quick;
 
+  /** Of quick calls. Only {@link PeerLogAppender} knows whether a whole transfer has succeeded. */
+  private final FailureStreak failures;
+
   PeerLines(
       PeerLine.Endpoint endpoint,
       PeerLine.Pair pair,
       ThreadFactory threads,
       ScheduledExecutorService timer) {
+    failures =
+        new FailureStreak("calling the Raft port " + endpoint.host() + ":" + endpoint.port());
     bulk = new PeerLine(endpoint, pair, threads, timer, () -> {});
     quick = new PeerLine(endpoint, pair, threads, timer, bulk::disconnect);
   }
@@ -31,7 +37,16 @@ final class PeerLines implements Closeable {
   }
 
   CompletableFuture<byte[]> callQuickly(PeerFrame.Kind kind, byte[] body, long timeoutMillis) {
-    return quick.call(kind, body, timeoutMillis);
+    return quick
+        .call(kind, body, timeoutMillis)
+        .whenComplete(
+            (reply, error) -> {
+              if (error == null) {
+                failures.succeeded();
+              } else {
+                failures.failed(error);
+              }
+            });
   }
 
   @Override

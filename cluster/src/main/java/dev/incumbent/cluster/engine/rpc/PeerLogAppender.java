@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.engine.rpc;
 
+import dev.incumbent.cluster.wire.FailureStreak;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Comparator;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Entries that arrive while a batch is in flight form the next one, so a busy log is sent in
  * large batches and an idle one immediately. A follower that the majority does not need ({@link
  * FollowerProgress}) gets a batch every {@value #LINGER_MILLIS} ms. Heartbeats do not wait for the
- * follower's disk.
+ * follower's disk. Failed transfers back off, but heartbeats never do: the follower would start an
+ * election.
  *
  * <p>Threads: the thread that appends an entry also sends it, and the thread that handles a reply
  * sends the next batch, provided that it is small enough not to block. Everything else runs on the
@@ -62,6 +64,10 @@ final class PeerLogAppender extends LogAppenderBase {
   private final FollowerProgress followers;
   private final long createdNanos = System.nanoTime();
   private final FollowerBackoff backoff = new FollowerBackoff();
+  private final FailureStreak transfers;
+
+  /** Whether a heartbeat has failed since the follower's last reply. */
+  private volatile boolean unreachable;
 
   /** The snapshot transfer in progress. Confined to the sender thread. */
   private Optional<SnapshotSender> installation = Optional.empty();
@@ -80,6 +86,7 @@ final class PeerLogAppender extends LogAppenderBase {
       FollowerProgress followers) {
     super(server, state, follower);
     this.followers = followers;
+    this.transfers = new FailureStreak("sending data to " + follower.getPeer().getAddress());
   }
 
   /**
@@ -101,7 +108,8 @@ final class PeerLogAppender extends LogAppenderBase {
 
   /** Returns whether the follower replies and has all committed entries. */
   private boolean keepsUp() {
-    return backoff.isOver()
+    return !unreachable
+        && backoff.isOver()
         && !getLeaderState().isFollowerBootstrapping(getFollower())
         && !(entriesInFlight && System.nanoTime() - entriesSentNanos > LINGER_NANOS)
         && getFollower().getMatchIndex() >= getRaftLog().getLastCommittedIndex();
@@ -136,18 +144,20 @@ final class PeerLogAppender extends LogAppenderBase {
   private void sendUntilStopped() throws InterruptedException, IOException {
     while (isRunning()) {
       wake.drainPermits();
-      long waitMillis = backoff.millisLeft();
-      if (waitMillis <= 0) {
+      long pauseMillis = backoff.millisLeft();
+      if (pauseMillis <= 0) {
         sendEntries();
-        if (getHeartbeatWaitTimeMs() <= 0) {
-          send(newRequest(true, Integer.MAX_VALUE));
-        }
-        waitMillis = getHeartbeatWaitTimeMs();
-        if (lingering) {
-          waitMillis = Math.min(waitMillis, LINGER_MILLIS);
-        } else if (isJoint()) {
-          waitMillis = 1; // Ratis does not report the flush that entries may wait for.
-        }
+      }
+      if (getHeartbeatWaitTimeMs() <= 0) {
+        send(newRequest(true, Integer.MAX_VALUE));
+      }
+      long waitMillis = getHeartbeatWaitTimeMs();
+      if (pauseMillis > 0) {
+        waitMillis = Math.min(waitMillis, pauseMillis);
+      } else if (lingering) {
+        waitMillis = Math.min(waitMillis, LINGER_MILLIS);
+      } else if (isJoint()) {
+        waitMillis = 1; // Ratis does not report the flush that entries may wait for.
       }
       getLeaderState().checkHealth(getFollower());
       var unused = wake.tryAcquire(Math.max(waitMillis, 1), TimeUnit.MILLISECONDS);
@@ -307,13 +317,20 @@ final class PeerLogAppender extends LogAppenderBase {
     if (!isStaged() || System.nanoTime() - createdNanos < STAGING_NANOS) {
       follower.updateLastRpcResponseTime();
     }
-    backoff.reached();
     boolean further;
     lock.lock();
     try {
       further = takeIn(request, reply);
     } finally {
       lock.unlock();
+    }
+    // A heartbeat's reply says nothing about transfers, unless the follower has just returned.
+    if (unreachable || further || request.getEntriesCount() > 0) {
+      unreachable = false;
+      backoff.reset();
+    }
+    if (further) {
+      transfers.succeeded();
     }
     if (reply.getResult() == AppendResult.NOT_LEADER) {
       onFollowerTerm(reply.getTerm());
@@ -357,13 +374,21 @@ final class PeerLogAppender extends LogAppenderBase {
   }
 
   private void failed(boolean heartbeat, Throwable why) {
-    LOG.log(System.Logger.Level.DEBUG, "{0}: {1}", this, why);
-    backoff.failed();
-    reviewStaging();
-    if (!heartbeat) {
+    if (heartbeat) {
+      unreachable = true;
+    } else {
+      transferFailed(why, FollowerBackoff.ENTRY_DOUBLINGS);
       entriesInFlight = false;
     }
+    reviewStaging();
     wake.release();
+  }
+
+  private void transferFailed(Throwable why, int maxDoublings) {
+    backoff.failed(maxDoublings);
+    if (!unreachable) { // Otherwise PeerLines logs it.
+      transfers.failed(why);
+    }
   }
 
   /** Continues the snapshot transfer. After a failure, the next call restarts it. */
@@ -375,12 +400,15 @@ final class PeerLogAppender extends LogAppenderBase {
       if (sender.proceed(wake::release)) {
         installation = Optional.of(sender);
       } else {
+        backoff.reset();
+        transfers.succeeded();
         wake.release();
       }
     } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      failed(true, e);
+      transferFailed(e, FollowerBackoff.SNAPSHOT_DOUBLINGS);
+      wake.release();
     }
   }
 
@@ -389,28 +417,30 @@ final class PeerLogAppender extends LogAppenderBase {
   }
 
   /**
-   * Exponential backoff for an unreachable follower, which a reply resets.
+   * Exponential backoff for failed transfers: up to 0.64 s for entries, which a quorum may be
+   * waiting for, and 5 s for a snapshot, which starts again from its first chunk.
    *
    * <p>Threads: thread-safe.
    */
   private static final class FollowerBackoff {
     private static final long FIRST_MILLIS = 10;
-    private static final int MAX_DOUBLINGS = 4;
+    static final int ENTRY_DOUBLINGS = 6;
+    static final int SNAPSHOT_DOUBLINGS = 9;
 
     private int failures;
     private long endsNanos;
 
-    synchronized void failed() {
-      long millis = FIRST_MILLIS << Math.min(failures, MAX_DOUBLINGS);
+    synchronized void failed(int maxDoublings) {
+      long millis = FIRST_MILLIS << Math.min(failures, maxDoublings);
       endsNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
       failures++;
     }
 
-    synchronized void reached() {
+    synchronized void reset() {
       failures = 0;
     }
 
-    /** Returns whether the follower has replied since its last failure. */
+    /** Returns whether no transfer has failed since the last reset. */
     synchronized boolean isOver() {
       return failures == 0;
     }
