@@ -28,6 +28,7 @@ public final class Checker {
           new CommandTerminationRule(),
           new RaftTermRule(),
           new RecoveryRule(),
+          new ProgressRule(),
           new StableLeadershipRule(),
           new HerdAndLivelockRule(),
           new FaultEvidenceRule());

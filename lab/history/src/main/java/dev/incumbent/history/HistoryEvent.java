@@ -202,6 +202,25 @@ public sealed interface HistoryEvent {
     }
   }
 
+  /**
+   * An interval in which a fault was active that the coordinator must work around.
+   *
+   * @param elections those whose leaders must work steadily from {@code resumeByNanos} on
+   * @param keepsLeaderships whether the failover must also be too short to end a leadership
+   */
+  record Sustained(
+      String what,
+      List<String> elections,
+      boolean keepsLeaderships,
+      long fromNanos,
+      long resumeByNanos,
+      long toNanos)
+      implements HistoryEvent {
+    public Sustained {
+      elections = List.copyOf(elections);
+    }
+  }
+
   /** A candidate's process or a node missed its heartbeats between the two times. */
   record Silent(String who, long fromNanos, long toNanos) implements HistoryEvent {}
 

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * heartbeats of the holder's process or of a node shortly before the end was seen.
  *
  * <p>L-3: during a {@link HistoryEvent.Failover}, a node's silence is the fault itself, and no
- * cause. Only a gap that outlasts the holder's lease is one.
+ * cause. Only a gap that outlasts the holder's lease is one, unless a {@link
+ * HistoryEvent.Sustained} fault forbids such a gap.
  *
  * <p>Only checks histories that record their disturbances.
  */
@@ -62,10 +63,17 @@ final class StableLeadershipRule implements Rule {
             .anyMatch(d -> canAffect(d, holder));
     long lagNanos = ended.reason().equals("abandoned") ? ABANDONED_LAG_NANOS : LAG_NANOS;
     return disturbed
-        || failovers(history, seen, seen).anyMatch(f -> gaps.explains(f, holder, ended))
+        || failovers(history, seen, seen)
+            .anyMatch(f -> allowsGap(history, f) && gaps.explains(f, holder, ended))
         || history.all(HistoryEvent.Silent.class).stream()
             .filter(s -> s.fromNanos() <= seen && seen <= s.toNanos() + lagNanos)
             .anyMatch(s -> s.who().startsWith(holder + ".") || isStallOfNode(history, s));
+  }
+
+  private static boolean allowsGap(History history, HistoryEvent.Failover failover) {
+    return history.all(HistoryEvent.Sustained.class).stream()
+        .filter(HistoryEvent.Sustained::keepsLeaderships)
+        .noneMatch(s -> failover.fromNanos() <= s.fromNanos() && s.toNanos() <= failover.toNanos());
   }
 
   private static boolean isStallOfNode(History history, HistoryEvent.Silent silent) {
@@ -109,9 +117,12 @@ final class StableLeadershipRule implements Rule {
             f ->
                 new Violation(
                     "L-3",
-                    "%s during %s, although its longest gap was %d ms"
+                    "%s during %s, %s its longest gap was %d ms"
                         .formatted(
-                            end, f.what(), gaps.longest(holder, f.fromNanos(), seen) / 1_000_000)))
+                            end,
+                            f.what(),
+                            allowsGap(history, f) ? "although" : "and",
+                            gaps.longest(holder, f.fromNanos(), seen) / 1_000_000)))
         .orElseGet(
             () ->
                 new Violation("I12", end + " without a cause" + lastCause(history, holder, seen)));

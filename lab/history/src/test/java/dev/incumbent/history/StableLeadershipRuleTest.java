@@ -102,6 +102,21 @@ class StableLeadershipRuleTest {
   }
 
   @Test
+  void l3_acceptsNoGapDuringAFaultThatMustKeepLeaderships() {
+    assertThat(rules("expired", longFailover(true, SEEN - 4 * SECOND))).containsExactly("L-3");
+    assertThat(rules("expired", longFailover(false, SEEN - 4 * SECOND))).isEmpty();
+    assertThat(rules("expired", longFailover(true, 0))).as("an earlier fault").isEmpty();
+  }
+
+  private static HistoryEvent[] longFailover(boolean keepsLeaderships, long from) {
+    List<HistoryEvent> events = new ArrayList<>(List.of(failover("c1.1", 3, 3)));
+    events.add(
+        new HistoryEvent.Sustained(
+            "slow disk", List.of(), keepsLeaderships, from, from, from + SECOND));
+    return events.toArray(HistoryEvent[]::new);
+  }
+
+  @Test
   void l3_acceptsASuspicionOnlyAfterAGapOfTwoSeconds() {
     assertThat(rules("silent", failover("c1.1", 4, 2))).isEmpty();
     assertThat(rules("silent", failover("c1.1", 4, 1))).containsExactly("L-3");

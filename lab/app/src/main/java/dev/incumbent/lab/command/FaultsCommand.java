@@ -13,6 +13,7 @@ import dev.incumbent.lab.faults.FaultsReport;
 import dev.incumbent.lab.faults.FaultsRun;
 import dev.incumbent.lab.faults.fault.FaultKinds;
 import dev.incumbent.lab.faults.machine.Postgres;
+import dev.incumbent.lease.LeaseTimings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Option;
       "Requires root on Linux. Exits with 1 if a guarantee is violated."
     })
 public final class FaultsCommand implements Callable<Integer> {
-  private static final Duration TTL = Duration.ofSeconds(2);
+  private static final Duration SHORT_TTL = Duration.ofSeconds(2);
 
   @Option(
       names = "--seed",
@@ -66,6 +67,13 @@ public final class FaultsCommand implements Callable<Integer> {
       paramLabel = "3|5",
       description = "The number of nodes. Default: ${DEFAULT-VALUE}.")
   private int nodes = 3;
+
+  @Option(
+      names = "--default-ttl",
+      description =
+          "Give the candidates the default TTL instead of 2s. Fewer faults outlast a lease, "
+              + "and degraded-disk-raft-leader must end no leadership.")
+  private boolean defaultTtl;
 
   @Option(names = "--tls", description = "Run the cluster and its clients with mutual TLS.")
   private boolean tls;
@@ -160,7 +168,7 @@ public final class FaultsCommand implements Callable<Integer> {
         minutes,
         kinds.isEmpty() ? defaultKinds : kinds,
         nodes,
-        TTL,
+        defaultTtl ? LeaseTimings.defaults().ttl() : SHORT_TTL,
         Optional.empty(),
         Optional.empty());
   }

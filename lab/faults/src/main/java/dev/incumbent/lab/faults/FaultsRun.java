@@ -3,6 +3,7 @@ package dev.incumbent.lab.faults;
 import dev.incumbent.history.Checker;
 import dev.incumbent.history.History;
 import dev.incumbent.history.HistoryEvent;
+import dev.incumbent.history.ProgressRule;
 import dev.incumbent.hosts.Lab;
 import dev.incumbent.hosts.LabUnavailableException;
 import dev.incumbent.lab.faults.fault.Fault;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,8 +28,9 @@ import java.util.function.Consumer;
 
 /**
  * One fault run. It starts a cluster and candidates in a lab, and injects a seeded sequence of
- * faults. It heals each fault and requires the system to recover. It then shuts down cleanly, reads
- * the stores' final state, and checks the history.
+ * faults. It heals each fault and requires the system to recover, or to work before then if the
+ * fault has a {@link Fault.Tolerance}. It then shuts down cleanly, reads the stores' final state,
+ * and checks the history.
  *
  * <p>Not thread-safe.
  */
@@ -117,6 +120,11 @@ public final class FaultsRun {
 
   private void injectFaults(LabCluster cluster, RunRecorder recorder, List<String> kinds)
       throws InterruptedException {
+    Recovery recovery = new Recovery(recorder, config.ttl());
+    Optional<Fault.Tolerance> tolerance = FaultKinds.of(kinds.get(0)).tolerance();
+    if (tolerance.isPresent()) {
+      recovery.awaitSettled();
+    }
     long startNanos = System.nanoTime();
     TreeMap<Fault.Layer, ActiveFault> injected =
         new TreeMap<>(Comparator.comparingInt(Enum::ordinal));
@@ -126,7 +134,12 @@ public final class FaultsRun {
       progress.accept(kind + ": " + active.fault().target());
       injected.put(fault.layer(), active);
     }
-    Thread.sleep(MIN_FAULT_DURATION.toMillis() + random.nextInt(FAULT_JITTER_MILLIS));
+    if (tolerance.isPresent()) {
+      reportGaps(
+          recorder, recovery.sustain(kinds.get(0), tolerance.get(), cluster.workingElections()));
+    } else {
+      Thread.sleep(MIN_FAULT_DURATION.toMillis() + random.nextInt(FAULT_JITTER_MILLIS));
+    }
     List<String> evidence = new ArrayList<>();
     for (ActiveFault active : injected.values()) {
       evidence.add(active.fault().heal());
@@ -138,6 +151,17 @@ public final class FaultsRun {
     }
     long remainingNanos = MIN_ROUND_DURATION.toNanos() - (System.nanoTime() - startNanos);
     TimeUnit.NANOSECONDS.sleep(Math.max(0, remainingNanos));
+  }
+
+  private void reportGaps(RunRecorder recorder, HistoryEvent.Sustained fault) {
+    History history = new History(recorder.events());
+    List<String> gaps = new ArrayList<>();
+    for (String election : fault.elections()) {
+      long nanos =
+          ProgressRule.longestGapNanos(history, election, fault.fromNanos(), fault.toNanos());
+      gaps.add(election + " " + nanos / 1_000_000 + " ms");
+    }
+    progress.accept("  longest time without work: " + String.join(", ", gaps));
   }
 
   private long awaitRecovery(

@@ -23,6 +23,10 @@ import java.util.stream.Stream;
  * <p>Not thread-safe.
  */
 public final class LabCluster {
+  /** A node's client port and its Raft port. */
+  public static final List<Integer> NODE_PORTS =
+      List.of(ChildArguments.PORT, ChildArguments.PORT + 100);
+
   private static final int CANDIDATES = 3;
   private static final int RUNNERS = 2;
 
@@ -36,6 +40,7 @@ public final class LabCluster {
 
   private static final String COUNTER = "counter";
   private static final String LEDGER = "ledger";
+  private static final String UNFENCED = "lease";
 
   private final List<LabProcess> nodes = new ArrayList<>();
   private final List<LabProcess> candidates = new ArrayList<>();
@@ -44,6 +49,7 @@ public final class LabCluster {
   private final Path directory;
   private long leaseNanos;
   private boolean exempt;
+  private boolean hasDatabase;
   private List<String> commandLine = List.of();
   private Optional<LabProcess> witness = Optional.empty();
   private Optional<RunCandidates> commands = Optional.empty();
@@ -61,6 +67,7 @@ public final class LabCluster {
         Postgres.missing().isEmpty()
             ? Optional.of(Postgres.start(lab.host("db")))
             : Optional.empty();
+    hasDatabase = database.isPresent();
     ChildArguments arguments = new ChildArguments(config, database);
     String uri =
         "incumbent://"
@@ -273,6 +280,11 @@ public final class LabCluster {
   public List<LabProcess> followers() throws InterruptedException {
     LabProcess leader = raftLeader();
     return nodes.stream().filter(n -> n != leader).toList();
+  }
+
+  /** Returns the fenced and unfenced elections whose leaders report their work continuously. */
+  List<String> workingElections() {
+    return hasDatabase ? List.of(COUNTER, LEDGER, UNFENCED) : List.of(COUNTER, UNFENCED);
   }
 
   /** Returns the one or two candidates that last started work on the counter and on the ledger. */

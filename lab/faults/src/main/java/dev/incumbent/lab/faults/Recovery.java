@@ -1,9 +1,13 @@
 package dev.incumbent.lab.faults;
 
+import dev.incumbent.history.History;
 import dev.incumbent.history.HistoryEvent;
+import dev.incumbent.lab.faults.fault.Fault;
+import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The time limits for recovering from a fault: until writes succeed again (L-2), and until the
@@ -16,6 +20,31 @@ record Recovery(RunRecorder recorder, Duration ttl) {
   private static final Duration COORDINATOR_ALLOWANCE = Duration.ofSeconds(2);
 
   private static final Duration MACHINE_ALLOWANCE = Duration.ofSeconds(10);
+
+  /** How long work is observed after it must have resumed. */
+  private static final Duration OBSERVATION = Duration.ofSeconds(6);
+
+  /** Waits until no earlier fault can explain the end of a leadership. */
+  void awaitSettled() throws InterruptedException {
+    for (var disturbed : new History(recorder.events()).all(HistoryEvent.Disturbed.class)) {
+      TimeUnit.NANOSECONDS.sleep(disturbed.toNanos() - System.nanoTime());
+    }
+  }
+
+  /** Waits while the cluster works around an active fault, and records what it had to achieve. */
+  HistoryEvent.Sustained sustain(String fault, Fault.Tolerance tolerance, List<String> elections)
+      throws InterruptedException {
+    long from = System.nanoTime();
+    Duration limit = tolerance.failover().plus(bound());
+    Thread.sleep(limit.plus(OBSERVATION).toMillis());
+    boolean keepsLeaderships =
+        tolerance.keepsLeaderships() && ttl.compareTo(LeaseTimings.defaults().ttl()) >= 0;
+    var sustained =
+        new HistoryEvent.Sustained(
+            fault, elections, keepsLeaderships, from, from + limit.toNanos(), System.nanoTime());
+    recorder.add(sustained);
+    return sustained;
+  }
 
   /** Waits for the first write of a run. */
   void awaitFirstWrite() throws InterruptedException {

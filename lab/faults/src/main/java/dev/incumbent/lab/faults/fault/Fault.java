@@ -2,6 +2,7 @@ package dev.incumbent.lab.faults.fault;
 
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.machine.LabRequirement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -23,6 +24,19 @@ public interface Fault {
 
   /** Returns what this fault requires in addition to a lab. */
   default Optional<LabRequirement> requirement() {
+    return Optional.empty();
+  }
+
+  /**
+   * How the cluster must work around a fault that is not healed.
+   *
+   * @param failover how long it may take to get a working Raft leader
+   * @param keepsLeaderships whether leaderships with the default TTL must continue
+   */
+  record Tolerance(Duration failover, boolean keepsLeaderships) {}
+
+  /** Empty if work need only resume after healing. Otherwise the layer must be {@code ALONE}. */
+  default Optional<Tolerance> tolerance() {
     return Optional.empty();
   }
 

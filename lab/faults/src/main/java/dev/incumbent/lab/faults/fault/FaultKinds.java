@@ -56,6 +56,8 @@ public final class FaultKinds {
     ALL.put("failing-disk-follower", new FailingDiskFault(FaultTargets.FOLLOWER));
     ALL.put("slow-disk-raft-leader", new SlowDiskFault(FaultTargets.RAFT_LEADER));
     ALL.put("slow-disk-follower", new SlowDiskFault(FaultTargets.FOLLOWER));
+    ALL.put("degraded-disk-raft-leader", new DegradedDiskFault());
+    ALL.put("slow-disks-election", new SlowElectionFault());
     ALL.put("power-loss", new PowerLossFault());
   }
 
@@ -88,6 +90,7 @@ public final class FaultKinds {
     ALL.put("partition-one-way", new PartitionFault(PartitionFault::oneWay));
     ALL.put("partition-bridge", new PartitionFault(PartitionFault::bridge));
     ALL.put("partition-ring", new PartitionFault(PartitionFault::ring));
+    ALL.put("unreachable-raft-leader", new UnreachableLeaderFault());
     ALL.put("loss", new LossFault());
     ALL.put("delay", new DelayFault());
     ALL.put("reset", new ResetFault());

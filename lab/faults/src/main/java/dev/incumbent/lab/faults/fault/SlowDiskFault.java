@@ -13,9 +13,13 @@ record SlowDiskFault(FaultTargets targets) implements DiskFault {
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess victim = targets.choose(cluster, random).get(0);
     int millis = DELAYS_MILLIS.get(random.nextInt(DELAYS_MILLIS.size()));
+    return delaySyncs(victim, millis, targets.affectedCandidates(cluster, List.of(victim)));
+  }
+
+  static Injected delaySyncs(LabProcess victim, int millis, List<String> affectedCandidates) {
     long before = victim.shim().delayedSyncs();
     victim.shim().delaySyncs(millis);
-    return new Slow(victim, millis, before, targets.affectedCandidates(cluster, List.of(victim)));
+    return new Slow(victim, millis, before, affectedCandidates);
   }
 
   /** Returns evidence that syncs were delayed; empty if none was. */

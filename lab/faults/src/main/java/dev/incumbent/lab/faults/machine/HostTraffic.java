@@ -20,6 +20,12 @@ public final class HostTraffic {
     filter(host, "-s", sender.address(), "-j", "DROP");
   }
 
+  /** Drops all packets that other hosts send to a TCP port. */
+  public static void dropToPort(Host host, int port) {
+    filter(
+        host, "-i", Host.INTERFACE, "-p", "tcp", "--dport", Integer.toString(port), "-j", "DROP");
+  }
+
   /** Drops the given fraction of incoming packets at random. */
   public static void dropRandomly(Host host, double lossRate) {
     filter(
