@@ -7,12 +7,13 @@ import dev.incumbent.lab.bench.driver.Benchmark;
 import dev.incumbent.lab.bench.driver.Benchmark.PeerSettings;
 import dev.incumbent.lab.bench.driver.Benchmark.Runs;
 import dev.incumbent.lab.bench.driver.MeasuredUnit;
-import dev.incumbent.lab.bench.failover.CoordinatorCrashBenchmark;
+import dev.incumbent.lab.bench.failover.CoordinatorFaultBenchmark;
 import dev.incumbent.lab.bench.failover.CrashAfterLeaseBenchmark;
 import dev.incumbent.lab.bench.failover.CrashBenchmark;
 import dev.incumbent.lab.bench.failover.CrashEmbeddedBenchmark;
 import dev.incumbent.lab.bench.failover.HandoverBenchmark;
 import dev.incumbent.lab.bench.failover.PauseBenchmark;
+import dev.incumbent.lab.bench.failover.ServerFault;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import dev.incumbent.lab.bench.locks.LocksBenchmark;
@@ -93,7 +94,25 @@ public final class Benchmarks {
           "kill -9 of the coordinator's own leader, to the next acknowledged write that began later",
           MeasuredUnit.MILLIS,
           new Runs(15, 200, 1),
-          new CoordinatorCrashBenchmark(),
+          new CoordinatorFaultBenchmark(ServerFault.CRASH),
+          PeerSettings.DEFAULT_AND_BEST);
+
+  public static final Benchmark COORDINATOR_PAUSE =
+      new Benchmark(
+          "coordinator-pause",
+          "SIGSTOP of the coordinator's own leader, to the next acknowledged write that began later",
+          MeasuredUnit.MILLIS,
+          new Runs(15, 200, 1),
+          new CoordinatorFaultBenchmark(ServerFault.PAUSE),
+          PeerSettings.DEFAULT_AND_BEST);
+
+  public static final Benchmark COORDINATOR_SLOW_DISK =
+      new Benchmark(
+          "coordinator-slow-disk",
+          "syncs of 1.5 s on the coordinator's own leader, to the next write that takes under half of that",
+          MeasuredUnit.MILLIS,
+          new Runs(5, 200, 0),
+          new CoordinatorFaultBenchmark(ServerFault.SLOW_DISK),
           PeerSettings.DEFAULT_AND_BEST);
 
   public static final Benchmark PAUSE =
@@ -205,6 +224,8 @@ public final class Benchmarks {
           CYCLES,
           CYCLES_64,
           COORDINATOR_CRASH,
+          COORDINATOR_PAUSE,
+          COORDINATOR_SLOW_DISK,
           PAUSE,
           CRASH_EMBEDDED,
           CRASH_AFTER_LEASE,
@@ -227,7 +248,16 @@ public final class Benchmarks {
           SCALE_1000000);
 
   private static final List<Benchmark> WITH_VARIANTS =
-      List.of(HANDOVER, CRASH, WRITES, WRITES_64, CYCLES, CYCLES_64, COORDINATOR_CRASH);
+      List.of(
+          HANDOVER,
+          CRASH,
+          WRITES,
+          WRITES_64,
+          CYCLES,
+          CYCLES_64,
+          COORDINATOR_CRASH,
+          COORDINATOR_PAUSE,
+          COORDINATOR_SLOW_DISK);
 
   private Benchmarks() {}
 

@@ -35,7 +35,8 @@ class BenchCommandTest {
     assertThat(run.err())
         .contains(
             "benchmark 'start-up' is refused: allowed handover, crash, writes, writes-64, cycles, cycles-64,"
-                + " coordinator-crash, pause, crash-embedded, crash-after-lease, startup, restart,"
+                + " coordinator-crash, coordinator-pause, coordinator-slow-disk,"
+                + " pause, crash-embedded, crash-after-lease, startup, restart,"
                 + " fence-cost");
   }
 

@@ -53,9 +53,10 @@ class SingleRunTest {
     assertThat(beside(object, "server memory").get("max").getAsDouble()).isLessThan(512);
   }
 
-  @Test
-  void measuresACrashOfTheCoordinatorsLeaderWhichCostsNoLeadership() {
-    JsonObject object = bench("coordinator-crash");
+  @ParameterizedTest
+  @ValueSource(strings = {"coordinator-crash", "coordinator-pause", "coordinator-slow-disk"})
+  void measuresAFaultOfTheCoordinatorsLeaderWhichCostsNoLeadership(String benchmark) {
+    JsonObject object = bench(benchmark);
 
     assertThat(incumbent(object).get("median").getAsDouble()).isPositive();
     assertThat(beside(object, "leaderships lost").get("median").getAsDouble()).isZero();

@@ -55,6 +55,12 @@ public interface Deployment extends AutoCloseable {
   /** Waits until a server is the coordinator's own leader, and returns its zero-based index. */
   int awaitLeadingServer() throws InterruptedException;
 
+  /** Announces a fault of a running server, which must not excuse a lost leadership. */
+  default void beforeServerFault() {}
+
+  /** Announces that the server's fault is healed. */
+  default void afterServerFault(int server) throws InterruptedException {}
+
   /** Sends SIGKILL to a server. */
   ServerCrash crashServer(int server) throws InterruptedException;
 

@@ -208,6 +208,16 @@ abstract class RecordingDeployment implements Deployment {
   }
 
   @Override
+  public final void beforeServerFault() {
+    pauseNodeMonitor();
+  }
+
+  @Override
+  public final void afterServerFault(int server) throws InterruptedException {
+    awaitCaughtUp(server);
+  }
+
+  @Override
   public final long pause(Candidates.Leader leader) {
     disturbedFromNanos = System.nanoTime();
     leader.candidate().child().signal("STOP");

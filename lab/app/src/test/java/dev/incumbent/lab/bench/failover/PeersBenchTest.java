@@ -40,7 +40,7 @@ class PeersBenchTest {
 
     try (Deployment deployment = tunedPeer(peer).open(directory)) {
       int oldLeader = deployment.awaitLeadingServer();
-      new CoordinatorCrashBenchmark().run(deployment, 1, figure);
+      new CoordinatorFaultBenchmark(ServerFault.CRASH).run(deployment, 1, figure);
 
       assertThat(deployment.awaitLeadingServer()).as("the leading server").isNotEqualTo(oldLeader);
     }

@@ -5,32 +5,38 @@ import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.ServerCrash;
 import dev.incumbent.lab.bench.driver.Workload;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Crashes the coordinator's own leader while the election's leader writes. Measures from {@code
- * kill -9} to the acknowledgement of the first write that started after it, and counts the
- * leaderships that are lost meanwhile.
+ * Injects a fault into the coordinator's own leader while the election's leader writes. Measures
+ * from the fault to the acknowledgement of the first write that started after it, and counts the
+ * leaderships that are lost meanwhile. A write that waited for a slow disk does not count.
  *
- * <p>On two processors, the Raft leader's connections closed after 10 to 15 ms. A successor was
- * elected after 45 to 65 ms, and ready after 75 to 95 ms. Curator retries with {@code
+ * <p>On two processors, a killed Raft leader's connections closed after 10 to 15 ms. A successor
+ * was elected after 45 to 65 ms, and ready after 75 to 95 ms. Curator retries with {@code
  * ExponentialBackoffRetry(100, 10)}, and jetcd with its default.
  */
-public final class CoordinatorCrashBenchmark implements Workload {
+public record CoordinatorFaultBenchmark(ServerFault fault) implements Workload {
   private static final String LOST = "leaderships lost";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * How long the leader writes before the crash, and how long the new coordinator leader serves
-   * before the old one restarts.
+   * How long the leader writes before the fault, and how long the new coordinator leader serves
+   * before the old one is healed.
    */
   private static final long WRITES_MILLIS = 1_000;
 
-  /** The wait after the restarted server has caught up. */
+  /** The wait after the healed server has caught up. */
   private static final long SETTLE_MILLIS = 3_000;
+
+  /** Each slow disk gets new servers, because Incumbent backs off from repeated transfers. */
+  @Override
+  public int rounds() {
+    return fault == ServerFault.SLOW_DISK ? Integer.MAX_VALUE : Workload.super.rounds();
+  }
 
   @Override
   public long estimateMillis(ComparedSystem system, int runs) {
@@ -46,19 +52,19 @@ public final class CoordinatorCrashBenchmark implements Workload {
       startWriting(leader, startNanos);
       if (awaitFirstWrite(deployment.candidates(), leader, startNanos).isEmpty()) {
         throw new IllegalStateException(
-            "no write was acknowledged for " + TIMEOUT.toSeconds() + " s, and nothing was killed");
+            "no write was acknowledged for " + TIMEOUT.toSeconds() + " s, before any fault");
       }
       Thread.sleep(WRITES_MILLIS);
       int server = deployment.awaitLeadingServer();
-      ServerCrash crash = deployment.crashServer(server);
-      leader.candidate().child().say("first " + crash.afterNanos());
-      Optional<Long> first = awaitFirstWrite(deployment.candidates(), leader, crash.afterNanos());
-      first.ifPresentOrElse(at -> measured.addNanos(at - crash.beforeNanos()), measured::addNever);
+      ServerFault.Active active = fault.inject(deployment, server);
+      leader.candidate().child().say("first " + active.afterNanos());
+      Optional<Long> first = awaitFirstWrite(deployment.candidates(), leader, active.afterNanos());
+      first.ifPresentOrElse(at -> measured.addNanos(at - active.beforeNanos()), measured::addNever);
       long until = first.orElseGet(System::nanoTime);
       lost.add(wasLostBy(leader, deployment.candidates(), until) ? 1 : 0);
       Thread.sleep(WRITES_MILLIS);
       deployment.candidates().active().forEach(c -> c.child().say("rest"));
-      deployment.restartServer(server);
+      active.healing().heal();
       Thread.sleep(SETTLE_MILLIS);
     }
   }
@@ -69,33 +75,41 @@ public final class CoordinatorCrashBenchmark implements Workload {
   }
 
   /**
-   * Returns when the first write that started after {@code afterNanos} was acknowledged, or empty
-   * on a timeout. A candidate that is elected meanwhile is told to write too.
+   * Returns when the first timely write that started after {@code afterNanos} was acknowledged, or
+   * empty on a timeout. A candidate that is elected meanwhile is told to write too.
    */
-  private static Optional<Long> awaitFirstWrite(
+  private Optional<Long> awaitFirstWrite(
       Candidates candidates, Candidates.Leader leader, long afterNanos)
       throws InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Candidates.Leader newest = leader;
+    long fromNanos = afterNanos;
     while (System.nanoTime() < deadline) {
-      Optional<Long> first = findFirstWrite(candidates, afterNanos);
+      Optional<CandidateProcess.Line> first = findFirstWrite(candidates, fromNanos);
       if (first.isPresent()) {
-        return first;
+        long startNanos = first.get().token();
+        if (fault.isTimely(Duration.ofNanos(first.get().nanos() - startNanos))) {
+          return Optional.of(first.get().nanos());
+        }
+        fromNanos = startNanos + 1;
+        newest.candidate().child().say("first " + fromNanos);
       }
       Optional<Candidates.Leader> next = candidates.findLeader(newest.token());
-      next.ifPresent(it -> startWriting(it, afterNanos));
-      newest = next.orElse(newest);
+      if (next.isPresent()) {
+        newest = next.get();
+        startWriting(newest, fromNanos);
+      }
       Thread.sleep(1);
     }
     return Optional.empty();
   }
 
-  private static Optional<Long> findFirstWrite(Candidates candidates, long afterNanos) {
+  private static Optional<CandidateProcess.Line> findFirstWrite(
+      Candidates candidates, long afterNanos) {
     return candidates.active().stream()
         .flatMap(c -> c.lines().stream())
         .filter(CandidateProcess.event("first").and(line -> line.token() >= afterNanos))
-        .map(CandidateProcess.Line::nanos)
-        .min(Long::compare);
+        .min(Comparator.comparingLong(CandidateProcess.Line::nanos));
   }
 
   /** Whether that leadership ended, or another started, by {@code untilNanos}. */
