@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
  */
 public final class CandidateMain {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+  private static final PendingEnds ENDS = new PendingEnds();
 
   private CandidateMain() {}
 
@@ -41,6 +42,7 @@ public final class CandidateMain {
       // A candidate has no other commands.
     }
     coordinator.close();
+    ENDS.await(CALL_TIMEOUT);
     channel.report("closed");
     Runtime.getRuntime().halt(0);
   }
@@ -68,7 +70,11 @@ public final class CandidateMain {
               while (true) {
                 try {
                   var unused =
-                      coordinator.campaign(config, task).finished().toCompletableFuture().join();
+                      coordinator
+                          .campaign(config, ENDS.track(task))
+                          .finished()
+                          .toCompletableFuture()
+                          .join();
                 } catch (CompletionException | IllegalStateException e) {
                   return;
                 }
