@@ -203,6 +203,7 @@ need_servers() {
         from_debian iptables iptables
         from_debian /usr/include/libnetfilter_queue libnetfilter-queue-dev
         ;;
+      bench) from_debian strace strace ;;
       ci) need_servers postgresql mariadb etcd consul ;;
     esac
   done
