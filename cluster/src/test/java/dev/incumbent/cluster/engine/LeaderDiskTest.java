@@ -15,6 +15,9 @@ class LeaderDiskTest {
   private static final long NEVER = 999_999;
   private static final List<Integer> ENTRY_PERIODS_MILLIS = List.of(1, 330, 1_000);
 
+  /** A prime, so that checks do not keep coinciding with the start of a sync. */
+  private static final long CHECK_MILLIS = 73;
+
   @ParameterizedTest
   @CsvSource({"900, 3000", "1500, 1200", "4000, 1200", "999999, 1200"})
   void handsOverToHealthyFollowersInTime(long syncMillis, long boundMillis) {
@@ -24,11 +27,17 @@ class LeaderDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, 2", "400, 2", "900, 900", "900, 850", "1500, 1400", "1500, 400", "2, 4000"})
+  @CsvSource({"5, 2", "250, 2", "900, 900", "900, 850", "1500, 1400", "1500, 400", "2, 4000"})
   void staysUnlessOnlyItsOwnDiskIsSlow(long ownMillis, long followersMillis) {
     for (int period : ENTRY_PERIODS_MILLIS) {
       assertThat(handOvers(period, now -> ownMillis, now -> followersMillis)).isEmpty();
     }
+  }
+
+  @Test
+  void countsTheWaitBehindAnEarlierSync() {
+    assertThat(handOvers(1, now -> 400, now -> 2)).isNotEmpty();
+    assertThat(handOvers(1_000, now -> 400, now -> 2)).isEmpty();
   }
 
   @Test
@@ -74,7 +83,8 @@ class LeaderDiskTest {
       own.advance(now, last, ownSync);
       followers.advance(now, last, followersSync);
       long nanos = TimeUnit.MILLISECONDS.toNanos(now);
-      if (now % 75 == 0 && watch.shouldHandOver(last, own.stored, followers.stored, nanos)) {
+      if (now % CHECK_MILLIS == 0
+          && watch.shouldHandOver(last, own.stored, followers.stored, nanos)) {
         times.add(now);
       }
     }
