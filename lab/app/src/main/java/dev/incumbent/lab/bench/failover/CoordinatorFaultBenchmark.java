@@ -13,7 +13,8 @@ import java.util.Optional;
 /**
  * Injects a fault into the coordinator's own leader while the election's leader writes. Measures
  * from the fault to the acknowledgement of the first write that started after it, and counts the
- * leaderships that are lost meanwhile. A write that waited for a slow disk does not count.
+ * leaderships that are lost until the server has recovered. A write that waited for a slow disk
+ * does not count.
  *
  * <p>On two processors, a killed Raft leader's connections closed after 10 to 15 ms. A successor
  * was elected after 45 to 65 ms, and ready after 75 to 95 ms. Curator retries with {@code
@@ -60,12 +61,11 @@ public record CoordinatorFaultBenchmark(ServerFault fault) implements Workload {
       leader.candidate().child().say("first " + active.afterNanos());
       Optional<Long> first = awaitFirstWrite(deployment.candidates(), leader, active.afterNanos());
       first.ifPresentOrElse(at -> measured.addNanos(at - active.beforeNanos()), measured::addNever);
-      long until = first.orElseGet(System::nanoTime);
-      lost.add(wasLostBy(leader, deployment.candidates(), until) ? 1 : 0);
       Thread.sleep(WRITES_MILLIS);
       deployment.candidates().active().forEach(c -> c.child().say("rest"));
       active.healing().heal();
       Thread.sleep(SETTLE_MILLIS);
+      lost.add(wasLost(leader, deployment.candidates()) ? 1 : 0);
     }
   }
 
@@ -112,19 +112,9 @@ public record CoordinatorFaultBenchmark(ServerFault fault) implements Workload {
         .min(Comparator.comparingLong(CandidateProcess.Line::nanos));
   }
 
-  /** Whether that leadership ended, or another started, by {@code untilNanos}. */
-  private static boolean wasLostBy(
-      Candidates.Leader leader, Candidates candidates, long untilNanos) {
-    boolean stopped =
-        leader
-            .candidate()
-            .find(CandidateProcess.event("stop", leader.token()))
-            .filter(line -> line.nanos() <= untilNanos)
-            .isPresent();
-    return stopped
-        || candidates
-            .findLeader(leader.token())
-            .filter(next -> next.electedNanos() <= untilNanos)
-            .isPresent();
+  /** Whether that leadership has ended, or another has started. */
+  private static boolean wasLost(Candidates.Leader leader, Candidates candidates) {
+    return leader.candidate().find(CandidateProcess.event("stop", leader.token())).isPresent()
+        || candidates.findLeader(leader.token()).isPresent();
   }
 }
