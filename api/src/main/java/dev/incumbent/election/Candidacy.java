@@ -83,11 +83,14 @@ public interface Candidacy extends AutoCloseable {
 
   /**
    * Returns a stage that completes when the candidacy has ended and its last work has returned. The
-   * result is the reason that its last leadership ended, or empty if it never led. If the work
-   * threw an exception, the stage fails with that exception.
+   * result is the reason that its last leadership ended, or empty if it never led.
    *
-   * <p>At that point the release may still be in flight ({@link Coordinator#close} waits for it),
-   * but the same candidate can campaign again immediately.
+   * <p>Under {@code Incumbent.lead}, work that throws an exception is retried, so the stage stays
+   * incomplete. Under {@link Coordinator#campaign}, it fails with an exception that the work threw
+   * before its stop signal.
+   *
+   * <p>When the stage completes, the release may still be in flight ({@link Coordinator#close}
+   * waits for it), but the same candidate can campaign again immediately.
    */
   CompletionStage<Optional<EndReason>> finished();
 

@@ -18,8 +18,10 @@ public interface LeaderTask {
    * lost. When the stop signal is set, stop the work and return: the leadership is released to
    * another candidate only after that (S-5).
    *
-   * @throws Exception any exception releases the leadership, and the candidacy finishes with that
-   *     exception
+   * @throws Exception any exception releases the leadership. Under {@code Incumbent.lead}, the
+   *     candidate rejoins the election after a backoff, and the work is retried. Under {@link
+   *     Coordinator#campaign}, the candidacy finishes with that exception, unless the stop signal
+   *     was already set
    */
   void lead(Leadership leadership) throws Exception;
 

@@ -100,6 +100,15 @@ public interface Leadership {
   }
 
   /**
+   * Like {@link #giveUp}, after a fence has rejected this leadership's token as stale. If that
+   * keeps happening, the backoff grows to a minute, and {@link Coordinator#problems} reports it.
+   * Fences call this through {@link dev.incumbent.fencing.WriterIdentity#rejected}.
+   */
+  default void giveUpAsStale(String why) {
+    giveUp(why);
+  }
+
+  /**
    * Appends a note to the detail of this leadership's end, without changing the reason. The last
    * note before the work returns is kept, provided that the leader itself releases the election.
    *

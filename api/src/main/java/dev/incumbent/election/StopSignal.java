@@ -33,7 +33,7 @@ public interface StopSignal {
   /** Returns the first cause for which the signal was set, or empty if it is not set. */
   Optional<Cause> cause();
 
-  /** Waits until the signal is set. */
+  /** Waits until the signal is set. Every end of the leadership ends the wait. */
   void await() throws InterruptedException;
 
   /** Waits up to {@code atMost} for the signal, and returns whether it is set. */
@@ -42,6 +42,13 @@ public interface StopSignal {
   /**
    * Returns a stage that completes when the signal is set. It completes on one of the client's
    * threads, so dependent actions must not block.
+   *
+   * <p>If a leader's or a shard's work returns or throws without a stop signal, the stage completes
+   * with {@link Cause#LOST} before the release, which waits up to 1 s for the dependent actions.
+   *
+   * <p>After a lock or a job's run that ended by itself, only a call of {@link #cause} or {@link
+   * #await} completes it, because an action could interrupt the thread's next request. Clean up in
+   * a {@code finally} block there.
    */
   CompletionStage<Cause> asStage();
 }

@@ -32,6 +32,9 @@ public record WorkProblem(Kind kind, String name, String cause) {
      * a row, or a bound component failed or did not stop in time, until 2 minutes after the last
      * failure. Under the name {@code locks}, the sweep has failed three times in a row, and has not
      * succeeded since.
+     *
+     * <p>It is also reported for 2 minutes if a fence has ended three leaderships of an election as
+     * stale, each within an hour of the previous one.
      */
     FAILING,
     /** A call is still running after its leadership has ended. */

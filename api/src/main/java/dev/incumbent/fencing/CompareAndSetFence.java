@@ -167,7 +167,8 @@ public abstract class CompareAndSetFence implements ManagedFence {
   }
 
   /**
-   * Returns the exception for a write that failed the fence's check.
+   * Returns the exception for a write that failed the fence's check. A stale writer's leadership
+   * {@linkplain WriterIdentity#rejected ends}.
    *
    * @param found the record, read with the write or after it
    */
@@ -178,7 +179,7 @@ public abstract class CompareAndSetFence implements ManagedFence {
     return found
         .get()
         .findRejection(writer)
-        .map(Failure::toException)
+        .map(writer::rejected)
         .orElseGet(
             () ->
                 failure(

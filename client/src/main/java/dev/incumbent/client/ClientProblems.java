@@ -8,6 +8,7 @@ import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.FencingToken;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -24,8 +25,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Collects a client's {@link WorkProblem}s: failed claims, abandoned work, late tasks, overdue
- * requests, and what recipes report.
+ * Collects a client's {@link WorkProblem}s: failed claims, repeated stale tokens, abandoned work,
+ * late tasks, overdue requests, and what recipes report.
  *
  * <p>Thread-safe.
  */
@@ -46,12 +47,25 @@ final class ClientProblems {
       "A request in election '%s' has waited for longer than a lease (unanswered: %s, releases among them: %s)."
           + " Check the coordinator's availability, load and latency.";
 
+  private static final int STALE_ENDS_REPORTED = 3;
+  private static final int MAX_STALE_ELECTIONS = 1_000;
+  private static final long STALE_COUNTS_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  /** Longer than the longest backoff between two such leaderships. */
+  private static final long STALE_LASTS_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  private static final String STALE =
+      "A fence has ended %s leaderships, most recently because %s. Check that the candidate claims this fence, and that nothing else claims or moves it.";
+
+  private record StaleEnds(int count, FencingToken token, String why, long atNanos) {}
+
   private record DatedProblem(WorkProblem problem, long atNanos) {}
 
   private final Map<ElectionName, DatedProblem> claims = new ConcurrentHashMap<>();
   private final Map<String, DatedProblem> outlived = new ConcurrentHashMap<>();
   private final Map<Leadership, Collection<Fence>> working = new ConcurrentHashMap<>();
   private final List<Supplier<List<WorkProblem>>> sources = new CopyOnWriteArrayList<>();
+  private final Map<ElectionName, StaleEnds> stale = new ConcurrentHashMap<>();
   private final LongSupplier nanos;
 
   ClientProblems(LongSupplier nanos) {
@@ -72,6 +86,16 @@ final class ClientProblems {
 
   void claimed(ElectionName election) {
     claims.remove(election);
+  }
+
+  /** Counts a leadership that a fence has ended. A single one is an ordinary failover. */
+  synchronized void rejected(ElectionName election, FencingToken token, String why) {
+    expire();
+    StaleEnds last = stale.get(election);
+    if (last == null ? stale.size() < MAX_STALE_ELECTIONS : !last.token().equals(token)) {
+      int count = last == null ? 1 : last.count() + 1;
+      stale.put(election, new StaleEnds(count, token, why, nanos.getAsLong()));
+    }
   }
 
   /** Reports a task that was rejected after its work had finished, and returns the text. */
@@ -102,6 +126,7 @@ final class ClientProblems {
     long now = nanos.getAsLong();
     claims.values().removeIf(it -> now - it.atNanos() > CLAIM_LASTS_NANOS);
     outlived.values().removeIf(it -> now - it.atNanos() > OUTLIVED_LASTS_NANOS);
+    stale.values().removeIf(it -> now - it.atNanos() > STALE_COUNTS_NANOS);
   }
 
   /** The leadership's promotion or work has started. */
@@ -119,6 +144,14 @@ final class ClientProblems {
     List<WorkProblem> all = new ArrayList<>(reported);
     claims.values().forEach(it -> all.add(it.problem()));
     outlived.values().forEach(it -> all.add(it.problem()));
+    stale.forEach(
+        (election, ends) -> {
+          if (ends.count() >= STALE_ENDS_REPORTED
+              && nanos.getAsLong() - ends.atNanos() <= STALE_LASTS_NANOS) {
+            String cause = STALE.formatted(ends.count(), ends.why());
+            all.add(new WorkProblem(Kind.FAILING, election.value(), cause));
+          }
+        });
     for (Map.Entry<Leadership, Collection<Fence>> entry : working.entrySet()) {
       Leadership leadership = entry.getKey();
       String name = leadership.election().value();

@@ -71,7 +71,8 @@ class HeldLeadershipInterleavingsTest {
     private final HeldLeadership held;
 
     Shipped(SharedLease cell) {
-      held = new HeldLeadership(grant(), List.of(), cell, CLOCKS, Runnable::run, why -> {});
+      held =
+          new HeldLeadership(grant(), List.of(), cell, CLOCKS, Runnable::run, why -> {}, why -> {});
     }
 
     @Override

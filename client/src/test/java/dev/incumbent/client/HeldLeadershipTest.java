@@ -40,7 +40,8 @@ class HeldLeadershipTest {
   private final SharedLease cell = new SharedLease(until(10), seenExpired::incrementAndGet);
   private final List<String> givenUp = new ArrayList<>();
   private final HeldLeadership held =
-      new HeldLeadership(grant(), List.of(), cell, clocks, Runnable::run, givenUp::add);
+      new HeldLeadership(
+          grant(), List.of(), cell, clocks, Runnable::run, givenUp::add, givenUp::add);
 
   private static RenewedLease until(long seconds) {
     return new RenewedLease(new ClockReading(0, 0), seconds * SECOND, OptionalLong.of(500));

@@ -22,9 +22,12 @@ import java.util.concurrent.TimeUnit;
 final class TimeLimitedRun extends ForwardingLeadership {
   private final Thread thread = Thread.currentThread();
   private final CompletableFuture<StopSignal.Cause> stage = new CompletableFuture<>();
-  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  /** Opens at the stop signal or the return, after which the leadership's own signal suffices. */
+  private final CountDownLatch settled = new CountDownLatch(1);
+
   private final Signal signal = new Signal();
-  private boolean returned;
+  private volatile boolean returned;
   private volatile boolean expired;
 
   TimeLimitedRun(Leadership granted) {
@@ -47,6 +50,7 @@ final class TimeLimitedRun extends ForwardingLeadership {
           Thread.interrupted();
         }
       }
+      settled.countDown();
     }
   }
 
@@ -69,7 +73,7 @@ final class TimeLimitedRun extends ForwardingLeadership {
 
   /** Sets the stop signal. */
   void stop(StopSignal.Cause cause) {
-    stopped.countDown();
+    settled.countDown();
     stage.complete(cause);
   }
 
@@ -90,18 +94,29 @@ final class TimeLimitedRun extends ForwardingLeadership {
   private final class Signal implements StopSignal {
     @Override
     public Optional<Cause> cause() {
-      return expired ? Optional.of(Cause.CLOSING) : granted.stopSignal().cause();
+      Optional<Cause> cause = expired ? Optional.of(Cause.CLOSING) : granted.stopSignal().cause();
+      if (returned) {
+        // The leadership does not notify the runs that it has completed.
+        cause.ifPresent(stage::complete);
+      }
+      return cause;
     }
 
     @Override
     public void await() throws InterruptedException {
-      stopped.await();
+      while (!await(Duration.ofDays(1))) {
+        // Keeps waiting.
+      }
     }
 
     @Override
     public boolean await(Duration atMost) throws InterruptedException {
-      return stopped.await(TimeUnit.NANOSECONDS.convert(atMost), TimeUnit.NANOSECONDS)
-          || cause().isPresent();
+      long nanos = TimeUnit.NANOSECONDS.convert(atMost);
+      long endNanos = System.nanoTime() + nanos;
+      if (settled.await(nanos, TimeUnit.NANOSECONDS) && !expired) {
+        var unused = granted.stopSignal().await(Duration.ofNanos(endNanos - System.nanoTime()));
+      }
+      return cause().isPresent();
     }
 
     @Override

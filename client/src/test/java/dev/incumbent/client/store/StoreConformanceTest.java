@@ -21,6 +21,7 @@ final class StoreConformanceTest extends CoordinatorKit {
   @Override
   protected CoordinatorUnderTest backend() {
     return CoordinatorUnderTest.of(Duration.ofSeconds(2), stores::connect)
+        .signalsEveryEnd()
         .cutBy(stores::cut)
         .killedBy(stores::cut)
         .restartedBy(stores::restart)

@@ -16,11 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 @SideBySide
 final class ClusterConformanceTest extends CoordinatorKit {
-  @TempDir static Path directory;
   private static TestCluster cluster;
 
   @BeforeAll
-  static void start() throws InterruptedException {
+  static void start(@TempDir Path directory) throws InterruptedException {
     cluster = TestCluster.steady(directory, 3);
     cluster.startAll(true);
   }
@@ -34,6 +33,7 @@ final class ClusterConformanceTest extends CoordinatorKit {
   protected CoordinatorUnderTest backend() {
     CuttableClients clients = new CuttableClients(cluster.addresses());
     return CoordinatorUnderTest.of(Duration.ofSeconds(3), clients::connect)
+        .signalsEveryEnd()
         .cutBy(clients::cut)
         .killedBy(clients::kill)
         .restartedBy(cluster::restart)

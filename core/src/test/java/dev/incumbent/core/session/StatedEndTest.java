@@ -41,7 +41,7 @@ class StatedEndTest {
   void s5_givingUpReleasesOnlyAfterTheWorkAndCampaignsAfterABackoff() {
     ClientRig rig = ClientRig.leading();
 
-    rig.tell(new ClientEvent.GaveUp(1, ONE, "the fence was rolled back"));
+    rig.tell(new ClientEvent.GaveUp(1, ONE, "the fence was rolled back", false));
 
     assertThat(rig.acted(ClientAction.Stop.class))
         .containsExactly(new ClientAction.Stop(1, ONE, StopSignal.Cause.LOST));
@@ -56,10 +56,42 @@ class StatedEndTest {
   }
 
   @Test
+  void staleEndsBackOffUpToAMinuteUntilALeadershipLasts() {
+    ClientRig rig = ClientRig.leading();
+    assertThat(millisUntilRejoining(rig, 1)).isLessThanOrEqualTo(500);
+    for (int token = 2; token < 13; token++) {
+      assertThat(millisUntilRejoining(rig, token)).isLessThanOrEqualTo(60_000);
+    }
+    assertThat(millisUntilRejoining(rig, 13)).isBetween(30_000L, 60_000L);
+
+    rig.keepAlive(61_000);
+
+    assertThat(millisUntilRejoining(rig, 14)).isLessThanOrEqualTo(500);
+  }
+
+  /** Ends the leadership as stale, and grants the next one. */
+  private static long millisUntilRejoining(ClientRig rig, long token) {
+    rig.tell(new ClientEvent.GaveUp(1, new FencingToken(token), "stale", true));
+    rig.tell(new ClientEvent.WorkReturned(1, new FencingToken(token)));
+    rig.answer(ClientRig.A, rig.lastRequest(Operation.Release.class), new OperationResult.Done());
+    int campaigns = rig.requests(Operation.Campaign.class).size();
+    long startMillis = rig.nowMillis();
+    for (int i = 0; i < 200 && rig.requests(Operation.Campaign.class).size() == campaigns; i++) {
+      rig.keepAlive(500);
+    }
+    rig.answer(ClientRig.A, rig.lastRequest(Operation.Campaign.class), new OperationResult.Done());
+    rig.grant(token + 1);
+    rig.tell(new ClientEvent.Claimed(1, new FencingToken(token + 1)));
+    rig.answer(
+        ClientRig.A, rig.lastRequest(Operation.ReportPromoted.class), new OperationResult.Done());
+    return rig.nowMillis() - startMillis;
+  }
+
+  @Test
   void s5_workThatContinuesAfterGivingUpIsAbandoned() {
     ClientRig rig = ClientRig.leading();
 
-    rig.tell(new ClientEvent.GaveUp(1, ONE, "the fence was rolled back"));
+    rig.tell(new ClientEvent.GaveUp(1, ONE, "the fence was rolled back", false));
     rig.keepAlive(2_000);
 
     assertThat(rig.requests(Operation.Abandon.class)).hasSize(1);

@@ -40,6 +40,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What must hold on every database. A table shifts the database's clock for the jobs. */
 abstract class JobsContract {
@@ -185,6 +187,25 @@ abstract class JobsContract {
     LeadOptions options = LeadOptions.defaults().fencedBy(database.fence());
     coordinator.connect().lead("shard", options, leadership -> leadership.stopSignal().await());
     return coordinator.awaitLeadership("shard");
+  }
+
+  @Test
+  void aRunThatEndsByItselfRunsNoStopCallback() throws Exception {
+    CompletableFuture<Leadership> granted = new CompletableFuture<>();
+    CompletableFuture<Object> stopped = new CompletableFuture<>();
+    replica("a", database(), it -> it)
+        .schedule(
+            DAILY,
+            run -> {
+              var unused = run.leadership().stopSignal().asStage().thenAccept(stopped::complete);
+              granted.complete(run.leadership());
+            });
+    setClock(day(1));
+
+    Leadership leadership = Await.answer(granted);
+    Await.until(() -> leadership.remaining().isZero());
+
+    assertThat(stopped).failsWithin(Duration.ofMillis(200));
   }
 
   @Test
@@ -363,11 +384,12 @@ abstract class JobsContract {
     assertThat(effects()).containsExactly(day(40).toString());
   }
 
-  @Test
-  void j2_aStaleRunnersWritesAndCompletionAreRejected() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void j2_aStaleRunnersWritesAndCompletionAreRejected(boolean completes) throws Exception {
     CountDownLatch started = new CountDownLatch(1);
     CountDownLatch resumes = new CountDownLatch(1);
-    CountDownLatch rejected = new CountDownLatch(2);
+    CountDownLatch rejected = new CountDownLatch(1);
     for (String name : List.of("a", "b")) {
       FencedDataSource database = database();
       replica(name, database, it -> it)
@@ -377,9 +399,10 @@ abstract class JobsContract {
                 if (run.attempt() == 1) {
                   started.countDown();
                   awaitIgnoringInterrupts(resumes);
-                  assertThatThrownBy(() -> write(database, "stale")).hasMessageContaining("stale");
-                  rejected.countDown();
-                  assertThatThrownBy(() -> run.complete(tx)).hasMessageContaining("stale");
+                  // The first rejection stops the attempt.
+                  assertThatThrownBy(
+                          completes ? () -> run.complete(tx) : () -> write(database, "late"))
+                      .hasMessageContaining("stale");
                   rejected.countDown();
                 }
                 write(tx, run.attempt());

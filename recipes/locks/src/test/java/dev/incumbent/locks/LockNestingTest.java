@@ -67,6 +67,69 @@ class LockNestingTest extends LockFixture {
   }
 
   @Test
+  void s3_aStaleLockEndsAndItsOuterLockStays() throws Exception {
+    LockBody<Object, Exception> swallowing =
+        lock -> {
+          overtake(lock);
+          assertStale(this::write);
+          return lock;
+        };
+    LockBody<Integer, Exception> outer =
+        lock -> {
+          assertThatThrownBy(() -> orders.call(1, LONG, swallowing))
+              .isInstanceOf(LockExpiredException.class);
+          return write();
+        };
+
+    assertThat(fenced(replica, "customers").call(1, LONG, outer)).isOne();
+  }
+
+  @Test
+  void k11_aLockEndsWithItsStaleLeader() {
+    replica.lead(
+        "mail", LeadOptions.defaults().fencedBy(database.fence()), it -> it.stopSignal().await());
+    Leadership leader = coordinator.awaitLeadership("mail");
+    LockBody<Object, Exception> body =
+        lock -> {
+          overtake(leader);
+          assertStale(this::write);
+          Await.until(() -> lock.remaining().isZero());
+          return lock;
+        };
+
+    assertThatThrownBy(() -> leader.call(() -> orders.call(1, LONG, body)))
+        .isInstanceOf(LockExpiredException.class);
+  }
+
+  @Test
+  void l6_reportsALeaderThatKeepsSwallowingStaleRejections() {
+    replica.lead(
+        "mail",
+        LeadOptions.defaults().fencedBy(database.fence()),
+        leader -> {
+          overtake(leader);
+          assertStale(this::write);
+          leader.stopSignal().await();
+        });
+
+    Await.until(
+        () ->
+            replica.coordinator().problems().stream()
+                .anyMatch(it -> it.cause().contains("A fence has ended")));
+  }
+
+  /** Raises the fence, unknown to the coordinator. */
+  private void overtake(Leadership leadership) throws SQLException {
+    try (Connection connection = database.unfenced().getConnection();
+        var sql =
+            connection.prepareStatement(
+                "UPDATE incumbent_fence SET token = token + 1 WHERE scope = ?")) {
+      sql.setString(1, leadership.election().value());
+      assertThat(sql.executeUpdate()).isOne();
+    }
+  }
+
+  @Test
   void k4_reentersAKeyInsideItsTransaction() throws Exception {
     LockBody<Object, Exception> body =
         lock ->

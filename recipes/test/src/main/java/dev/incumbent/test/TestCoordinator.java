@@ -117,7 +117,8 @@ public final class TestCoordinator implements AutoCloseable {
   /**
    * Simulates a pause of the leader's process that outlasts its lease, such as a long garbage
    * collection or a frozen machine. Another replica can now be elected, while the old leader's work
-   * continues without a stop signal. Its writes are stale, and a fence must reject them.
+   * continues without a stop signal. Its writes are stale, and a fence must reject them. The first
+   * rejection ends the leadership.
    *
    * <p>If no other replica is a candidate, a temporary candidate claims the leader's fences and
    * leaves before this method returns. Otherwise, wait for the successor with {@link

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.stacks.StackChecks;
@@ -185,7 +185,7 @@ class CallerConnectionTest {
           entries.add("b");
           Guard.CLUSTER_LOCK.run(() -> entries.add("c"));
           assertThatThrownBy(() -> afterTakeover(() -> add("stale")))
-              .isInstanceOf(StaleTokenException.class);
+              .isInstanceOf(RejectedException.class);
         };
     inScope(() -> outer.run(body), () -> afterTakeover(() -> entries.add("d")));
     assertThat(checks.takeEntries()).containsExactly("a", "b", "c", "d");
@@ -221,14 +221,14 @@ class CallerConnectionTest {
     Runnable stale =
         () -> {
           entries.add("stale");
-          shiftTokens(1);
+          moveFences();
         };
     inScope(
         () ->
             assertThatThrownBy(() -> guard.run(stale))
                 .isInstanceOf(DataAccessException.class)
-                .hasRootCauseInstanceOf(StaleTokenException.class),
-        () -> shiftTokens(-1),
+                .hasRootCauseInstanceOf(RejectedException.class),
+        CallerConnectionTest::restoreFences,
         sessions::flushStatements);
     assertThat(checks.takeEntries()).isEmpty();
   }
@@ -334,16 +334,21 @@ class CallerConnectionTest {
 
   /** Runs the code as if every lock and leadership had a successor. */
   private static void afterTakeover(Runnable code) {
-    shiftTokens(1);
+    moveFences();
     try {
       code.run();
     } finally {
-      shiftTokens(-1);
+      restoreFences();
     }
   }
 
-  private static void shiftTokens(int by) {
-    outside.update("UPDATE incumbent_fence SET token = token + ? WHERE token > 0", by);
+  /** To another cluster, because a stale token would end the leaderships that the tests share. */
+  private static void moveFences() {
+    outside.update("UPDATE incumbent_fence SET cluster_id = '_' || cluster_id WHERE token > 0");
+  }
+
+  private static void restoreFences() {
+    outside.update("UPDATE incumbent_fence SET cluster_id = substr(cluster_id, 2) WHERE token > 0");
   }
 
   private static void add(String what) {

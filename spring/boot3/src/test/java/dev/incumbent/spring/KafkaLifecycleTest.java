@@ -200,7 +200,7 @@ class KafkaLifecycleTest {
       Runnable wake = coordinator.pause("orders");
       try {
         send(4);
-        Await.until(() -> a.bean(Store.class).failures.get() >= 2);
+        Await.until(() -> a.bean(Store.class).failures.get() >= 1);
         assertThat(column("what")).hasSize(2);
       } finally {
         wake.run();
@@ -358,7 +358,7 @@ class KafkaLifecycleTest {
               }
             };
         send(1);
-        Await.until(() -> a.bean(Store.class).failures.get() >= 3);
+        Await.until(() -> a.bean(Store.class).failures.get() >= 2);
       } finally {
         wake.run();
       }

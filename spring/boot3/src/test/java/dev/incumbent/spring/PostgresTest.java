@@ -10,6 +10,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
@@ -142,9 +143,9 @@ class PostgresTest {
       assertThat(written).hasSize(7 * 8 - 3 - 4);
       assertThat(entries()).containsExactlyInAnyOrderElementsOf(written);
 
-      replica.pause(coordinator);
-
-      assertThat(callEveryCombination(replica, "stale ", StaleTokenException.class)).isEmpty();
+      // A stale token would end the leadership, and only the first call would reach the fence.
+      outside.update("UPDATE incumbent_fence SET cluster_id = 'another'");
+      assertThat(callEveryCombination(replica, "moved ", RejectedException.class)).isEmpty();
       assertThat(entries()).containsExactlyInAnyOrderElementsOf(written);
     }
   }

@@ -77,6 +77,7 @@ public abstract class ProxiedFenceScope implements AutoCloseable {
               proxy.fallSilent();
               return proxy::mend;
             })
+        .endsStaleLeaderships((leader, effect, callback) -> write(leader, effect))
         .splitWrites(this::checkThenWrite)
         .lostBy(this::deleteFence)
         .clearedBy(this::clear)

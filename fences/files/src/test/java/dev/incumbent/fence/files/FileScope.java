@@ -56,6 +56,7 @@ final class FileScope {
     return FenceUnderTest.of(SPACE, () -> fence, this::write, this::effects)
         .halfWrites(PassedWrites.ENDED, this::beginWrite)
         .pausesClaims((claim, betweenSteps) -> fence.claim(observed(claim, betweenSteps)))
+        .endsStaleLeaderships((leader, effect, callback) -> write(fence.as(leader), effect))
         .splitWrites(this::checkThenWrite)
         .lostBy(() -> Files.delete(LocalFiles.list(directory.heads()).get(0)))
         .clearedBy(this::clear)
@@ -63,7 +64,10 @@ final class FileScope {
   }
 
   private void write(Claim writer, String effect) throws IOException {
-    FencedDirectory fenced = fence.as(WriterIdentity.of(writer));
+    write(fence.as(WriterIdentity.of(writer)), effect);
+  }
+
+  private void write(FencedDirectory fenced, String effect) throws IOException {
     if (appends) {
       fenced.append(LOG, effect.getBytes(UTF_8));
     } else {

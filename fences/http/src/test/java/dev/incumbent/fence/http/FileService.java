@@ -164,6 +164,9 @@ final class FileService implements AutoCloseable {
   FenceUnderTest underTest() {
     return FenceUnderTest.of(
             SPACE, () -> fence, (claim, effect) -> write("/fenced", claim, effect), this::effects)
+        .endsStaleLeaderships(
+            (leader, effect, callback) ->
+                fence.send(leader, post("/fenced", effect, new byte[1]), BodyHandlers.discarding()))
         .splitWrites((claim, effect) -> write("/split", claim, effect))
         .refusesWithoutToken(
             (claim, effect) -> {

@@ -4,17 +4,23 @@ import static dev.incumbent.kit.fence.TestClaims.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.Failure;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.fencing.internal.TimeLeft;
 import dev.incumbent.kit.fence.TestClaims;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -74,6 +80,32 @@ final class HttpFenceTest {
     HttpRequest request = service.post("/409", "x", new byte[0]);
     assertThat(answering(409).send(writer(1), request, BodyHandlers.discarding()).statusCode())
         .isEqualTo(409);
+  }
+
+  @Test
+  void theRejectionOfTheServicesOwnTokenEndsNoLeadership() throws Exception {
+    String result = FencingResult.format(Failure.staleToken("the service's lock", 77, 78));
+    service.route(
+        "/locked", exchange -> new FencingResponse(409, Map.of(FencingResult.NAME, result), ""));
+    HttpRequest request = service.post("/locked", "x", new byte[0]);
+    List<String> calls = new CopyOnWriteArrayList<>();
+    Object leadership =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Leadership.class},
+            (proxy, method, arguments) -> {
+              calls.add(method.getName());
+              return Duration.ofMinutes(1);
+            });
+    WriterIdentity own = writer(1);
+    WriterIdentity leader =
+        new WriterIdentity(
+            own.space(), own.token(), own.grant(), new TimeLeft((Leadership) leadership));
+
+    assertThatThrownBy(() -> service.fence.send(leader, request, BodyHandlers.discarding()))
+        .isInstanceOf(StaleTokenException.class);
+
+    assertThat(calls).containsOnly("remaining");
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.fencing.internal.TimeLeft;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -38,14 +39,6 @@ public record FencedWriter(
   void giveUp(String why) {
     if (remaining instanceof TimeLeft left) {
       left.leadership().giveUp(why);
-    }
-  }
-
-  /** Keeps the leadership reachable without changing the record's published components. */
-  private record TimeLeft(Leadership leadership) implements Supplier<Duration> {
-    @Override
-    public Duration get() {
-      return leadership.remaining();
     }
   }
 }

@@ -121,7 +121,7 @@ abstract class FencedDataSourceContract {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
     assertThat(remainingAfterWrite(scene, 6, LeadershipLostException.class)).isZero();
-    assertThat(remainingAfterWrite(scene, 4, StaleTokenException.class)).isPositive();
+    assertThat(remainingAfterWrite(scene, 4, StaleTokenException.class)).isZero();
 
     new JdbcTemplate(database().dataSource())
         .update(

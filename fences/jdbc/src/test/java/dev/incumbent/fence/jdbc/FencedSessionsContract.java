@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
@@ -12,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -20,6 +22,28 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** What is so on a database with a server, which runs several transactions and can end them. */
 abstract class FencedSessionsContract extends FencedDataSourceContract {
+  @Test
+  final void s3_endsALeadershipWhoseSessionItsSuccessorTerminated() throws Exception {
+    FencedScene scene = FencedScene.created(database());
+    scene.claim(5);
+    Consumer<Object> overtaken =
+        status -> {
+          insert(scene, "half done", 5);
+          scene.claim(6);
+        };
+
+    Duration left =
+        scene.lead(
+            5,
+            () -> {
+              assertThatThrownBy(() -> transactions(scene).executeWithoutResult(overtaken::accept))
+                  .isInstanceOf(StaleTokenException.class);
+              return CurrentLeadership.find().orElseThrow().remaining();
+            });
+
+    assertThat(left).isZero();
+  }
+
   @Test
   final void s3_refusesTheCommitOfALeaderThatWasPausedInItsTransaction() throws Exception {
     FencedScene scene = FencedScene.created(database());

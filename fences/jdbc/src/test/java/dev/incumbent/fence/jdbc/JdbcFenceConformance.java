@@ -23,6 +23,7 @@ abstract class JdbcFenceConformance extends FenceKit {
                 () -> JdbcFence.of(gate, scene.scope(), "ledger"),
                 (writer, effect) -> Writes.write(fence, scene, Scene.writer(writer), effect),
                 scene::ledger)
+            .endsStaleLeaderships(Writes.asLeader(fence, scene))
             .halfWrites(fateOfPassedWrites(), scene::writeHalf)
             .losesWriteReplies(
                 (writer, it) -> LostCommitReply.write(database(), scene, Scene.writer(writer), it),

@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.kit.fence.FenceUnderTest.LeaderWrite;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -38,5 +39,16 @@ final class Writes {
     } catch (SQLException e) {
       throw new CompletionException(e);
     }
+  }
+
+  static LeaderWrite asLeader(JdbcFence fence, Scene scene) {
+    return (leader, effect, callback) ->
+        fence.transaction(
+            leader,
+            connection -> {
+              callback.run();
+              scene.write(connection, effect, leader.token().value());
+              return true;
+            });
   }
 }

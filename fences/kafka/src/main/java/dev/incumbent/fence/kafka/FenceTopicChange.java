@@ -111,7 +111,7 @@ final class FenceTopicChange {
     FenceState state = require(scope, view);
     Optional<Failure> rejection = state.findRejection(holder);
     if (rejection.isPresent()) {
-      throw rejection.get().toException();
+      throw holder.rejected(rejection.get());
     }
     return state;
   }

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.kafka;
 
+import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.GrantId;
@@ -38,6 +39,7 @@ final class KafkaKitAdapter {
   FenceUnderTest underTest() {
     unclaimed.create(TestClaims.SPACE);
     return FenceUnderTest.of(TestClaims.SPACE, Handle::new, this::write, this::effects)
+        .endsStaleLeaderships(this::writeAs)
         .halfWrites(PassedWrites.ENDED, this::leaveOpen)
         .obstructedBy(
             () -> {
@@ -84,6 +86,18 @@ final class KafkaKitAdapter {
       throws Exception {
     owners.getOrDefault(writer.grant(), unclaimed).transaction(WriterIdentity.of(writer), work);
     acknowledged.put(effect, writer.token().value());
+  }
+
+  private void writeAs(Leadership leader, String effect, Runnable callback) throws Exception {
+    owners
+        .getOrDefault(leader.grant(), unclaimed)
+        .transaction(
+            leader,
+            it -> {
+              callback.run();
+              it.send(scope.record(effect));
+            });
+    acknowledged.put(effect, leader.token().value());
   }
 
   private void write(Claim writer, String effect) throws Exception {

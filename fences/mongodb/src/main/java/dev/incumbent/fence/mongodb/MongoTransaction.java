@@ -184,7 +184,7 @@ final class MongoTransaction<T> {
   private void check(Optional<FenceState> head) {
     Optional<Failure> rejection = head.orElseThrow(documents::missing).findRejection(writer);
     if (rejection.isPresent()) {
-      throw rejection.get().toException();
+      throw writer.rejected(rejection.get());
     }
   }
 

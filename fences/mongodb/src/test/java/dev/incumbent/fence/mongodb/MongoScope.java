@@ -92,6 +92,15 @@ final class MongoScope implements AutoCloseable {
 
   FenceUnderTest underTest() {
     return FenceUnderTest.of(SPACE, this::open, this::write, this::effects)
+        .endsStaleLeaderships(
+            (leader, effect, callback) ->
+                fence.transaction(
+                    leader,
+                    session -> {
+                      callback.run();
+                      insert(session, effect);
+                      return true;
+                    }))
         .halfWrites(PassedWrites.ENDED, this::beginWrite)
         .pausesClaims(this::claimInSteps)
         .splitWrites(this::checkThenWrite)

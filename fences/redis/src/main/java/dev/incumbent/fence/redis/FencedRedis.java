@@ -94,7 +94,7 @@ public final class FencedRedis {
     return switch (RedisConnections.text(reply.get(0))) {
       case "done" -> new RedisReply(reply.get(1));
       case "failed" -> throw failed.apply(RedisConnections.text(reply.get(1)));
-      default -> throw rejection(reply).toException();
+      default -> throw writer.rejected(rejection(reply));
     };
   }
 

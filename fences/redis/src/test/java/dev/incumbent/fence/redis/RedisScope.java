@@ -54,6 +54,8 @@ final class RedisScope {
 
   FenceUnderTest underTest() {
     return FenceUnderTest.of(SPACE, () -> obstructed ? proxied : fence, this::write, this::effects)
+        .endsStaleLeaderships(
+            (leader, effect, callback) -> fence.as(leader).call("HINCRBY", data, effect, 1))
         .splitWrites(this::checkThenWrite)
         .lostBy(() -> server.call("DEL", scope + ":incumbent-fence"))
         .obstructedBy(this::obstruct)

@@ -61,6 +61,15 @@ final class S3Scope implements AutoCloseable {
             () -> claims,
             (writer, effect) -> append(fence, writer, effect),
             () -> Set.copyOf(lines()))
+        .endsStaleLeaderships(
+            (leader, effect, callback) ->
+                fence
+                    .as(leader)
+                    .update(
+                        content -> {
+                          callback.run();
+                          return with(content, effect);
+                        }))
         .halfWrites(PassedWrites.ENDED, this::holdPut)
         .lostBy(() -> server.delete(key))
         .obstructedBy(

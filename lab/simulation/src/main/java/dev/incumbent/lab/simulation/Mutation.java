@@ -90,4 +90,9 @@ public interface Mutation {
   default boolean fenceConfirms(boolean isOwnClaim) {
     return isOwnClaim;
   }
+
+  /** Whether a fence ends the leadership whose write it rejects as stale. */
+  default boolean endsStaleLeaderships() {
+    return true;
+  }
 }

@@ -15,6 +15,7 @@ class BoundaryMutationsTest {
   @ParameterizedTest
   @CsvSource({
     "FENCE_WITHOUT_CHECK, 47, 100, I1",
+    "STALE_LEADER_CONTINUES, 1, 300, S-3",
     "FENCE_CONFIRMS_ANOTHER_GRANT, 61, 1000, L-11",
     "COPIED_DIRECTORY_VOTES, 3, 300, I4",
     "CREDENTIALS_IGNORED, 19, 300, S-13",

@@ -63,7 +63,7 @@ final class Comparison {
   void compareReplaced(Mode mode) {
     shop.staleWrites.set(0);
     shop.replacesLeader = true;
-    Runnable restore = mode == Mode.LEADER ? shop.rows.replaceLeader("shop") : () -> {};
+    Runnable restore = mode == Mode.LEADER ? shop.rows.moveFence("shop") : () -> {};
     for (Scenario scenario : scenarios) {
       if (!scenario.callerSaves && (mode != Mode.JOB || scenario.runsAsJob)) {
         var allowed = shop.request(Mode.SKIP, 1, scenario.request).changes();

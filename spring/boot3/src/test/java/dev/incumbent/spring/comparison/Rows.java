@@ -71,6 +71,13 @@ final class Rows implements AutoCloseable {
     return () -> jdbc.update(sql, -1, election);
   }
 
+  /** Rejects the leader's writes until the result is run, but does not end its leadership. */
+  Runnable moveFence(String election) {
+    String sql = "UPDATE incumbent_fence SET cluster_id = ";
+    assertThat(jdbc.update(sql + "'_' || cluster_id WHERE scope = ?", election)).isOne();
+    return () -> jdbc.update(sql + "substr(cluster_id, 2) WHERE scope = ?", election);
+  }
+
   void reset() {
     execute(RESET);
     if (initial.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.incumbent.kit.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Coordinator;
@@ -12,6 +13,7 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
+import dev.incumbent.election.StopSignal;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +25,35 @@ import org.junit.jupiter.api.Test;
 /** C-2, C-3 and C-4: which threads run user code, and its isolation from other candidacies. */
 abstract class CallbackChecks extends EndChecks {
   private static final Duration SHORT_DRAIN = Duration.ofMillis(200);
+
+  @Test
+  public final void c2_stopSignalReachesWhatReturnedWorkLeftRunning() throws Exception {
+    assertSignalledAfter(Contender.NONE);
+  }
+
+  @Test
+  public final void c2_stopSignalReachesWhatFailedWorkLeftRunning() throws Exception {
+    assertSignalledAfter(
+        leadership -> {
+          throw new IllegalStateException("the work failed");
+        });
+  }
+
+  /** Never reads the signal, because that may set it. */
+  private void assertSignalledAfter(Contender.Work end) throws Exception {
+    assumeTrue(
+        underTest().isEveryEndSignalled(), "skipped for a backend without signalsEveryEnd()");
+    CompletableFuture<StopSignal.Cause> stopped = new CompletableFuture<>();
+    Contender.Work work =
+        leadership -> {
+          var unused = leadership.stopSignal().asStage().thenAccept(stopped::complete);
+          end.run(leadership);
+        };
+
+    campaign(client("one"), contender("ending", work));
+
+    assertThat(await("the stop signal's stage", stopped)).isEqualTo(StopSignal.Cause.LOST);
+  }
 
   /** Another thread can call the API while the work waits for that thread. */
   @Test

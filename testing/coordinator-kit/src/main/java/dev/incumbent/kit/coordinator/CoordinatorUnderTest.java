@@ -49,6 +49,7 @@ public final class CoordinatorUnderTest {
   private Optional<Cut> kill = Optional.empty();
   private Optional<Step> restart = Optional.empty();
   private Optional<Loss> quorumLoss = Optional.empty();
+  private boolean signalsEveryEnd;
   private Duration patience = PATIENCE;
   private LongSupplier clock = System::nanoTime;
   private Step close = () -> {};
@@ -95,6 +96,12 @@ public final class CoordinatorUnderTest {
     return this;
   }
 
+  /** Declares that the stop signal is also set when the work returns or throws by itself. */
+  public CoordinatorUnderTest signalsEveryEnd() {
+    signalsEveryEnd = true;
+    return this;
+  }
+
   /** Sets how long the checks wait for an expected event. Default: 30 s. */
   public CoordinatorUnderTest patience(Duration value) {
     patience = value;
@@ -138,6 +145,10 @@ public final class CoordinatorUnderTest {
 
   Optional<Loss> quorumLoss() {
     return quorumLoss;
+  }
+
+  boolean isEveryEndSignalled() {
+    return signalsEveryEnd;
   }
 
   Duration patience() {

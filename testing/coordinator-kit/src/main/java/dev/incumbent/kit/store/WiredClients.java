@@ -28,6 +28,7 @@ public final class WiredClients {
   public static CoordinatorUnderTest under(StoreServer server, Duration lease) {
     WiredClients clients = new WiredClients(server);
     return CoordinatorUnderTest.of(lease, clients::connect)
+        .signalsEveryEnd()
         .cutBy(clients::cut)
         .restartedBy(server::restart)
         .quorumLostBy(

@@ -60,6 +60,8 @@ enum CoordinatorDefect implements Defect {
       "s10_withoutAQuorumNoLeadershipOutlivesItsLease",
       "c1_oneEndWhenTheLeadershipIsLost"),
   REVIVES("s7_expiresByItselfWhileTheWorkIsStuck", "s5_doesNotCampaignBeforeItsWorkHasReturned"),
+  OMITS_THE_SIGNAL_AFTER_A_RETURN("c2_stopSignalReachesWhatReturnedWorkLeftRunning"),
+  OMITS_THE_SIGNAL_AFTER_A_FAILURE("c2_stopSignalReachesWhatFailedWorkLeftRunning"),
   NEVER_SIGNALS_A_LOSS(
       "s7_tellsTheWorkThatItIsLost",
       "s5_doesNotCampaignBeforeItsWorkHasReturned",

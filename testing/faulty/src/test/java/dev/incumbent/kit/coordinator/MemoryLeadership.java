@@ -42,6 +42,11 @@ final class MemoryLeadership implements Leadership {
     signal.set(cause);
   }
 
+  /** Notifies the callbacks of work that has ended by itself. */
+  void signalEnd() {
+    signal.completeStage();
+  }
+
   void freeze() {
     if (!frozen) {
       frozen = true;

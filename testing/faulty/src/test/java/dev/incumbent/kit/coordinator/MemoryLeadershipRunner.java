@@ -145,6 +145,13 @@ final class MemoryLeadershipRunner implements Runnable {
     client.locked(CoordinatorDefect.LOCKS_THE_WORK, this::work);
     leadership.drain();
     jeopardy.end();
+    CoordinatorDefect omission =
+        thrown.isPresent()
+            ? CoordinatorDefect.OMITS_THE_SIGNAL_AFTER_A_FAILURE
+            : CoordinatorDefect.OMITS_THE_SIGNAL_AFTER_A_RETURN;
+    if (client.defect() != omission && !leadership.wasStopped()) {
+      leadership.signalEnd();
+    }
     state = State.RETURNED;
     EndReason reason = end.join();
     if (client.defect() != CoordinatorDefect.CALLS_ENDED_ON_THE_PROTOCOL_THREAD) {

@@ -42,6 +42,10 @@ final class MemorySignal implements StopSignal {
     callbacks.execute(() -> stage.complete(why));
   }
 
+  void completeStage() {
+    callbacks.execute(() -> stage.complete(Cause.LOST));
+  }
+
   synchronized boolean isSet() {
     return cause.isPresent();
   }

@@ -21,6 +21,7 @@ class SeededCoordinator extends CoordinatorKit {
         .cutBy(client -> ((MemoryCoordinator) client).connection.cut())
         .killedBy(client -> ((MemoryCoordinator) client).kill())
         .restartedBy(backend::restart)
+        .signalsEveryEnd()
         .quorumLostBy(backend::loseQuorum)
         .patience(Duration.ofSeconds(defect == CoordinatorDefect.NONE ? 60 : 9))
         .timedBy(backend.scheduler::nanos)

@@ -1,5 +1,6 @@
 package dev.incumbent.kit.fence;
 
+import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FencingToken;
@@ -45,6 +46,16 @@ public final class FenceUnderTest {
   @FunctionalInterface
   public interface Write {
     void write(Claim writer, String effect) throws Exception;
+  }
+
+  /** Writes through the fence's method that takes a leadership. */
+  @FunctionalInterface
+  public interface LeaderWrite {
+    /**
+     * If that method runs the caller's code, such as a transaction's body, call {@code callback}
+     * there. Otherwise ignore it.
+     */
+    void write(Leadership leadership, String effect, Runnable callback) throws Exception;
   }
 
   /** Reads the effects that have been applied in the scope so far. */
@@ -100,6 +111,7 @@ public final class FenceUnderTest {
   private Optional<PassedWrites> passedWrites = Optional.empty();
   private Optional<HalfWrite> halfWrite = Optional.empty();
   private Optional<Write> tokenless = Optional.empty();
+  private Optional<LeaderWrite> leaderWrite = Optional.empty();
   private Optional<Step> loss = Optional.empty();
   private Optional<Obstacle> obstacle = Optional.empty();
   private Optional<LostReplies> lostWriteReplies = Optional.empty();
@@ -162,6 +174,15 @@ public final class FenceUnderTest {
   /** Sets how to send a write without a token, which the fence must reject. */
   public FenceUnderTest refusesWithoutToken(Write value) {
     tokenless = Optional.of(value);
+    return this;
+  }
+
+  /**
+   * Declares that the fence ends a leadership that it rejects as stale, as {@link
+   * dev.incumbent.fencing.WriterIdentity#rejected} does, and sets how to write as one.
+   */
+  public FenceUnderTest endsStaleLeaderships(LeaderWrite value) {
+    leaderWrite = Optional.of(value);
     return this;
   }
 
@@ -293,6 +314,10 @@ public final class FenceUnderTest {
 
   Optional<Write> tokenless() {
     return tokenless;
+  }
+
+  Optional<LeaderWrite> leaderWrite() {
+    return leaderWrite;
   }
 
   Optional<Step> loss() {

@@ -36,7 +36,8 @@ record FaultyFence(
             ClaimFaults.all(),
             RaceFaults.all(),
             InterruptionFaults.all(),
-            ConfirmationFaults.all())
+            ConfirmationFaults.all(),
+            RejectionFaults.all())
         .flatMap(List::stream)
         .toList();
   }

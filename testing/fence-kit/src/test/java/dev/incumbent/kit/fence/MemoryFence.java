@@ -1,11 +1,14 @@
 package dev.incumbent.kit.fence;
 
+import dev.incumbent.election.Leadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FenceRule;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.kit.fence.FenceUnderTest.PassedWrites;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.kit.fence.MemoryStorage.Passed;
@@ -64,6 +67,26 @@ class MemoryFence implements Fence {
       check(writer);
       apply(effect);
     }
+  }
+
+  void writeAs(Leadership leader, String effect, Runnable callback) {
+    callback.run();
+    try {
+      write(new Claim(leader.space(), leader.token(), leader.grant(), leader::remaining), effect);
+    } catch (IncumbentException e) {
+      throw rejected(leader, e.failure());
+    }
+  }
+
+  IncumbentException rejected(Leadership leader, Failure rejection) {
+    return WriterIdentity.of(leader).rejected(rejection);
+  }
+
+  /** Only the correct fences and the faults that those checks exist for opt in. */
+  boolean endsStaleLeaderships() {
+    return getClass() == MemoryFence.class
+        || getClass() == ConfirmingMemoryFence.class
+        || getClass().getEnclosingClass() == RejectionFaults.class;
   }
 
   void writeLosingTheReply(Claim writer, String effect) {

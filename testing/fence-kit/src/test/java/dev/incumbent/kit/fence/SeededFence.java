@@ -36,6 +36,9 @@ class SeededFence extends FenceKit {
     if (fence instanceof ConfirmingMemoryFence confirming) {
       underTest.laggingStandby(confirming::openStandby);
     }
+    if (fence.endsStaleLeaderships()) {
+      underTest.endsStaleLeaderships(fence::writeAs);
+    }
     if (fence.hasBusyWriters()) {
       underTest.busyWriters(16);
     }

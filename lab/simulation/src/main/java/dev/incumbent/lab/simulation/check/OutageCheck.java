@@ -17,7 +17,8 @@ import java.util.TreeMap;
  * <p>L-11: a leadership is invalid one TTL after another has claimed any of its confirming fences,
  * which is no later than that successor's last claim. Its deadline never passes the option's
  * duration after its last renewal. If a rollback brings its lease back into the record, the TTL
- * counts from the store's last renewal instead.
+ * counts from the store's last renewal instead, but only until a fence that knows the leadership
+ * rejects one of its writes (S-3).
  *
  * <p>A successor could claim just after any read. So without a renewal, it is also invalid one TTL
  * after the last read that confirmed it, on each fence.
@@ -76,6 +77,13 @@ public final class OutageCheck {
   /** The election's record was set back to an earlier version. */
   public void onRollback(ElectionName election) {
     survivors.forEach(it -> it.wasRolledBack |= it.leadership.election().equals(election.value()));
+  }
+
+  /** A fence has rejected the leadership's write as stale. No rollback excuses its validity now. */
+  public void onRejected(SimLeadership leadership) {
+    if (leadership.isValidByClock()) {
+      throw new ViolationException("S-3", leadership + " is valid after a stale rejection");
+    }
   }
 
   public void check() {

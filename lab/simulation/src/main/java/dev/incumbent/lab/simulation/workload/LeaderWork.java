@@ -78,14 +78,16 @@ public final class LeaderWork {
 
   private void writeAtomically(String fence, FencingToken token, GrantId grant, long value) {
     boolean rejected = environment.storage.write(fence, token, grant, value).isPresent();
-    client.application().replyFromStorage(() -> onReply(value, !rejected));
+    client
+        .application()
+        .replyFromStorage(rejected ? () -> onStale(value) : () -> onReply(value, true));
   }
 
   private void writeInTransaction(String fence, FencingToken token, GrantId grant, long value) {
     FencedStorage.Transaction transaction =
         environment.storage.beginTransaction(fence, token, grant, value);
     if (transaction == null) {
-      client.application().replyFromStorage(() -> onReply(value, false));
+      client.application().replyFromStorage(() -> onStale(value));
       return;
     }
     environment.tally.count(Exercised.HALF_WRITE);
@@ -109,6 +111,16 @@ public final class LeaderWork {
               boolean committed = transaction.commit();
               client.application().replyFromStorage(() -> onReply(value, committed));
             });
+  }
+
+  private void onStale(long value) {
+    if (!leadership.isUnknownToFences()) {
+      if (environment.mutation.endsStaleLeaderships()) {
+        leadership.giveUpAsStale();
+      }
+      environment.invariants.outages().onRejected(leadership);
+    }
+    onReply(value, false);
   }
 
   private void onReply(long value, boolean committed) {
