@@ -133,11 +133,18 @@ final class PostgresStandbyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"on", "off"})
-  void l11_confirmsNothingWithoutTheStandbyAndLeavesNoSessionWaiting(String synchronousCommit)
+  @ValueSource(
+      strings = {
+        "synchronous_commit=on",
+        "synchronous_commit=off",
+        "synchronous_commit=off&autosave=always&cleanupSavepoints=true",
+        "client_min_messages=error&preferQueryMode=simple",
+        "default_transaction_isolation=serializable&defaultRowFetchSize=1"
+      })
+  void l11_confirmsNothingWithoutTheStandbyAndLeavesNoSessionWaiting(String settings)
       throws Exception {
     Scene scene = Scene.claimed(pair, 5);
-    JdbcFence fence = fenceWith(scene, "synchronous_commit=" + synchronousCommit);
+    JdbcFence fence = fenceWith(scene, settings);
     assertThat(fence.confirms(Scene.claim(5))).isTrue();
     pair.cutStandbyOff();
     Duration lease = Duration.ofSeconds(2);
