@@ -43,8 +43,9 @@ public interface StopSignal {
    * Returns a stage that completes when the signal is set. It completes on one of the client's
    * threads, so dependent actions must not block.
    *
-   * <p>If a leader's or a shard's work returns or throws without a stop signal, the stage completes
-   * with {@link Cause#LOST} before the release, which waits up to 1 s for the dependent actions.
+   * <p>If a leader's work returns or throws without a stop signal, or a shard's work throws, the
+   * stage completes with {@link Cause#LOST} before the release, which waits up to 1 s for the
+   * dependent actions.
    *
    * <p>After a lock or a job's run that ended by itself, only a call of {@link #cause} or {@link
    * #await} completes it, because an action could interrupt the thread's next request. Clean up in

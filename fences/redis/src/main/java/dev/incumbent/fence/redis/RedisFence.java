@@ -6,6 +6,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.ContentFence;
 import dev.incumbent.fencing.FenceState;
@@ -113,9 +114,14 @@ public final class RedisFence implements ContentFence {
       throw new IllegalArgumentException("the content is too large: the maximum is 16 MiB");
     }
     Supplier<Duration> limit = () -> Collections.min(List.of(writer.remaining().get(), timeout));
-    var unused =
-        as(new WriterIdentity(writer.space(), writer.token(), writer.grant(), limit))
-            .call("SET", name, value);
+    try {
+      var unused =
+          as(new WriterIdentity(writer.space(), writer.token(), writer.grant(), limit))
+              .call("SET", name, value);
+    } catch (StaleTokenException e) {
+      // The copy with the time limit does not know the writer's leadership.
+      throw writer.rejected(e.failure());
+    }
   }
 
   @Override

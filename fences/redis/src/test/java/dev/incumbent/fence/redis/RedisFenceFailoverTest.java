@@ -11,17 +11,22 @@ import dev.incumbent.coordinators.redis.OnRedisAndValkey;
 import dev.incumbent.coordinators.redis.RedisServer;
 import dev.incumbent.coordinators.redis.SentinelGroup;
 import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.ServerProgram;
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -134,6 +139,30 @@ final class RedisFenceFailoverTest {
         }
         elections.restart();
       }
+    }
+  }
+
+  @Test
+  void s3_aStaleReplacementEndsTheLeadership() throws Exception {
+    try (RedisServer server = RedisServer.started(ServerProgram.REDIS);
+        RedisFence fence = RedisFence.of(server.url() + "/orders");
+        Coordinator coordinator = connect(server.url())) {
+      Candidacy candidacy =
+          coordinator.campaign(
+              CampaignConfig.of(SPACE.election(), new CandidateName("a")).build(),
+              leadership -> leadership.stopSignal().await());
+      Await.until("it leads", () -> candidacy.findLeadership().isPresent());
+      Leadership leader = candidacy.findLeadership().orElseThrow();
+      fence.create(leader.space());
+      fence.move(
+          leader.space(), OptionalLong.of(leader.token().value() + 1), Duration.ofMinutes(1));
+
+      assertThatThrownBy(
+              () ->
+                  fence.replace(WriterIdentity.of(leader), "report", InputStream.nullInputStream()))
+          .isInstanceOf(StaleTokenException.class);
+
+      assertThat(leader.stopSignal().cause()).isPresent();
     }
   }
 
