@@ -13,8 +13,8 @@ import java.util.Locale;
  * group is named {@code GROUP/lock/*}. For {@code @PerShard}, the cause names the shard that failed
  * last.
  *
- * @param name an election, such as {@code job/report}, a shard group, {@code jobs} for all jobs, or
- *     {@code coordinator} for the client's requests
+ * @param name an election, such as {@code job/report}, a shard group, {@code jobs} for all jobs,
+ *     {@code node} for an embedded node, or {@code coordinator} for the client's requests
  * @param cause human-readable; reduced to one line without passwords
  */
 public record WorkProblem(Kind kind, String name, String cause) {
@@ -25,7 +25,7 @@ public record WorkProblem(Kind kind, String name, String cause) {
   /** Later versions may add kinds. */
   public enum Kind {
     /**
-     * The latest call of the work threw an exception.
+     * The latest call of the work threw an exception, or the embedded node has failed.
      *
      * <p>For a {@code @LeaderOnly} or {@code @PerShard} method without parameters, it ends with a
      * call that succeeds or is skipped. It is also reported if a shard's work threw three times in
