@@ -17,20 +17,23 @@ import java.util.function.Consumer;
 /** Translates between a store's {@link LivenessLocks} and the events of the client's node. */
 final class LivenessLockCalls implements LivenessLocks.Owner {
   private static final Logger LOG = System.getLogger("dev.incumbent.client.store");
+  private static final String NO_LOCKS =
+      "the coordinator cannot detect a crash. If your fence is in PostgreSQL, MySQL or MariaDB, that"
+          + " database can: set incumbent.detect-crashes=true, or call Incumbent.detectCrashesIn";
 
   private final Consumer<StoreEvent> node;
+  private final boolean borrowed;
 
-  private LivenessLockCalls(Consumer<StoreEvent> node) {
+  LivenessLockCalls(Consumer<StoreEvent> node, boolean borrowed) {
+    this.borrowed = borrowed;
     this.node = node;
   }
 
   static void start(LeaseStore store, Consumer<StoreEvent> node) {
-    LivenessLockCalls owner = new LivenessLockCalls(node);
+    LivenessLockCalls owner = new LivenessLockCalls(node, false);
     store
         .livenessLocks()
-        .ifPresentOrElse(
-            locks -> locks.onOwnLock(owner),
-            () -> owner.unavailable("only PostgreSQL, MySQL and MariaDB support it"));
+        .ifPresentOrElse(locks -> locks.onOwnLock(owner), () -> owner.unavailable(NO_LOCKS));
   }
 
   /** Requests this client's lock if the message is a campaign that will advertise it. */
@@ -55,16 +58,16 @@ final class LivenessLockCalls implements LivenessLocks.Owner {
 
   @Override
   public void acquired(long key) {
-    node.accept(new StoreEvent.LockChanged(OptionalLong.of(key), Optional.empty()));
+    node.accept(new StoreEvent.LockChanged(OptionalLong.of(key), Optional.empty(), borrowed));
   }
 
   @Override
   public void lost() {
-    node.accept(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty()));
+    node.accept(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty(), borrowed));
   }
 
   @Override
   public void unavailable(String reason) {
-    node.accept(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.of(reason)));
+    node.accept(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.of(reason), borrowed));
   }
 }

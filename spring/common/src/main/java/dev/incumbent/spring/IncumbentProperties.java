@@ -37,7 +37,7 @@ import org.springframework.core.env.Environment;
  *     length of a lease
  * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
  * @param fastFailover whether a crashed leader is replaced before its lease expires, on PostgreSQL,
- *     MySQL and MariaDB
+ *     MySQL and MariaDB, or with {@code incumbent.detect-crashes}
  */
 @ConfigurationProperties("incumbent")
 @ApiStatus.Internal
@@ -58,6 +58,9 @@ public record IncumbentProperties(
     @DefaultValue("false") boolean fastFailover) {
   /** The value of {@code incumbent.coordinator} that selects the application's own database. */
   public static final String DATA_SOURCE = "datasource";
+
+  private static final String NEEDS_NO_LOCKS =
+      DATA_SOURCE + "|(mem|incumbent[^:]*|(jdbc:)?(postgres(ql)?|mysql|mariadb)):.*";
 
   @ConstructorBinding
   public IncumbentProperties {
@@ -147,6 +150,12 @@ public record IncumbentProperties(
 
   boolean isInDataSource() {
     return DATA_SOURCE.equals(coordinator);
+  }
+
+  /** Whether the data source must detect crashes: it is asked to, and the coordinator cannot. */
+  boolean detectsCrashes(Environment environment) {
+    return environment.getProperty("incumbent.detect-crashes", Boolean.class, false)
+        && !String.valueOf(coordinator).matches(NEEDS_NO_LOCKS);
   }
 
   /** Jobs get a longer lease unless the TTL was set, which {@link #ttl} does not show. */

@@ -23,6 +23,9 @@ record PoolBudget(int size, int elections, int claims) {
   /** Claims reserve nothing that would leave the application fewer connections than this. */
   private static final int APPLICATION = 4;
 
+  /** One for this replica's liveness lock, and one to probe the leaders' locks. */
+  static final int CRASH_DETECTION = 2;
+
   /** HikariCP's. */
   static final int DEFAULT_SIZE = 10;
 

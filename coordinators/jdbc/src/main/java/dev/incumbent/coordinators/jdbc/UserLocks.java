@@ -59,7 +59,9 @@ final class UserLocks extends SessionLocks {
     if (requested.getAndSet(true)) {
       return;
     }
-    if (address.pool().filter(it -> size(it) < MIN_POOL_SIZE).isPresent()) {
+    if (isLent()) {
+      dedicated.start(this::hold);
+    } else if (address.pool().filter(it -> size(it) < MIN_POOL_SIZE).isPresent()) {
       reportUnavailable(
           "it keeps one more connection, so the data source must be a HikariCP pool of at least "
               + MIN_POOL_SIZE

@@ -1,0 +1,129 @@
+package dev.incumbent.core.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.SessionEvent;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Revocation;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** L-1 with a liveness lock in another store than the records, in virtual time. */
+final class StoreBorrowedLockTest {
+  private static final ElectionName OTHER = new ElectionName("other");
+  private static final long LOCK = 7;
+  private static final long RENEWAL_MILLIS = StoreWorld.TTL_MILLIS / 4;
+
+  private final StoreWorld world = new StoreWorld();
+  private final StoreClient leader = candidate("leader", LOCK);
+  private final StoreClient standby = candidate("standby", 8);
+
+  private StoreClient candidate(String name, long lock) {
+    StoreClient client = world.client(name);
+    client.open();
+    for (ElectionName election : List.of(OTHER, StoreWorld.ELECTION)) {
+      client.request(
+          new Operation.Campaign(
+              election,
+              new CandidateName(name),
+              0,
+              Revocation.ON_SUSPICION,
+              List.of("db"),
+              "",
+              Bytes.EMPTY,
+              false,
+              0,
+              true));
+      world.run(20);
+    }
+    acquire(client, lock);
+    world.run(100);
+    return client;
+  }
+
+  private void acquire(StoreClient client, long lock) {
+    world.locks().add(lock);
+    client.on(new StoreEvent.LockChanged(OptionalLong.of(lock), Optional.empty(), true));
+  }
+
+  private void lose() {
+    world.locks().remove(LOCK);
+    leader.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty(), true));
+  }
+
+  private long takeovers() {
+    return standby.events().stream().filter(SessionEvent.Granted.class::isInstance).count();
+  }
+
+  private void assertBackoff(long millis) {
+    lose();
+    acquire(leader, LOCK);
+    world.run(10);
+    assertThat(AdvertisedLock.of(world.record())).isEmpty();
+    world.run(millis - 20);
+    assertThat(AdvertisedLock.of(world.record())).isEmpty();
+    world.run(RENEWAL_MILLIS + 20);
+    assertThat(AdvertisedLock.of(world.record())).contains(LOCK);
+  }
+
+  private void assertCrashIsDetected() {
+    leader.stop();
+    world.locks().remove(LOCK);
+    world.run(200);
+    assertThat(takeovers()).isEqualTo(2);
+  }
+
+  @Test
+  void l1_theFirstLockIsAdvertisedImmediately() {
+    assertCrashIsDetected();
+  }
+
+  @Test
+  void aRegainedLockIsAdvertisedAfterABoundedBackoff() {
+    for (long seconds : new long[] {1, 2, 4, 8, 16, 32, 60, 60}) {
+      assertBackoff(seconds * 1_000);
+    }
+    world.run(60_000);
+    assertBackoff(1_000);
+    world.run(100);
+    assertThat(takeovers()).isZero();
+    assertCrashIsDetected();
+  }
+
+  @Test
+  void aFlappingLockCostsOneWriteForEachElection() {
+    leader.renewEvery(0);
+    world.run(10);
+    long before = leader.writes();
+    for (int i = 0; i < 30; i++) {
+      lose();
+      world.run(20);
+      acquire(leader, LOCK);
+      world.run(20);
+    }
+    assertThat(leader.writes() - before).isEqualTo(2);
+    assertThat(takeovers()).isZero();
+  }
+
+  @Test
+  void oneWithdrawalKeepsAllElectionsOfTheHolder() {
+    leader.fate(StoreWire.Fate.DROPPED);
+    lose();
+    world.run(StoreWorld.TTL_MILLIS);
+    assertThat(takeovers()).isZero();
+  }
+
+  @Test
+  void l1_aReleaseJustBeforeACrashIsNoWithdrawal() {
+    leader.release(leader.token(), EndReason.RESIGNED, Optional.empty());
+    world.locks().remove(LOCK);
+    world.run(10);
+    assertCrashIsDetected();
+  }
+}

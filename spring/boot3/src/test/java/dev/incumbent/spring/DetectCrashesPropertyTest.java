@@ -1,0 +1,81 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PostgresServer;
+import java.nio.file.Path;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.h2.tools.Server;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+class DetectCrashesPropertyTest {
+  private static ApplicationContextRunner application(String coordinator) {
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
+        .withPropertyValues(
+            "incumbent.coordinator=" + coordinator, "incumbent.detect-crashes=true");
+  }
+
+  private static DataSource pool(String url) {
+    HikariDataSource pool = new HikariDataSource();
+    pool.setJdbcUrl(url);
+    return pool;
+  }
+
+  @Test
+  void aTestInMemoryIgnoresIt() {
+    var test = application("mem:" + UUID.randomUUID());
+    test.run(context -> assertThat(context).hasNotFailed());
+    test.withPropertyValues("incumbent.fast-failover=true")
+        .withBean(DataSource.class, () -> pool("jdbc:h2:mem:" + UUID.randomUUID()))
+        .run(
+            context ->
+                assertThat(context.getBean(DatabaseSetup.class).findCrashDetector()).isEmpty());
+  }
+
+  @Test
+  void itRequiresADataSource(@TempDir Path directory) {
+    application("jdbc:sqlite:" + directory.resolve("elections"))
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("incumbent.detect-crashes requires a DataSource"));
+  }
+
+  @Test
+  @Tag("spring")
+  void theApplicationStartsWithoutItsDatabaseAndTakesItsLockLater(@TempDir Path directory)
+      throws Exception {
+    Server elections =
+        Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", directory.toString())
+            .start();
+    PostgresServer database = PostgresServer.begin();
+    JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(database.url()));
+    String locks = "SELECT pid FROM pg_locks WHERE locktype = 'advisory'";
+    try {
+      database.stop();
+      application("jdbc:h2:tcp://127.0.0.1:" + elections.getPort() + "/elections")
+          .withPropertyValues("incumbent.create-tables=false")
+          .withBean(DataSource.class, () -> pool(database.url()))
+          .run(
+              context -> {
+                assertThat(context).hasNotFailed();
+                database.start();
+                Await.until("the lock is held", () -> jdbc.queryForList(locks).size() == 1);
+              });
+    } finally {
+      database.destroy();
+      elections.stop();
+    }
+  }
+}
