@@ -27,7 +27,8 @@ public interface Candidacy extends AutoCloseable {
    *
    * @return a stage that completes when the leadership has been released. It fails with an {@code
    *     IncumbentException} if this candidate is not the leader, or with the code {@code NOT_FOUND}
-   *     if no candidate with that name is waiting
+   *     if no candidate with that name is waiting. With {@code OUTCOME_UNKNOWN}, the request may
+   *     have stopped this leader or, if it arrived late, a later one
    */
   CompletionStage<Void> handOver(CandidateName successor);
 

@@ -225,7 +225,8 @@ public final class FenceUnderTest {
 
   /**
    * For a {@link dev.incumbent.fencing.ConfirmingFence}, sets how to open a handle whose
-   * connections lead to a standby. That standby has every claim so far, and receives no later one.
+   * connections lead to a standby, or to a deposed primary that cannot commit. That server has
+   * every claim so far, and receives no later one.
    */
   public FenceUnderTest laggingStandby(Handles value) {
     laggingStandby = Optional.of(value);
