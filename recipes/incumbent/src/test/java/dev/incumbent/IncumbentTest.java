@@ -321,9 +321,7 @@ final class IncumbentTest {
     assertThat(Duration.ofNanos(three - two)).isGreaterThan(Duration.ofMillis(3_750));
   }
 
-  /**
-   * An earlier version's session in the record is enough for that (CHANGELOG.md).
-   */
+  /** An earlier version's session in the record is enough for that (CHANGELOG.md). */
   @Test
   void repeatsNoRunThatCannotBeRecorded() throws Exception {
     Failure refusal = Failure.rejected("completed run", "of 'report'", "none yet");
