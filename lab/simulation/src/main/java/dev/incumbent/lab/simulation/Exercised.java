@@ -103,6 +103,10 @@ public enum Exercised {
   RECORD_CONFLICT,
   /** A write to a lock's record sent no notification. */
   RECORD_WRITE_QUIET,
+  /** A live process lost its liveness lock. */
+  LIVENESS_LOCK_LOST,
+  /** A waiter ended a leadership whose liveness lock was free. */
+  LIVENESS_LOCK_TAKEOVER,
   /** A read returned the previous version of a record. */
   RECORD_READ_STALE,
   /** A read returned an arbitrary earlier version, on a store that declares stale reads. */

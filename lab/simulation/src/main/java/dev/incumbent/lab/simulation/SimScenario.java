@@ -133,6 +133,11 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
     return new CandidateName("c" + number + (isLock ? LockNames.CANDIDATE_SUFFIX : ""));
   }
 
+  /** Whether a separate database detects crashes, as in a fifth of the seeds with a store. */
+  public boolean detectsCrashes() {
+    return shape.store().isPresent() && seed > 0 && seed % 5 == 0;
+  }
+
   /** Generates the scenario of a seed. */
   public static SimScenario of(long seed) {
     SeededRandom random = SeededRandom.of(seed, "scenario");
