@@ -62,6 +62,13 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- The shards that move after a crash. -->
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-shards</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- The jobs whose grants claim the fence. -->
     <dependency>
       <groupId>dev.incumbent</groupId>
@@ -142,6 +149,19 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <version>${mysql.driver.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- For MySQL's X protocol only. -->
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>

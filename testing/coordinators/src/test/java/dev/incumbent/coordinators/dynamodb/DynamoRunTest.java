@@ -2,7 +2,7 @@ package dev.incumbent.coordinators.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.coordinators.run.RunContract;
+import dev.incumbent.coordinators.run.CrashContract;
 import dev.incumbent.coordinators.run.RunnableJar;
 import dev.incumbent.kit.store.StoreServer;
 import java.nio.file.Path;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("dynamodb")
-final class DynamoRunTest extends RunContract {
+final class DynamoRunTest extends CrashContract {
   @Override
   protected StoreServer begin() throws Exception {
     return DynaliteServer.begin();

@@ -2,7 +2,7 @@ package dev.incumbent.coordinators.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.coordinators.run.RunContract;
+import dev.incumbent.coordinators.run.CrashContract;
 import dev.incumbent.coordinators.run.RunnableJar;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.testing.Await;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("kubernetes")
-final class RealKubernetesRunTest extends RunContract {
+final class RealKubernetesRunTest extends CrashContract {
   @Override
   protected StoreServer begin() throws Exception {
     return ApiServer.another();

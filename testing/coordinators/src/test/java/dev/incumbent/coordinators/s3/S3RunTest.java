@@ -2,7 +2,7 @@ package dev.incumbent.coordinators.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.coordinators.run.RunContract;
+import dev.incumbent.coordinators.run.CrashContract;
 import dev.incumbent.coordinators.run.RunnableJar;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.testing.ServerProgram;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("s3")
-final class S3RunTest extends RunContract {
+final class S3RunTest extends CrashContract {
   @Override
   protected StoreServer begin() throws Exception {
     return SeaweedServer.shared();
