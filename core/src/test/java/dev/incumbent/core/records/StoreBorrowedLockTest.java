@@ -113,8 +113,15 @@ final class StoreBorrowedLockTest {
 
   @Test
   void oneWithdrawalKeepsAllElectionsOfTheHolder() {
-    leader.fate(StoreWire.Fate.DROPPED);
+    // The withdrawal from this record has to wait for a slow write.
+    leader.callsTake(400);
+    leader.request(
+        new Operation.UpdateMetadata(
+            StoreWorld.ELECTION, new CandidateName("leader"), Bytes.copyOf(new byte[1])));
+    leader.callsTake(1);
     lose();
+    world.run(300);
+    assertThat(AdvertisedLock.of(world.record())).contains(LOCK);
     world.run(StoreWorld.TTL_MILLIS);
     assertThat(takeovers()).isZero();
   }
