@@ -22,6 +22,10 @@ final class StoreRestartedWaiterTest {
   private final StoreClient leader = candidate("leader", "first/1/100/a");
 
   private StoreClient candidate(String name, String incarnation) {
+    return candidate(name, incarnation, false);
+  }
+
+  private StoreClient candidate(String name, String incarnation, boolean onlyIfVacant) {
     StoreClient client = world.client(incarnation);
     client.open();
     client.request(
@@ -33,7 +37,7 @@ final class StoreRestartedWaiterTest {
             List.of(),
             incarnation,
             Bytes.EMPTY,
-            false,
+            onlyIfVacant,
             0));
     world.run(100);
     return client;
@@ -62,6 +66,17 @@ final class StoreRestartedWaiterTest {
 
     assertThat(queue()).containsExactly(AFTER, BEFORE);
     assertThat(live.writes() + later.writes()).isEqualTo(3);
+  }
+
+  @Test
+  void aRejectedAttemptCostsALiveWaiterNothing() {
+    candidate("standby", BEFORE);
+    candidate("other", "other/1/100/a");
+    StoreClient attempt = candidate("standby", AFTER, true);
+    world.run(2 * StoreWorld.TTL_MILLIS);
+
+    assertThat(queue()).containsExactly(BEFORE, "other/1/100/a");
+    assertThat(attempt.writes()).isZero();
   }
 
   @ParameterizedTest
