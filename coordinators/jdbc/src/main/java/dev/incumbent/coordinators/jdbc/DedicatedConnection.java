@@ -34,16 +34,20 @@ final class DedicatedConnection {
   private final JdbcAddress address;
   private final StoreTimeouts timeouts;
   private final String purpose;
+  private final boolean lent;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicReference<Optional<Connection>> current =
       new AtomicReference<>(Optional.empty());
   private final AtomicReference<@Nullable ConnectionUser> unstarted = new AtomicReference<>();
   private boolean established;
+  private boolean warned;
 
   /**
    * @param purpose one word, for the thread's name and the log
+   * @param lent whether the database only detects crashes, so that no other call reports its outage
    */
-  DedicatedConnection(JdbcAddress address, StoreTimeouts timeouts, String purpose) {
+  DedicatedConnection(JdbcAddress address, StoreTimeouts timeouts, String purpose, boolean lent) {
+    this.lent = lent;
     this.address = address;
     this.timeouts = timeouts;
     this.purpose = purpose;
@@ -70,6 +74,7 @@ final class DedicatedConnection {
   /** Records that the connection is working, so that its loss is logged and repaired quickly. */
   void markEstablished() {
     established = true;
+    warned = false;
   }
 
   /** Waits for the given time, and returns false as soon as {@link #stop} is called. */
@@ -101,7 +106,7 @@ final class DedicatedConnection {
           boolean lasted = established && tookMillis > RETRY_MILLIS;
           long limit = address.dialect().isDenied(e) ? DENIED_RETRY_MILLIS : RETRY_MILLIS;
           waitMillis = lasted ? 0 : Math.min(limit, Math.max(FIRST_RETRY_MILLIS, 2 * waitMillis));
-          log(e);
+          log(e, waitMillis >= RETRY_MILLIS);
         }
       } while (staysOpenFor(waitMillis));
     } catch (InterruptedException e) {
@@ -120,9 +125,14 @@ final class DedicatedConnection {
     }
   }
 
-  /** Logs at INFO once per connection, because the store's other calls report an outage. */
-  private void log(SQLException e) {
-    if (closed.getCount() > 0) {
+  /** Logs at INFO once per connection, and warns once of an outage that no other call reports. */
+  private void log(SQLException e, boolean persists) {
+    if (closed.getCount() > 0 && lent && persists && !established && !warned) {
+      warned = true;
+      LOG.log(
+          Level.WARNING,
+          "Fast failover is off until its database is usable: " + address.explain(e));
+    } else if (closed.getCount() > 0) {
       LOG.log(
           established ? Level.INFO : Level.DEBUG,
           () -> "the " + purpose + " connection failed; reconnecting: " + address.explain(e));

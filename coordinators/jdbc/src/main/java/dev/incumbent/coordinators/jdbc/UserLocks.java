@@ -51,7 +51,7 @@ final class UserLocks extends SessionLocks {
   UserLocks(JdbcLeaseStore store, JdbcAddress address, StoreTimeouts timeouts) {
     super(store);
     this.address = address;
-    this.dedicated = new DedicatedConnection(address, timeouts, "liveness");
+    this.dedicated = new DedicatedConnection(address, timeouts, "liveness", isLent());
   }
 
   @Override
