@@ -103,6 +103,33 @@ final class HttpActionTest {
         .isInstanceOf(IOException.class);
   }
 
+  @Test
+  void offersNoUpgradeToHttp2() throws Exception {
+    server.removeContext("/fence");
+    server.createContext(
+        "/fence",
+        exchange -> {
+          status = exchange.getRequestHeaders().containsKey("Upgrade") ? 422 : 200;
+          answer(exchange);
+        });
+
+    action().fence(Targets.of(PROCESS, LONG));
+
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
+  void showsNeitherTheQueryNorTheLogin() {
+    assertThat(
+            HttpAction.post(URI.create("https://app:secret@localhost:8443/fence?code=secret"))
+                .name())
+        .isEqualTo("POST https://localhost:8443/fence");
+    HttpAction withoutHost = HttpAction.post(URI.create("http:///fence?code=secret"));
+    assertThatThrownBy(() -> withoutHost.fence(Targets.of(PROCESS, LONG)))
+        .hasMessageContaining("no valid host name")
+        .hasMessageNotContaining("secret");
+  }
+
   private HttpAction action() {
     return HttpAction.post(
         URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/fence"));
