@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * instead. {@code -Dframeworks.built=true} builds nothing, and uses the example's own {@code
  * target}.
  */
-final class ExampleBuild {
+public final class ExampleBuild {
   static final Path TARGET = Path.of("target").toAbsolutePath();
   private static final Path ROOT = TARGET.resolve("../../..").normalize();
   private static final Path REPOSITORY = TARGET.resolve("repository");
@@ -43,18 +43,55 @@ final class ExampleBuild {
     run(log, "rm", "-rf", copy, REPOSITORY);
     Files.createDirectories(copy);
     run(log, "cp", "-R", sources.resolve("pom.xml"), sources.resolve("src"), copy);
-    try {
-      String given = System.getProperty("frameworks.repository");
-      Object repository = given == null ? install(log) : given;
-      Path maven = Path.of(System.getProperty("maven.home"), "bin", "mvn");
-      run(log, maven, "-B", "-f", copy, "-Dmaven.repo.local=" + repository, option, "package");
-    } finally {
-      run(TARGET.resolve("cleanup.log"), "rm", "-rf", REPOSITORY);
-    }
+    maven(log, copy, option, "package");
     assertThat(Files.readString(log))
         .as("the example's own tests")
         .containsPattern("(?m)Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0$");
     return copy.resolve("target");
+  }
+
+  /**
+   * Returns the class path of an application with these artifacts of Incumbent.
+   *
+   * @param bom the {@code GROUP:ARTIFACT:VERSION} that it imports
+   */
+  public static synchronized String resolve(String bom, String... artifacts) throws Exception {
+    String parent = Files.readString(ROOT.resolve("pom.xml"));
+    String name = "<groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>";
+    StringBuilder pom = new StringBuilder("<project><modelVersion>4.0.0</modelVersion>");
+    pom.append(name.formatted("example", "application", "1"))
+        .append("<dependencyManagement><dependencies><dependency>")
+        .append(name.formatted((Object[]) bom.split(":", 3)))
+        .append("<type>pom</type><scope>import</scope></dependency>")
+        .append("</dependencies></dependencyManagement><dependencies>");
+    for (String artifact : artifacts) {
+      pom.append("<dependency>")
+          .append(name.formatted("dev.incumbent", artifact, first("version", parent)))
+          .append("</dependency>");
+    }
+    Path project = TARGET.resolve("resolved").resolve(bom.replace(':', '-'));
+    Path log = TARGET.resolve("resolve.log");
+    run(log, "rm", "-rf", project, REPOSITORY);
+    Files.writeString(
+        Files.createDirectories(project).resolve("pom.xml"), pom + "</dependencies></project>");
+    String plugin =
+        "org.apache.maven.plugins:maven-dependency-plugin:"
+            + first("maven-dependency-plugin.version", parent);
+    maven(log, project, "--no-transfer-progress", plugin + ":copy-dependencies");
+    try (Stream<Path> jars = Files.list(project.resolve("target/dependency"))) {
+      return String.join(File.pathSeparator, jars.map(Path::toString).sorted().toList());
+    }
+  }
+
+  private static void maven(Path log, Path project, String option, String goal) throws Exception {
+    try {
+      String given = System.getProperty("frameworks.repository");
+      Object repository = given == null ? install(log) : given;
+      Path maven = Path.of(System.getProperty("maven.home"), "bin", "mvn");
+      run(log, maven, "-B", "-f", project, "-Dmaven.repo.local=" + repository, option, goal);
+    } finally {
+      run(TARGET.resolve("cleanup.log"), "rm", "-rf", REPOSITORY);
+    }
   }
 
   /**

@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
  * A cluster, from the pod's service account or a kubeconfig, and a namespace.
  *
  * @param config contains credentials; never printed
+ * @param file the kubeconfig that the URI names, if any
  * @param pod the pod to label while it leads; empty for none
  */
-record KubernetesAddress(Config config, String namespace, Optional<String> pod) {
+record KubernetesAddress(
+    Config config, @Nullable String file, String namespace, Optional<String> pod) {
   static final String FORM =
       "expected kubernetes:/ (the namespace of the pod or of the kubeconfig's context) or"
           + " kubernetes://NAMESPACE, optionally with ?context=NAME, kubeconfig=FILE or"
@@ -52,8 +54,16 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
     String own = Optional.ofNullable(config.getNamespace()).orElse("default");
     return new KubernetesAddress(
         config,
+        settings.get(KUBECONFIG),
         require(label, "namespace", given.isEmpty() ? own : given, NAMESPACE),
         Optional.ofNullable(settings.get(POD_NAME)).map(it -> require(label, POD_NAME, it, POD)));
+  }
+
+  /** Reads the same context again. {@link Config#refresh} would lose its proxy. */
+  Config reload() {
+    var context = config.getCurrentContext();
+    return requireCluster(
+        toString(), read(toString(), file, context == null ? null : context.getName()));
   }
 
   private static Config config(String label, Map<String, String> settings) {
@@ -76,9 +86,7 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
 
   private static Config read(String label, @Nullable String file, @Nullable String context) {
     try {
-      return file == null
-          ? Config.autoConfigure(context)
-          : Config.fromKubeconfig(context, new File(file));
+      return Kubeconfigs.read(file, context);
     } catch (RuntimeException e) {
       // Omit the cause: parser errors quote the input, which contains credentials.
       throw refused(label, "the kubeconfig cannot be read");
@@ -96,12 +104,11 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
     return config;
   }
 
-  /** The last method is missing in fabric8 6.13, which an application's BOM may select. */
   private static boolean namesCluster(Config config) {
     return config.getCaCertFile() != null
         || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_MASTER_SYSTEM_PROPERTY) != null
         || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_SERVICE_HOST_PROPERTY) != null
-        || config.getFileWithCluster() != null;
+        || Kubeconfigs.cluster(config).isPresent();
   }
 
   private static String require(String label, String what, String value, Pattern form) {

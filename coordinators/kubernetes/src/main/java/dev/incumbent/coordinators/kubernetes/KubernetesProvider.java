@@ -19,9 +19,10 @@ import java.util.Optional;
  *
  * <p>A kubeconfig's {@code tokenFile} is not supported; use {@code token} or {@code exec}. Its
  * {@code tls-server-name} applies only if {@code server} is an IP address. Requests go through the
- * HTTP proxy in {@code HTTPS_PROXY}, unless {@code NO_PROXY} matches the API server by suffix,
- * subnet or wildcard. Without that variable, the JVM's {@code https.proxyHost} and {@code
- * http.nonProxyHosts} apply.
+ * HTTP proxy in its {@code proxy-url}. Otherwise they use {@code HTTPS_PROXY}, unless {@code
+ * NO_PROXY} matches the API server by suffix, subnet or wildcard. With {@code ?kubeconfig=}, that
+ * variable does not apply to a server on loopback. Without either, the JVM's {@code
+ * https.proxyHost} and {@code http.nonProxyHosts} apply.
  *
  * <p>The default TTL is 15 s, as in client-go, which tolerates an API server that takes 2 s per
  * request. A restart of the server loses no acknowledged write. One that has just started can

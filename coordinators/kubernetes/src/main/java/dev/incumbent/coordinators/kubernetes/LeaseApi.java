@@ -52,7 +52,7 @@ final class LeaseApi {
 
   static LeaseApi open(KubernetesAddress address, Duration callTimeout) {
     try {
-      return new LeaseApi(new ApiConnection(address.config(), callTimeout), address.namespace());
+      return new LeaseApi(new ApiConnection(address, callTimeout), address.namespace());
     } catch (KubernetesClientException e) {
       throw KubernetesAddress.refused(
           address.toString(),
@@ -118,7 +118,9 @@ final class LeaseApi {
 
   private UnavailableException unreadable(String what, KubernetesClientException e) {
     connection.failed(e);
-    return throttled(e).orElseGet(() -> ApiErrors.unreadable(what + connection.via(), e));
+    return throttled(e)
+        .or(() -> notLoggedIn(e))
+        .orElseGet(() -> ApiErrors.unreadable(what + connection.via(), e));
   }
 
   /** Classifies a failure of {@link #create} or {@link #patch}. */
@@ -127,7 +129,24 @@ final class LeaseApi {
     // After a 503 the write may have been applied; the read that follows is throttled instead.
     return e.getCode() == ApiErrors.TOO_MANY_REQUESTS
         ? throttled(e).orElseThrow()
-        : ApiErrors.unwritten(what + connection.via(), e);
+        : notLoggedIn(e)
+            .map(IncumbentException.class::cast)
+            .orElseGet(() -> ApiErrors.unwritten(what + connection.via(), e));
+  }
+
+  private Optional<UnavailableException> notLoggedIn(KubernetesClientException e) {
+    // fabric8 parses the program's stderr together with its stdout.
+    String message =
+        "the kubeconfig's credential program '%s' returned no credentials. Check that it succeeds"
+            + " and prints nothing to stderr, or wrap it in a script that discards stderr";
+    return connection
+        .failedProgram(e.getCode())
+        .map(it -> new StoreDeniedException(message.formatted(it), e));
+  }
+
+  /** Whether this status means that the Role lacks a permission. */
+  boolean isForbidden(int status) {
+    return status == ApiErrors.FORBIDDEN && connection.failedProgram(status).isEmpty();
   }
 
   private Optional<UnavailableException> throttled(KubernetesClientException e) {
@@ -163,7 +182,7 @@ final class LeaseApi {
       return labelled().list(new ListOptionsBuilder().withLimit(1L).build()).getItems().stream()
           .findFirst();
     } catch (KubernetesClientException e) {
-      if (e.getCode() == ApiErrors.FORBIDDEN) {
+      if (isForbidden(e.getCode())) {
         return Optional.empty();
       }
       throw unreadable("the elections", e);
@@ -201,7 +220,7 @@ final class LeaseApi {
       ListOptionsBuilder options = new ListOptionsBuilder().withLimit(limit);
       return labelled().list((from.isEmpty() ? options : options.withContinue(from)).build());
     } catch (KubernetesClientException e) {
-      if (e.getCode() == ApiErrors.FORBIDDEN) {
+      if (isForbidden(e.getCode())) {
         throw new StoreDeniedException(
             ApiErrors.explain(e)
                 + ". Listing elections requires the list permission on all Leases in the"

@@ -95,12 +95,12 @@ final class LeaseWatch {
 
   /** Logs a denied watch once. */
   private void reportDenial(int status) {
-    if (status == ApiErrors.FORBIDDEN && !denied) {
+    if (api.isForbidden(status) && !denied) {
       LOG.log(
           Level.WARNING,
           "the Role does not allow watch on all Leases (403), so changes are detected by polling");
     }
-    denied = status == ApiErrors.FORBIDDEN;
+    denied = api.isForbidden(status);
   }
 
   /** Returns false if the event is an error, after which the watch cannot continue. */

@@ -3,14 +3,19 @@ package dev.incumbent.coordinators.kubernetes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.testing.Await;
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.http.StandardHttpRequest;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -22,16 +27,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManagerFactory;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +50,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * TLS, proxies and token refresh, against a server whose certificate is valid for {@code localhost}
@@ -51,11 +65,13 @@ final class ApiHttpClientTest {
   private static final String BY_NAME = "server: 'https://localhost:PORT'";
   private static final String BY_ADDRESS = "server: 'https://127.0.0.1:PORT'";
   private static final String TOKEN = "token: fixed";
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir static Path directory;
   private static SSLContext tls;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final List<LeaseApi> opened = new ArrayList<>();
   private HttpsServer server;
   private ServerSocket proxy;
 
@@ -120,6 +136,7 @@ final class ApiHttpClientTest {
 
   @AfterEach
   void stop() throws IOException {
+    opened.forEach(LeaseApi::close);
     proxy.close();
     server.stop(0);
     threads.shutdownNow();
@@ -186,6 +203,125 @@ final class ApiHttpClientTest {
     }
   }
 
+  @Test
+  void tunnelsThroughTheKubeconfigsProxyUrl() throws Exception {
+    Future<String> request = threads.submit(() -> serveProxy(200));
+    String cluster = BY_NAME + ", proxy-url: 'http://127.0.0.1:" + proxy.getLocalPort() + "'";
+    assertThat(identity(cluster, TOKEN, config -> {})).isEqualTo("Bearer fixed");
+    assertThat(request).succeedsWithin(PATIENCE).asString().startsWith("CONNECT localhost:");
+  }
+
+  @Test
+  void explainsHowToLogInToTheProxy() {
+    Future<?> unused = threads.submit(() -> serveProxy(407));
+    assertThatThrownBy(() -> identity(BY_NAME, TOKEN, proxyExcept()))
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContainingAll("requires a login", "-Djdk.http.auth.tunneling.disabledSchemes=")
+        .hasMessageNotContaining(PASSWORD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Bearer issued", "CN=anna"})
+  void keepsItsCredentialsWhileTheProgramFails(String identity, @TempDir Path own)
+      throws Exception {
+    Path script = Files.writeString(own.resolve("login"), printCredentials(identity));
+    LeaseApi api = open(address(BY_NAME, exec(script)), PATIENCE);
+    Files.writeString(script, "exit 1");
+
+    Await.until(
+        "a rejection reloads the credentials, and names the program",
+        () -> catchThrowable(() -> api.get("unauthorized")).getMessage().contains("'/bin/sh'"));
+
+    assertThat(identity(api)).isEqualTo(identity);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"exit 1, CN=anna", "echo a warning >&2, Bearer issued"})
+  void namesAProgramThatFailsAtTheStartAndRunsItAgain(
+      String fault, String identity, @TempDir Path own) throws Exception {
+    Path script =
+        Files.writeString(own.resolve("login"), fault + "\n" + printCredentials(identity));
+    LeaseApi api = open(address(BY_NAME, exec(script)), PATIENCE);
+
+    for (ThrowingCallable call :
+        List.<ThrowingCallable>of(() -> identity(api), () -> api.list("", "", 1), api::anyRecord)) {
+      assertThatThrownBy(call)
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContainingAll("credential program '/bin/sh'", "stderr")
+          .hasMessageNotContainingAny("Role", "permission", "issued");
+    }
+
+    Files.writeString(script, printCredentials(identity));
+    Await.until("it logs in", () -> catchThrowable(() -> identity(api)) == null);
+    assertThat(identity(api)).isEqualTo(identity);
+  }
+
+  private static String exec(Path script) {
+    return "exec: {apiVersion: v1, command: /bin/sh, args: ['" + script + "']}";
+  }
+
+  private static String printCredentials(String identity) throws IOException {
+    Map<String, String> status =
+        identity.startsWith("Bearer")
+            ? Map.of("token", "issued")
+            : Map.of(
+                "clientCertificateData",
+                Files.readString(directory.resolve("one.crt")),
+                "clientKeyData",
+                Files.readString(directory.resolve("one.key")));
+    return "printf %s '" + Serialization.asJson(Map.of("apiVersion", "v1", "status", status)) + "'";
+  }
+
+  /** From Java 26, the JDK's timeout would end the stream. This check also works before that. */
+  @Test
+  void givesOnlyAWatchNoTimeoutOfTheJdk() {
+    try (var client =
+        (ApiHttpClient)
+            ApiHttpClient.factory().newBuilder().connectTimeout(1, TimeUnit.SECONDS).build()) {
+      var request = new StandardHttpRequest.Builder();
+      assertThat(
+              client
+                  .convert((StandardHttpRequest) request.uri(issuer() + "/?watch=true").build())
+                  .timeout())
+          .isEmpty();
+      assertThat(
+              client
+                  .convert((StandardHttpRequest) request.uri(issuer() + "/?limit=1").build())
+                  .timeout())
+          .isPresent();
+    }
+  }
+
+  @Test
+  void keepsASilentWatchBeyondTheCallTimeoutAndThenAbortsIt() throws Exception {
+    server.createContext(
+        "/apis/coordination.k8s.io",
+        it -> {
+          it.sendResponseHeaders(200, 0);
+          it.getResponseBody().flush();
+        });
+    LeaseApi api = open(address(BY_NAME, TOKEN), Duration.ofSeconds(10));
+    long startNanos = System.nanoTime();
+    try (InputStream events = api.watch(Duration.ofSeconds(6)).body()) {
+      assertThatThrownBy(events::read).isInstanceOf(IOException.class);
+    }
+    assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+        .isGreaterThan(Duration.ofSeconds(10));
+  }
+
+  @Test
+  void abortsAWatchThatGetsNoResponse() throws Exception {
+    String silent = "server: 'http://127.0.0.1:" + proxy.getLocalPort() + "'";
+    LeaseApi api = open(address(silent, TOKEN), Duration.ofSeconds(5));
+    assertThatThrownBy(() -> api.watch(Duration.ofHours(1)))
+        .hasRootCauseInstanceOf(TimeoutException.class);
+    proxy.setSoTimeout((int) PATIENCE.toMillis());
+    try (Socket closed = proxy.accept()) {
+      closed.setSoTimeout((int) PATIENCE.toMillis());
+      assertThat(closed.getInputStream().readAllBytes()).asString(UTF_8).contains("watch=true");
+    }
+  }
+
   private Consumer<Config> proxyExcept(String... noProxy) {
     return config -> {
       config.setHttpsProxy("http://anna:" + PASSWORD + "@127.0.0.1:" + proxy.getLocalPort());
@@ -195,6 +331,27 @@ final class ApiHttpClientTest {
 
   /** Returns the identity that the server sees with this cluster and user in a kubeconfig. */
   private String identity(String cluster, String user, Consumer<Config> change) throws IOException {
+    KubernetesAddress address = address(cluster, user);
+    change.accept(address.config());
+    LeaseApi api = LeaseApi.open(address, PATIENCE);
+    try {
+      return identity(api);
+    } finally {
+      api.close();
+    }
+  }
+
+  private static String identity(LeaseApi api) {
+    return api.get("any").orElseThrow().getSpec().getHolderIdentity();
+  }
+
+  private LeaseApi open(KubernetesAddress address, Duration callTimeout) {
+    LeaseApi api = LeaseApi.open(address, callTimeout);
+    opened.add(api);
+    return api;
+  }
+
+  private KubernetesAddress address(String cluster, String user) throws IOException {
     String text =
         """
         apiVersion: v1
@@ -206,16 +363,7 @@ final class ApiHttpClientTest {
         """
             .formatted(cluster.replace("PORT", "" + server.getAddress().getPort()), user);
     Path file = Files.writeString(Files.createTempFile(directory, "", ".yaml"), text);
-    KubernetesAddress address = KubernetesAddress.of(URI.create("kubernetes:/?kubeconfig=" + file));
-    address.config().setHttpsProxy(null);
-    address.config().setNoProxy(null);
-    change.accept(address.config());
-    LeaseApi api = LeaseApi.open(address, Duration.ofSeconds(30));
-    try {
-      return api.get("any").orElseThrow().getSpec().getHolderIdentity();
-    } finally {
-      api.close();
-    }
+    return KubernetesAddress.of(URI.create("kubernetes:/?kubeconfig=" + file));
   }
 
   private String issuer() {
@@ -229,7 +377,10 @@ final class ApiHttpClientTest {
     } catch (SSLPeerUnverifiedException e) {
       identity = exchange.getRequestHeaders().getFirst("Authorization");
     }
-    if (identity.equals("Bearer expired")) {
+    if (identity == null) {
+      reply(exchange, 403, "anonymous");
+    } else if (identity.equals("Bearer expired")
+        || exchange.getRequestURI().getPath().endsWith("/unauthorized")) {
       reply(exchange, 401, "not part of the next response");
     } else {
       reply(exchange, 200, "{\"spec\": {\"holderIdentity\": \"" + identity + "\"}}");
@@ -258,7 +409,10 @@ final class ApiHttpClientTest {
       while (request.indexOf("\r\n\r\n") < 0) {
         request.append((char) in.readNBytes(1)[0]);
       }
-      near.getOutputStream().write(("HTTP/1.1 " + status + " \r\n\r\n").getBytes(UTF_8));
+      String challenge =
+          status == 407 ? "Proxy-Authenticate: Basic realm=p\r\nContent-Length: 0\r\n" : "";
+      near.getOutputStream()
+          .write(("HTTP/1.1 " + status + " \r\n" + challenge + "\r\n").getBytes(UTF_8));
       Future<?> unused =
           threads.submit(() -> far.getInputStream().transferTo(near.getOutputStream()));
       in.transferTo(far.getOutputStream());
