@@ -4,6 +4,7 @@
 #   lab/peers/coordinators.sh [RUNS [SECONDS [COORDINATOR...]]]
 #   lab/peers/coordinators.sh idle [SECONDS [COORDINATOR...]]
 #   lab/peers/coordinators.sh outage [RUNS [COORDINATOR...]]
+#   lab/peers/coordinators.sh crash [RUNS [COORDINATOR...]]
 #
 #   RUNS           of each measurement; default 5
 #   SECONDS        no crash or pause starts after this time; default 330. With 0, only hand-overs are measured
@@ -11,6 +12,7 @@
 #   idle           instead counts idle requests on etcd, zookeeper and kubernetes, for SECONDS each; default 60
 #   outage         instead measures the gap in a leader's writes while its coordinator is frozen; not for jdbc.
 #                  It needs PostgreSQL and psql
+#   crash          instead measures a crash with and without detectCrashesIn, on kubernetes and etcd. It needs PostgreSQL
 #
 #   INCUMBENT_TEST_CONSUL           the program consul, if it is not on the path
 #   INCUMBENT_TEST_KUBE_APISERVER   the program kube-apiserver, likewise
@@ -33,6 +35,8 @@ if [ "${1:-}" = idle ]; then
   main="IdleRequests ${2:-60}"
 elif [ "${1:-}" = outage ]; then
   main="OutageGaps ${2:-5}"
+elif [ "${1:-}" = crash ]; then
+  main="CrashTimes ${2:-5}"
 else
   main="CoordinatorTimes ${1:-5} ${2:-330}"
 fi

@@ -145,6 +145,11 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-fence-jdbc</artifactId>
       <scope>test</scope>
     </dependency>

@@ -48,16 +48,26 @@ final class CandidatePair implements AutoCloseable {
    */
   CandidateProcess settle(long millis) throws IOException, InterruptedException {
     Thread.sleep(millis / 4);
-    candidates.removeIf(it -> !it.isAlive());
-    while (candidates.size() < CANDIDATES) {
-      start();
-    }
+    replaceDead();
     Thread.sleep(millis + ThreadLocalRandom.current().nextLong(1_000));
     // On a busy machine, the leader may have changed meanwhile.
     for (Elected next = elected.poll(); next != null; next = elected.poll()) {
       latest = next;
     }
     return latest.leader();
+  }
+
+  private void replaceDead() throws IOException {
+    candidates.removeIf(it -> !it.isAlive());
+    while (candidates.size() < CANDIDATES) {
+      start();
+    }
+  }
+
+  /** Waits until the newest candidate reports that it is queued. */
+  void awaitStandby() throws IOException, InterruptedException {
+    replaceDead();
+    candidates.get(CANDIDATES - 1).awaitQueued();
   }
 
   /** Whether both candidates still run, and the first leader has not been replaced. */
@@ -72,9 +82,13 @@ final class CandidatePair implements AutoCloseable {
 
   /** Measures from SIGKILL of the leader until the standby leads. */
   long crash(long settleMillis) throws IOException, InterruptedException {
-    CandidateProcess leader = settle(settleMillis);
-    long startNanos = System.nanoTime();
-    leader.signal("KILL");
+    var unused = settle(settleMillis);
+    return crash();
+  }
+
+  /** The same without waiting first. */
+  long crash() throws InterruptedException {
+    long startNanos = latest.leader().kill();
     return nextNanos() - startNanos;
   }
 
@@ -103,14 +117,6 @@ final class CandidatePair implements AutoCloseable {
 
   @Override
   public void close() {
-    for (CandidateProcess candidate : candidates) {
-      try {
-        candidate.signal("KILL");
-      } catch (IOException e) {
-        System.err.println("a candidate may still run: " + e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    candidates.forEach(CandidateProcess::kill);
   }
 }

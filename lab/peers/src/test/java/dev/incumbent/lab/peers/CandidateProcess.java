@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ final class CandidateProcess {
   private final BlockingQueue<Elected> elected;
   private final BlockingQueue<Long> stops = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> writeOutcomes = new LinkedBlockingQueue<>();
+  private final CountDownLatch queued = new CountDownLatch(1);
 
   private CandidateProcess(Process process, BlockingQueue<Elected> elected) {
     this.process = process;
@@ -62,6 +64,7 @@ final class CandidateProcess {
     switch (fields[0]) {
       case "elected" ->
           elected.add(new Elected(this, fields.length > 2 ? Long.parseLong(fields[2]) : now));
+      case "queued" -> queued.countDown();
       case "stop" -> stops.add(Long.parseLong(fields[2]));
       case "late" -> writeOutcomes.add(fields[4]);
       default -> {
@@ -72,6 +75,26 @@ final class CandidateProcess {
 
   boolean isAlive() {
     return process.isAlive();
+  }
+
+  void awaitQueued() throws InterruptedException {
+    if (!queued.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new IllegalStateException("a standby did not join within " + TIMEOUT_SECONDS + " s");
+    }
+  }
+
+  boolean hasStopped() {
+    return !stops.isEmpty();
+  }
+
+  /** Kills the process and its descendants, and returns the time of the first signal. */
+  long kill() {
+    List<ProcessHandle> descendants = isAlive() ? process.descendants().toList() : List.of();
+    long nanos = System.nanoTime();
+    process.toHandle().destroyForcibly();
+    descendants.forEach(ProcessHandle::destroyForcibly);
+    process.onExit().join();
+    return nanos;
   }
 
   /** Sends a signal to the process and its descendants. */

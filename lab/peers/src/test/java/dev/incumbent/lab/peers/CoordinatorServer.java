@@ -1,11 +1,15 @@
 package dev.incumbent.lab.peers;
 
+import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.Incumbent;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.lab.servers.Readiness;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +26,16 @@ import java.util.Optional;
 record CoordinatorServer(Process process, int port, String url) implements AutoCloseable {
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+
+  /** One class of each library that a candidate needs for a PostgreSQL fence. */
+  private static final List<String> FENCE_CLASSES =
+      List.of(
+          Incumbent.class.getName(),
+          FencedDataSource.class.getName(),
+          HikariDataSource.class.getName(),
+          "dev.incumbent.coordinators.jdbc.internal.ApplicationPool",
+          "org.postgresql.Driver",
+          "org.slf4j.Logger");
 
   /** The command that starts a JVM with a module's classes, tests and dependencies. */
   static List<String> java(String module, String main, String... arguments) {
@@ -40,6 +54,22 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
     command.addAll(List.of("-cp", String.join(File.pathSeparator, classes), main));
     command.addAll(List.of(arguments));
+    return command;
+  }
+
+  /** Returns a mutable copy of a JVM's command, with the libraries of a PostgreSQL fence. */
+  static List<String> withFence(List<String> java) {
+    List<String> command = new ArrayList<>(java);
+    int classPath = command.indexOf("-cp") + 1;
+    for (String name : FENCE_CLASSES) {
+      try {
+        var location = Class.forName(name).getProtectionDomain().getCodeSource().getLocation();
+        command.set(
+            classPath, command.get(classPath) + File.pathSeparator + Path.of(location.toURI()));
+      } catch (ClassNotFoundException | URISyntaxException e) {
+        throw new IllegalStateException("cannot locate " + name, e);
+      }
+    }
     return command;
   }
 

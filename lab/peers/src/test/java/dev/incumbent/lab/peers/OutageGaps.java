@@ -1,10 +1,8 @@
 package dev.incumbent.lab.peers;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.testing.PostgresServer;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,15 +40,6 @@ final class OutageGaps {
 
   private static final long RECOVERY_TIMEOUT_MILLIS = 150_000;
 
-  /** One class of each library that a candidate needs for the ledger and its fence. */
-  private static final List<String> LEDGER_CLASSES =
-      List.of(
-          FencedDataSource.class.getName(),
-          HikariDataSource.class.getName(),
-          "dev.incumbent.coordinators.jdbc.internal.ApplicationPool",
-          "org.postgresql.Driver",
-          "org.slf4j.Logger");
-
   /** One row of the table. */
   private record Contender(
       String title,
@@ -64,17 +53,10 @@ final class OutageGaps {
   private final List<CoordinatorServer> servers = new CopyOnWriteArrayList<>();
   private final ExecutorService executor = Executors.newCachedThreadPool();
   private final String ledgerUrl;
-  private final String ledgerClassPath;
 
-  private OutageGaps(PostgresServer ledger) throws Exception {
+  private OutageGaps(PostgresServer ledger) {
     resources.add(ledger::destroy);
     ledgerUrl = ledger.url();
-    List<String> paths = new ArrayList<>();
-    for (String name : LEDGER_CLASSES) {
-      var location = Class.forName(name).getProtectionDomain().getCodeSource().getLocation();
-      paths.add(Path.of(location.toURI()).toString());
-    }
-    ledgerClassPath = String.join(File.pathSeparator, paths);
   }
 
   /** Takes the number of runs, and the coordinators' modules (default: all four). */
@@ -232,9 +214,7 @@ final class OutageGaps {
   /** Adds the ledger's settings and libraries to the command line of a JVM. */
   private CandidatePair.Command withLedger(CandidatePair.Command java) {
     return (election, name) -> {
-      List<String> command = new ArrayList<>(java.of(election, name));
-      int classPath = command.indexOf("-cp") + 1;
-      command.set(classPath, command.get(classPath) + File.pathSeparator + ledgerClassPath);
+      List<String> command = CoordinatorServer.withFence(java.of(election, name));
       command.add(1, "-D" + LedgerWriter.URL + "=" + ledgerUrl);
       command.add(1, "-D" + LedgerWriter.ELECTION + "=" + election);
       return command;
