@@ -1,8 +1,10 @@
 package dev.incumbent.coordinators.kubernetes;
 
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus;
 
 /**
@@ -20,6 +22,13 @@ public final class FallbackHttpClientFactory implements HttpClient.Factory {
 
   @Override
   public HttpClient.Builder newBuilder() {
+    // The copy reads this setting. Older copies send every request without a body as a GET.
+    if (Stream.of(HttpClient.Builder.class.getMethods())
+        .noneMatch(it -> it.getName().equals("tlsServerName"))) {
+      throw new KubernetesClientException(
+          "fabric8 has no HTTP client, or only one for Vert.x 4 beside Vert.x 5. Add"
+              + " io.fabric8:kubernetes-httpclient-jdk in your version of fabric8");
+    }
     return new JdkHttpClientFactory().newBuilder();
   }
 

@@ -34,9 +34,12 @@ final class Fabric8VersionsTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @CsvSource({"6.13.5, okhttp", "8.0.0, vertx5"})
-  void leadsAndLeavesTheApplicationAWorkingClient(String version, String defaultClient)
-      throws Exception {
+  @CsvSource({
+    "6.13.5, okhttp, Add io.fabric8:kubernetes-httpclient-jdk",
+    "8.0.0, vertx5, incumbent.shaded.fabric8.jdkhttp read orders"
+  })
+  void leadsAndLeavesTheApplicationItsOwnClient(
+      String version, String defaultClient, String withoutIt) throws Exception {
     String libraries =
         ExampleBuild.resolve(
             "io.fabric8:kubernetes-client-bom:" + version,
@@ -46,8 +49,7 @@ final class Fabric8VersionsTest {
 
     assertThat(run(libraries))
         .contains("io.fabric8.kubernetes.client." + defaultClient + " read orders");
-    assertThat(run(libraries.replace("kubernetes-httpclient-", "excluded-")))
-        .contains("incumbent.shaded.fabric8.jdkhttp read orders");
+    assertThat(run(libraries.replace("kubernetes-httpclient-", "excluded-"))).contains(withoutIt);
   }
 
   private String run(String libraries) throws Exception {
