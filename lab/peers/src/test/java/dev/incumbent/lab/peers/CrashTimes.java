@@ -74,6 +74,7 @@ final class CrashTimes {
       CrashTimes benchmark = new CrashTimes();
       Runtime.getRuntime().addShutdownHook(new Thread(benchmark::closeAll));
       benchmark.run(Integer.parseInt(args[0]), modules);
+      benchmark.printTable();
       code = 0;
     } catch (Exception e) {
       System.err.println("The benchmark failed: " + e + ". The logs are in " + DIRECTORY + ".");
@@ -130,6 +131,10 @@ final class CrashTimes {
     }
     alone.forEach(Runnable::run);
     together.forEach(executor::execute);
+  }
+
+  /** Waits for all rows. */
+  private void printTable() throws Exception {
     StringBuilder table =
         new StringBuilder(
             "| coordinator | elected by | elections | crash | idle statements per second |\n|---|---|---|---|---|");
