@@ -49,6 +49,7 @@ final class Kubeconfigs {
     try {
       return Config.fromKubeconfig(context, new File(file));
     } catch (NoSuchMethodError beforeVersion7) {
+      @SuppressWarnings("deprecation") // Version 6.13 has no other method that takes a context.
       Config config = Config.fromKubeconfig(context, text(new File(file)), file);
       // This method lets variables override the file. All versions must find the same Leases.
       cluster(config).map(Cluster::getServer).ifPresent(config::setMasterUrl);
