@@ -36,6 +36,8 @@ type Work func(ctx context.Context, leadership *Leadership) error
 // retried. It returns an *Error if the campaign is rejected, and ctx.Err() if ctx ends first.
 // To keep campaigning after a hand-over or an error, use Serve.
 func (c Client) Lead(ctx context.Context, campaign Campaign, work Work) error {
+	c.logQueue = &logQueue{logger: c.logger()}
+	defer c.logQueue.flush()
 	for ctx.Err() == nil {
 		if led, err := c.campaign(ctx, campaign, work); led || err != nil {
 			return err

@@ -3,11 +3,8 @@ package incumbent
 import (
 	"context"
 	"fmt"
-	"log"
 	"net/http"
 	"net/url"
-	"os"
-	"sync"
 	"time"
 )
 
@@ -25,14 +22,15 @@ type Client struct {
 	// are always stopped immediately.
 	ShutdownTimeout time.Duration
 
-	// Logger receives warnings and errors. By default, they go to the standard logger.
+	// Logger receives warnings and errors. By default, they go to the standard logger. It is
+	// called on a separate goroutine, so that it cannot delay a heartbeat or a release.
 	Logger Logger
 
 	// HTTPClient calls the agent, by default http.DefaultClient. Its Timeout is ignored, because
 	// it would end long polls. Each call has its own deadline.
 	HTTPClient *http.Client
 
-	_ struct{} // Requires keyed literals, so that fields can be added.
+	logQueue *logQueue // of the call of Serve, Schedule or Lead that has this copy
 }
 
 // Logger is the part of *slog.Logger that a Client uses.
@@ -84,58 +82,3 @@ func (c Client) Leader(ctx context.Context, election string, whileToken int64) (
 	r, err := c.call(ctx, path, nil, callTimeout)
 	return r.Leader, err
 }
-
-func (c Client) warnf(format string, args ...any) {
-	c.logger().Warn("incumbent: " + fmt.Sprintf(format, args...))
-}
-
-func (c Client) errorf(format string, args ...any) {
-	c.logger().Error("incumbent: " + fmt.Sprintf(format, args...))
-}
-
-// recentProblems has the time at which each agent's problems were logged, because every service and
-// job hears of them.
-var recentProblems = struct {
-	sync.Mutex
-	logged map[[2]string]time.Time
-}{logged: map[[2]string]time.Time{}}
-
-// isNews reports whether the problem was not logged in the last minute, and counts it as logged.
-func (c Client) isNews(problem string) bool {
-	recentProblems.Lock()
-	defer recentProblems.Unlock()
-	for key, logged := range recentProblems.logged {
-		if time.Since(logged) >= time.Minute {
-			delete(recentProblems.logged, key)
-		}
-	}
-	key := [2]string{firstNonEmpty(c.Agent.URL, os.Getenv("INCUMBENT_AGENT")), problem}
-	_, isRecent := recentProblems.logged[key]
-	if !isRecent {
-		recentProblems.logged[key] = time.Now()
-	}
-	return !isRecent
-}
-
-// problemLogger returns a function that logs a problem unless it is empty, recent, or the last one.
-func (c Client) problemLogger() func(problem string) {
-	last := ""
-	return func(problem string) {
-		if problem != "" && problem != last && c.isNews(problem) {
-			c.warnf("%s", problem)
-		}
-		last = problem
-	}
-}
-
-func (c Client) logger() Logger {
-	if c.Logger == nil {
-		return standardLogger{}
-	}
-	return c.Logger
-}
-
-type standardLogger struct{}
-
-func (standardLogger) Warn(message string, _ ...any)  { log.Print(message) }
-func (standardLogger) Error(message string, _ ...any) { log.Print(message) }

@@ -82,6 +82,8 @@ type JobFunc func(ctx context.Context, run *Run) error
 // ShutdownTimeout. Schedule returns as Serve does, but does not wait for an attempt that it has
 // left behind because it still ran after the end of its lease.
 func (c Client) Schedule(ctx context.Context, job Job, work JobFunc) error {
+	c.logQueue = &logQueue{logger: c.logger()}
+	defer c.logQueue.flush()
 	err := c.schedule(ctx, job, work)
 	if err != nil {
 		c.logRejection("job "+job.Job, err)

@@ -14,16 +14,20 @@ const (
 	maxBackoff = time.Minute
 )
 
-// Serve runs work whenever this process leads the election. If work fails or panics, the error is
-// reported, and the process campaigns again after a backoff.
+// Serve runs work whenever this process leads the election. Returning ends the leadership, so work
+// waits for its context, and leaves nothing running. If it fails or panics, the error is reported.
+// Either way, the process campaigns again after a backoff.
 //
 // Serve returns nil once ctx has ended, work has returned and its leadership is released, so wait
 // for it before you exit. It returns earlier, with an *Error, only if the campaign is rejected.
 func (c Client) Serve(ctx context.Context, campaign Campaign, work Work) error {
+	c.logQueue = &logQueue{logger: c.logger()}
+	defer c.logQueue.flush()
 	label := "service " + campaign.Election
 	var backoff time.Duration
+	hasWarned := false
 	for ctx.Err() == nil {
-		delay := retryDelay
+		delay, endedEarly := retryDelay, false
 		led, err := c.campaign(ctx, campaign, func(ctx context.Context, l *Leadership) error {
 			began := time.Now()
 			err := c.supervise(ctx, label, func() error { return work(ctx, l) })
@@ -32,13 +36,19 @@ func (c Client) Serve(ctx context.Context, campaign Campaign, work Work) error {
 			}
 			if ctx.Err() == nil {
 				backoff = nextBackoff(backoff)
-				delay = backoff
+				delay, endedEarly = backoff, true
 			}
 			return err
 		})
 		if !led && err != nil && ctx.Err() == nil {
 			c.logRejection(label, err)
 			return err
+		}
+		if endedEarly && err == nil && ctx.Err() == nil && !hasWarned {
+			hasWarned = true
+			c.warnf("the %s returned without being asked to stop, which ends its leadership. Anything that "+
+				"it left running will run on several replicas. Wait for ctx.Done(), and stop what you "+
+				"started before you return.", label)
 		}
 		sleepUnlessDone(ctx, delay)
 	}

@@ -59,6 +59,8 @@ type Work func(ctx context.Context, leadership *Leadership) error
 // retried. It returns an *Error if the campaign is rejected, and ctx.Err() if ctx ends first.
 // To keep campaigning after a hand-over or an error, use Serve.
 func (c Client) Lead(ctx context.Context, campaign Campaign, work Work) error {
+	c.logQueue = &logQueue{logger: c.logger()}
+	defer c.logQueue.flush()
 	for ctx.Err() == nil {
 		if led, err := c.campaign(ctx, campaign, work); led || err != nil {
 			return err
@@ -681,14 +683,15 @@ type Client struct {
 	// are always stopped immediately.
 	ShutdownTimeout time.Duration
 
-	// Logger receives warnings and errors. By default, they go to the standard logger.
+	// Logger receives warnings and errors. By default, they go to the standard logger. It is
+	// called on a separate goroutine, so that it cannot delay a heartbeat or a release.
 	Logger Logger
 
 	// HTTPClient calls the agent, by default http.DefaultClient. Its Timeout is ignored, because
 	// it would end long polls. Each call has its own deadline.
 	HTTPClient *http.Client
 
-	_ struct{} // Requires keyed literals, so that fields can be added.
+	logQueue *logQueue // of the call of Serve, Schedule or Lead that has this copy
 }
 
 // Logger is the part of *slog.Logger that a Client uses.
@@ -740,61 +743,6 @@ func (c Client) Leader(ctx context.Context, election string, whileToken int64) (
 	r, err := c.call(ctx, path, nil, callTimeout)
 	return r.Leader, err
 }
-
-func (c Client) warnf(format string, args ...any) {
-	c.logger().Warn("incumbent: " + fmt.Sprintf(format, args...))
-}
-
-func (c Client) errorf(format string, args ...any) {
-	c.logger().Error("incumbent: " + fmt.Sprintf(format, args...))
-}
-
-// recentProblems has the time at which each agent's problems were logged, because every service and
-// job hears of them.
-var recentProblems = struct {
-	sync.Mutex
-	logged map[[2]string]time.Time
-}{logged: map[[2]string]time.Time{}}
-
-// isNews reports whether the problem was not logged in the last minute, and counts it as logged.
-func (c Client) isNews(problem string) bool {
-	recentProblems.Lock()
-	defer recentProblems.Unlock()
-	for key, logged := range recentProblems.logged {
-		if time.Since(logged) >= time.Minute {
-			delete(recentProblems.logged, key)
-		}
-	}
-	key := [2]string{firstNonEmpty(c.Agent.URL, os.Getenv("INCUMBENT_AGENT")), problem}
-	_, isRecent := recentProblems.logged[key]
-	if !isRecent {
-		recentProblems.logged[key] = time.Now()
-	}
-	return !isRecent
-}
-
-// problemLogger returns a function that logs a problem unless it is empty, recent, or the last one.
-func (c Client) problemLogger() func(problem string) {
-	last := ""
-	return func(problem string) {
-		if problem != "" && problem != last && c.isNews(problem) {
-			c.warnf("%s", problem)
-		}
-		last = problem
-	}
-}
-
-func (c Client) logger() Logger {
-	if c.Logger == nil {
-		return standardLogger{}
-	}
-	return c.Logger
-}
-
-type standardLogger struct{}
-
-func (standardLogger) Warn(message string, _ ...any)  { log.Print(message) }
-func (standardLogger) Error(message string, _ ...any) { log.Print(message) }
 
 const (
 	maxHungAttempts    = 3
@@ -871,6 +819,8 @@ type JobFunc func(ctx context.Context, run *Run) error
 // ShutdownTimeout. Schedule returns as Serve does, but does not wait for an attempt that it has
 // left behind because it still ran after the end of its lease.
 func (c Client) Schedule(ctx context.Context, job Job, work JobFunc) error {
+	c.logQueue = &logQueue{logger: c.logger()}
+	defer c.logQueue.flush()
 	err := c.schedule(ctx, job, work)
 	if err != nil {
 		c.logRejection("job "+job.Job, err)
@@ -1070,20 +1020,160 @@ func (c workContext) Done() <-chan struct{} {
 }
 
 const (
+	maxQueuedMessages = 1000
+	flushTimeout      = 2 * time.Second
+)
+
+func (c Client) warnf(format string, args ...any) {
+	c.log(logMessage{Logger.Warn, fmt.Sprintf(format, args...)})
+}
+
+func (c Client) errorf(format string, args ...any) {
+	c.log(logMessage{Logger.Error, fmt.Sprintf(format, args...)})
+}
+
+func (c Client) log(message logMessage) {
+	if c.logQueue == nil {
+		message.writeTo(c.logger())
+	} else {
+		c.logQueue.put(message)
+	}
+}
+
+type logMessage struct {
+	level func(Logger, string, ...any)
+	text  string
+}
+
+func (m logMessage) writeTo(logger Logger) {
+	defer func() { _ = recover() }() // There is nowhere else to report it.
+	m.level(logger, "incumbent: "+m.text)
+}
+
+// logQueue writes messages in order on its own goroutine, because the logger can block.
+type logQueue struct {
+	logger Logger
+
+	mu       sync.Mutex
+	messages []logMessage
+	dropped  int
+	drained  chan struct{} // nil while no goroutine is writing
+}
+
+func (q *logQueue) put(message logMessage) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.messages) == maxQueuedMessages {
+		q.dropped++
+		return
+	}
+	q.messages = append(q.messages, message)
+	if q.drained == nil {
+		q.drained = make(chan struct{})
+		go func() {
+			for message, ok := q.take(); ok; message, ok = q.take() {
+				message.writeTo(q.logger)
+			}
+		}()
+	}
+}
+
+func (q *logQueue) take() (message logMessage, ok bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	switch {
+	case len(q.messages) > 0:
+		message, q.messages = q.messages[0], q.messages[1:]
+	case q.dropped > 0:
+		message = logMessage{Logger.Warn, fmt.Sprintf("the log was blocked, and lost %d messages", q.dropped)}
+		q.dropped = 0
+	default:
+		close(q.drained)
+		q.drained = nil
+		return message, false
+	}
+	return message, true
+}
+
+// flush waits briefly for the logger, because the process may be about to exit.
+func (q *logQueue) flush() {
+	q.mu.Lock()
+	drained := q.drained
+	q.mu.Unlock()
+	if drained != nil {
+		select {
+		case <-drained:
+		case <-time.After(flushTimeout):
+		}
+	}
+}
+
+// recentProblems has the time at which each agent's problems were logged, because every service and
+// job hears of them.
+var recentProblems = struct {
+	sync.Mutex
+	logged map[[2]string]time.Time
+}{logged: map[[2]string]time.Time{}}
+
+// isNews reports whether the problem was not logged in the last minute, and counts it as logged.
+func (c Client) isNews(problem string) bool {
+	recentProblems.Lock()
+	defer recentProblems.Unlock()
+	for key, logged := range recentProblems.logged {
+		if time.Since(logged) >= time.Minute {
+			delete(recentProblems.logged, key)
+		}
+	}
+	key := [2]string{firstNonEmpty(c.Agent.URL, os.Getenv("INCUMBENT_AGENT")), problem}
+	_, isRecent := recentProblems.logged[key]
+	if !isRecent {
+		recentProblems.logged[key] = time.Now()
+	}
+	return !isRecent
+}
+
+// problemLogger returns a function that logs a problem unless it is empty, recent, or the last one.
+func (c Client) problemLogger() func(problem string) {
+	last := ""
+	return func(problem string) {
+		if problem != "" && problem != last && c.isNews(problem) {
+			c.warnf("%s", problem)
+		}
+		last = problem
+	}
+}
+
+func (c Client) logger() Logger {
+	if c.Logger == nil {
+		return standardLogger{}
+	}
+	return c.Logger
+}
+
+type standardLogger struct{}
+
+func (standardLogger) Warn(message string, _ ...any)  { log.Print(message) }
+func (standardLogger) Error(message string, _ ...any) { log.Print(message) }
+
+const (
 	minBackoff = time.Second
 	maxBackoff = time.Minute
 )
 
-// Serve runs work whenever this process leads the election. If work fails or panics, the error is
-// reported, and the process campaigns again after a backoff.
+// Serve runs work whenever this process leads the election. Returning ends the leadership, so work
+// waits for its context, and leaves nothing running. If it fails or panics, the error is reported.
+// Either way, the process campaigns again after a backoff.
 //
 // Serve returns nil once ctx has ended, work has returned and its leadership is released, so wait
 // for it before you exit. It returns earlier, with an *Error, only if the campaign is rejected.
 func (c Client) Serve(ctx context.Context, campaign Campaign, work Work) error {
+	c.logQueue = &logQueue{logger: c.logger()}
+	defer c.logQueue.flush()
 	label := "service " + campaign.Election
 	var backoff time.Duration
+	hasWarned := false
 	for ctx.Err() == nil {
-		delay := retryDelay
+		delay, endedEarly := retryDelay, false
 		led, err := c.campaign(ctx, campaign, func(ctx context.Context, l *Leadership) error {
 			began := time.Now()
 			err := c.supervise(ctx, label, func() error { return work(ctx, l) })
@@ -1092,13 +1182,19 @@ func (c Client) Serve(ctx context.Context, campaign Campaign, work Work) error {
 			}
 			if ctx.Err() == nil {
 				backoff = nextBackoff(backoff)
-				delay = backoff
+				delay, endedEarly = backoff, true
 			}
 			return err
 		})
 		if !led && err != nil && ctx.Err() == nil {
 			c.logRejection(label, err)
 			return err
+		}
+		if endedEarly && err == nil && ctx.Err() == nil && !hasWarned {
+			hasWarned = true
+			c.warnf("the %s returned without being asked to stop, which ends its leadership. Anything that "+
+				"it left running will run on several replicas. Wait for ctx.Done(), and stop what you "+
+				"started before you return.", label)
 		}
 		sleepUnlessDone(ctx, delay)
 	}
