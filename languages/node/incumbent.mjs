@@ -436,7 +436,8 @@ class Log {
   #write(level, message, details) {
     try {
       // One string, because loggers disagree about further arguments.
-      this.#logger[level](format("incumbent: %s", message, ...details));
+      const result = this.#logger[level](format("incumbent: %s", message, ...details));
+      Promise.resolve(result).catch(() => {}); // An unhandled rejection would end the process.
     } catch {
       // There is nowhere else to report it.
     }
@@ -549,6 +550,7 @@ function likelyCauseOfLoss({ state, reason, problem }) {
 }
 
 const LEAVE_TIMEOUT_MILLIS = 2000;
+const MAX_LOG_DELAY_MILLIS = 1000;
 
 /**
  * What one service or job needs to reach the agent.
@@ -571,6 +573,8 @@ class Candidacy {
   #isOldAgent = false;
   /** @type {Lease | undefined} */
   #lease;
+  /** @type {(() => void) | undefined} */
+  #writePendingLog;
 
   /**
    * @param {Connection} connection
@@ -649,6 +653,21 @@ class Candidacy {
   }
 
   /**
+   * Logs how the work ended once the agent knows it, because a logger can block the event loop.
+   *
+   * @param {() => void} write
+   */
+  logAfterReport(write) {
+    const writeOnce = () => {
+      clearTimeout(timer);
+      this.#writePendingLog = undefined;
+      write();
+    };
+    const timer = setTimeout(writeOnce, MAX_LOG_DELAY_MILLIS);
+    this.#writePendingLog = writeOnce;
+  }
+
+  /**
    * Reports a run's end, and returns whether the candidacy continues.
    *
    * @param {Run} run
@@ -662,6 +681,7 @@ class Candidacy {
       const valid = AbortSignal.timeout(left);
       this.#reply = await this.#connection.http.retry(`${this.#path}/stopped`, this.outcome, valid);
       this.outcome = { declined: true };
+      this.#writePendingLog?.();
       return true;
     } catch {
       return false;
@@ -677,6 +697,7 @@ class Candidacy {
     await leave()
       .catch(leave)
       .catch(() => {});
+    this.#writePendingLog?.();
   }
 }
 
@@ -984,11 +1005,12 @@ const MAX_SERVICE_ERROR_LENGTH = 160; // what an election's history keeps
  *
  * @template {Leadership} T
  * @param {Connection} connection
+ * @param {Candidacy} candidacy
  * @param {T} leadership
  * @param {(leadership: T) => unknown} work
  * @returns {Promise<Outcome>}
  */
-async function supervise({ label, log }, leadership, work) {
+async function supervise({ label, log }, candidacy, leadership, work) {
   const ended = new AbortController();
   leadership.signal.addEventListener("abort", async () => {
     await sleep(HUNG_MILLIS, ended.signal);
@@ -1010,7 +1032,7 @@ async function supervise({ label, log }, leadership, work) {
   } catch (error) {
     const outcome = failure(leadership, error);
     if (outcome.error || !["AbortError", "StoppedError"].includes(Object(error).name)) {
-      log.error(`the ${label} failed:`, error);
+      candidacy.logAfterReport(() => log.error(`the ${label} failed:`, error));
     }
     return outcome;
   } finally {
@@ -1042,17 +1064,31 @@ function failure(leadership, error) {
  */
 async function serve(connection, campaign, signal, work) {
   let backoff = 0;
+  let hasWarned = false;
   for (;;) {
     const delay = await leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
       const began = performance.now();
-      candidacy.outcome = await supervise(connection, leadership, work);
+      candidacy.outcome = await supervise(connection, candidacy, leadership, work);
       if (performance.now() - began >= MAX_BACKOFF_MILLIS) backoff = 0;
       if (leadership.signal.aborted) return RETRY_MILLIS;
+      if (!candidacy.outcome.error && !hasWarned) {
+        hasWarned = true;
+        candidacy.logAfterReport(() => warnOfEarlyReturn(connection));
+      }
       backoff = nextBackoff(backoff);
       return backoff;
     });
     await sleep(delay, signal);
   }
+}
+
+/** @param {Connection} connection */
+function warnOfEarlyReturn({ label, log }) {
+  log.warn(
+    `the ${label} returned without being asked to stop, which ends its leadership. Anything that ` +
+      "it left running will run on several replicas. Await leadership.sleep(Infinity), and stop " +
+      "what you started before you return.",
+  );
 }
 
 /**
@@ -1153,7 +1189,7 @@ class JobWorker {
         if (!run) return;
         if (!signal.aborted && !run.signal.aborted) {
           candidacy.outcome = {}; // From here on, the run must never count as declined.
-          candidacy.outcome = await supervise(this.#connection, run, this.#work);
+          candidacy.outcome = await supervise(this.#connection, candidacy, run, this.#work);
         }
         if (!(await candidacy.confirm(run))) return;
       }
@@ -1197,6 +1233,9 @@ class JobWorker {
 
 const MAX_SHUTDOWN_TIMEOUT_MILLIS = 24 * 60 * 60 * 1000;
 
+/** A signal to a process group arrives twice if a launcher, such as npm, also forwards it. */
+const SAME_SIGNAL_MILLIS = 1000;
+
 /** An agent, and the services and jobs that this process runs through it. */
 export class Agent {
   #http;
@@ -1236,8 +1275,9 @@ export class Agent {
   }
 
   /**
-   * Registers a function that runs whenever this process leads the election. If it throws, the
-   * error is reported, and the process campaigns again after a backoff.
+   * Registers a function that runs whenever this process leads the election. Returning ends the
+   * leadership, so wait with `leadership.sleep`, and leave nothing running. If it throws, the error
+   * is reported. Either way, the process campaigns again after a backoff.
    *
    * @param {Campaign} campaign
    * @param {(leadership: Leadership) => unknown} work
@@ -1262,19 +1302,26 @@ export class Agent {
 
   /**
    * Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end. Throws an
-   * AgentError if the agent rejects one. A second signal has its usual effect.
+   * AgentError if the agent rejects one. While it waits, another signal is ignored for a second,
+   * and has its usual effect after that.
    */
   async run() {
     /** @type {unknown} */
     let rejection;
-    const restore = () => process.off("SIGTERM", stop).off("SIGINT", stop);
+    /** @type {NodeJS.Timeout | undefined} */
+    let timer;
+    const restore = () => {
+      clearTimeout(timer);
+      process.off("SIGTERM", stop).off("SIGINT", stop);
+    };
     const stop = () => {
-      restore();
+      if (timer) return;
+      timer = setTimeout(restore, SAME_SIGNAL_MILLIS);
       void this.stop();
     };
     this.#start((error) => {
       rejection ??= error;
-      stop();
+      void this.stop();
     });
     process.on("SIGTERM", stop).on("SIGINT", stop);
     await this.#ended.finally(restore);

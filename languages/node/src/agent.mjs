@@ -10,6 +10,9 @@ import { JobWorker } from "./worker.mjs";
 
 const MAX_SHUTDOWN_TIMEOUT_MILLIS = 24 * 60 * 60 * 1000;
 
+/** A signal to a process group arrives twice if a launcher, such as npm, also forwards it. */
+const SAME_SIGNAL_MILLIS = 1000;
+
 /** An agent, and the services and jobs that this process runs through it. */
 export class Agent {
   #http;
@@ -49,8 +52,9 @@ export class Agent {
   }
 
   /**
-   * Registers a function that runs whenever this process leads the election. If it throws, the
-   * error is reported, and the process campaigns again after a backoff.
+   * Registers a function that runs whenever this process leads the election. Returning ends the
+   * leadership, so wait with `leadership.sleep`, and leave nothing running. If it throws, the error
+   * is reported. Either way, the process campaigns again after a backoff.
    *
    * @param {Campaign} campaign
    * @param {(leadership: Leadership) => unknown} work
@@ -75,19 +79,26 @@ export class Agent {
 
   /**
    * Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end. Throws an
-   * AgentError if the agent rejects one. A second signal has its usual effect.
+   * AgentError if the agent rejects one. While it waits, another signal is ignored for a second,
+   * and has its usual effect after that.
    */
   async run() {
     /** @type {unknown} */
     let rejection;
-    const restore = () => process.off("SIGTERM", stop).off("SIGINT", stop);
+    /** @type {NodeJS.Timeout | undefined} */
+    let timer;
+    const restore = () => {
+      clearTimeout(timer);
+      process.off("SIGTERM", stop).off("SIGINT", stop);
+    };
     const stop = () => {
-      restore();
+      if (timer) return;
+      timer = setTimeout(restore, SAME_SIGNAL_MILLIS);
       void this.stop();
     };
     this.#start((error) => {
       rejection ??= error;
-      stop();
+      void this.stop();
     });
     process.on("SIGTERM", stop).on("SIGINT", stop);
     await this.#ended.finally(restore);

@@ -9,6 +9,7 @@ import { Lease } from "./lease.mjs";
 /** @import { Campaign, Outcome, Reply } from "./types.mjs" */
 
 const LEAVE_TIMEOUT_MILLIS = 2000;
+const MAX_LOG_DELAY_MILLIS = 1000;
 
 /**
  * What one service or job needs to reach the agent.
@@ -31,6 +32,8 @@ export class Candidacy {
   #isOldAgent = false;
   /** @type {Lease | undefined} */
   #lease;
+  /** @type {(() => void) | undefined} */
+  #writePendingLog;
 
   /**
    * @param {Connection} connection
@@ -109,6 +112,21 @@ export class Candidacy {
   }
 
   /**
+   * Logs how the work ended once the agent knows it, because a logger can block the event loop.
+   *
+   * @param {() => void} write
+   */
+  logAfterReport(write) {
+    const writeOnce = () => {
+      clearTimeout(timer);
+      this.#writePendingLog = undefined;
+      write();
+    };
+    const timer = setTimeout(writeOnce, MAX_LOG_DELAY_MILLIS);
+    this.#writePendingLog = writeOnce;
+  }
+
+  /**
    * Reports a run's end, and returns whether the candidacy continues.
    *
    * @param {Run} run
@@ -122,6 +140,7 @@ export class Candidacy {
       const valid = AbortSignal.timeout(left);
       this.#reply = await this.#connection.http.retry(`${this.#path}/stopped`, this.outcome, valid);
       this.outcome = { declined: true };
+      this.#writePendingLog?.();
       return true;
     } catch {
       return false;
@@ -137,5 +156,6 @@ export class Candidacy {
     await leave()
       .catch(leave)
       .catch(() => {});
+    this.#writePendingLog?.();
   }
 }

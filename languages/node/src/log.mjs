@@ -64,7 +64,8 @@ export class Log {
   #write(level, message, details) {
     try {
       // One string, because loggers disagree about further arguments.
-      this.#logger[level](format("incumbent: %s", message, ...details));
+      const result = this.#logger[level](format("incumbent: %s", message, ...details));
+      Promise.resolve(result).catch(() => {}); // An unhandled rejection would end the process.
     } catch {
       // There is nowhere else to report it.
     }

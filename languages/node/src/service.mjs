@@ -17,17 +17,31 @@ import { MAX_BACKOFF_MILLIS, nextBackoff, RETRY_MILLIS, sleep } from "./time.mjs
  */
 export async function serve(connection, campaign, signal, work) {
   let backoff = 0;
+  let hasWarned = false;
   for (;;) {
     const delay = await leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
       const began = performance.now();
-      candidacy.outcome = await supervise(connection, leadership, work);
+      candidacy.outcome = await supervise(connection, candidacy, leadership, work);
       if (performance.now() - began >= MAX_BACKOFF_MILLIS) backoff = 0;
       if (leadership.signal.aborted) return RETRY_MILLIS;
+      if (!candidacy.outcome.error && !hasWarned) {
+        hasWarned = true;
+        candidacy.logAfterReport(() => warnOfEarlyReturn(connection));
+      }
       backoff = nextBackoff(backoff);
       return backoff;
     });
     await sleep(delay, signal);
   }
+}
+
+/** @param {Connection} connection */
+function warnOfEarlyReturn({ label, log }) {
+  log.warn(
+    `the ${label} returned without being asked to stop, which ends its leadership. Anything that ` +
+      "it left running will run on several replicas. Await leadership.sleep(Infinity), and stop " +
+      "what you started before you return.",
+  );
 }
 
 /**

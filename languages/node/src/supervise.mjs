@@ -2,7 +2,7 @@ import { describe } from "./errors.mjs";
 import { Run, uncompleted } from "./leadership.mjs";
 import { HUNG_MILLIS, sleep } from "./time.mjs";
 
-/** @import { Connection } from "./candidacy.mjs" */
+/** @import { Candidacy, Connection } from "./candidacy.mjs" */
 /** @import { Leadership } from "./leadership.mjs" */
 /** @import { Outcome } from "./types.mjs" */
 
@@ -14,11 +14,12 @@ const MAX_SERVICE_ERROR_LENGTH = 160; // what an election's history keeps
  *
  * @template {Leadership} T
  * @param {Connection} connection
+ * @param {Candidacy} candidacy
  * @param {T} leadership
  * @param {(leadership: T) => unknown} work
  * @returns {Promise<Outcome>}
  */
-export async function supervise({ label, log }, leadership, work) {
+export async function supervise({ label, log }, candidacy, leadership, work) {
   const ended = new AbortController();
   leadership.signal.addEventListener("abort", async () => {
     await sleep(HUNG_MILLIS, ended.signal);
@@ -40,7 +41,7 @@ export async function supervise({ label, log }, leadership, work) {
   } catch (error) {
     const outcome = failure(leadership, error);
     if (outcome.error || !["AbortError", "StoppedError"].includes(Object(error).name)) {
-      log.error(`the ${label} failed:`, error);
+      candidacy.logAfterReport(() => log.error(`the ${label} failed:`, error));
     }
     return outcome;
   } finally {

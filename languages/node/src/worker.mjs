@@ -82,7 +82,7 @@ export class JobWorker {
         if (!run) return;
         if (!signal.aborted && !run.signal.aborted) {
           candidacy.outcome = {}; // From here on, the run must never count as declined.
-          candidacy.outcome = await supervise(this.#connection, run, this.#work);
+          candidacy.outcome = await supervise(this.#connection, candidacy, run, this.#work);
         }
         if (!(await candidacy.confirm(run))) return;
       }

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import http from "node:http";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe } from "../src/errors.mjs";
 import { Log } from "../src/log.mjs";
-import { grant, script, STANDBY } from "./script.mjs";
+import { grant, script, skipSleeps, STANDBY } from "./script.mjs";
 
 async function logged(t) {
   const lines = [];
@@ -69,6 +71,52 @@ test("the logger gets a problem and a rejection, but no success", async (t) => {
     "incumbent: another application has this job",
   ]);
   assert.equal(console.error.mock.callCount() + console.warn.mock.callCount(), 0);
+});
+
+test("only a return that was not asked for is logged, once and after the release", async (t) => {
+  const { agent, answer, expect, lines } = await logged(t);
+  skipSleeps(t);
+  agent.service({ election: "e" }, async (leadership) => {
+    if (leadership.token === 1) await once(leadership.signal, "abort");
+    if (leadership.token === 2) throw new Error("boom");
+  });
+  agent.start();
+  void answer(grant(1, { state: "stopping" }));
+  const linesAtRelease = [];
+  for (const token of [1, 2, 3, 4]) {
+    await expect("candidacies", grant(token));
+    await expect("leave", {});
+    linesAtRelease.push(lines.length);
+  }
+  await agent.stop();
+  assert.deepEqual([...linesAtRelease, lines.length], [0, 0, 1, 2, 2]);
+  assert.match(lines[0], /the service e failed: Error: boom/);
+  assert.match(lines[1], /the service e returned .* ends its leadership/);
+});
+
+test("a failed run is logged after its report, or without it if the agent is silent", async (t) => {
+  const { agent, expect, lines } = await logged(t);
+  agent.job({ job: "j" }, () => Promise.reject(new Error("boom")));
+  agent.start();
+  await expect("workers", grant(1));
+  await expect("stopped", grant(2));
+  assert.deepEqual(lines, []);
+  while (lines.length < 2) await sleep(10);
+  for (const line of lines) assert.match(line, /the job j failed/);
+  await expect("stopped", { state: "lost" });
+  await expect("leave", {});
+});
+
+test("a logger that rejects or never settles stops nothing", async (t) => {
+  const logger = { warn: () => new Promise(() => {}), error: () => Promise.reject(new Error()) };
+  const { agent, answer, expect } = await script(t, { logger });
+  agent.job({ job: "j" }, () => Promise.reject(new Error("boom")));
+  agent.start();
+  await expect("workers", { ...STANDBY, problem: "slow" });
+  await answer(grant(1));
+  await expect("stopped", grant(2));
+  await expect("stopped", { state: "lost" });
+  await expect("leave", {});
 });
 
 test("calls to loopback use neither fetch nor the global agent, which may have a proxy", async (t) => {
