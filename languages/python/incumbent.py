@@ -23,9 +23,10 @@ import urllib.error
 import urllib.parse
 import urllib.request
 import uuid
+from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from contextlib import ContextDecorator, closing, contextmanager, suppress
-from contextvars import ContextVar
+from contextvars import Context, ContextVar, copy_context
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from functools import cache, partial
@@ -102,79 +103,10 @@ HUNG_SECONDS = 5.0
 Json = dict[str, Any]
 
 
-# _django.py
-# Replaces Django's stale database connections, which Django does only between requests.
-#
-# Nothing here imports Django or raises an error, so it never changes the outcome of the work.
-
-# Other work can occupy the thread of `sync_to_async`. Its queue keeps the order without us.
-_SYNC_THREAD_WAIT_SECONDS = 1.0
-_AWAITED_WORK: set[object] = set()
-
-
-def close_stale_connections(*, only_broken: bool = False) -> None:
-    """Closes this thread's connections that are broken, or older than CONN_MAX_AGE."""
-    if not _uses_django():
-        return
-    with _ignoring_errors():
-        for connection in sys.modules["django.db"].connections.all():
-            with _ignoring_errors():
-                # Closing would roll back the writes of whatever opened the block.
-                if connection.connection is None or connection.in_atomic_block:
-                    continue
-                if not only_broken:
-                    connection.close_if_unusable_or_obsolete()
-                if connection.connection is not None and not connection.is_usable():
-                    connection.close()
-
-
-def close_broken_shared_connections() -> None:
-    """For a plain function, which reaches the thread of `sync_to_async` through `asyncio.run`."""
-    if _uses_django():
-        with _ignoring_errors():
-            executor = sys.modules["asgiref.sync"].SyncToAsync.single_thread_executor
-            if executor._threads:
-                executor.submit(close_stale_connections, only_broken=True)
-
-
-@contextmanager
-def fresh_async_connections(loop: asyncio.AbstractEventLoop) -> Iterator[None]:
-    """Closes the stale connections of the thread that `sync_to_async` uses for this loop."""
-    work = object()
-    _close_on_sync_thread(loop)
-    _AWAITED_WORK.add(work)
-    try:
-        yield
-    finally:
-        _AWAITED_WORK.discard(work)
-        _close_on_sync_thread(loop)
-
-
-def _close_on_sync_thread(loop: asyncio.AbstractEventLoop) -> None:
-    if _uses_django() and not loop.is_closed():
-        with _ignoring_errors():
-            close = sys.modules["asgiref.sync"].sync_to_async(close_stale_connections)
-            # Other work shares these connections, and may have a server-side cursor open.
-            call = close(only_broken=bool(_AWAITED_WORK))
-            asyncio.run_coroutine_threadsafe(call, loop).result(_SYNC_THREAD_WAIT_SECONDS)
-
-
-def _uses_django() -> bool:
-    with suppress(KeyError, AttributeError):  # Another thread may still be importing it.
-        return "django.db" in sys.modules and bool(sys.modules["django.conf"].settings.configured)
-    return False
-
-
-@contextmanager
-def _ignoring_errors() -> Iterator[None]:
-    try:
-        yield
-    except Exception:  # noqa: BLE001 - the work reports a connection that is still broken
-        LOG.debug("incumbent: Django's stale connections were not closed", exc_info=True)
-
-
 # _hosts.py
 # The life cycle of the process: signals, its exit, uWSGI and multiprocessing.
+
+_SAME_SIGNAL_SECONDS = 1.0
 
 MISSING_MAIN_GUARD = (
     "multiprocessing is importing the main script in a child process, which must not campaign. "
@@ -243,8 +175,13 @@ def _keeps_the_program_running(thread: threading.Thread) -> bool:
 
 
 @contextmanager
-def stop_on_signal(stop: Callable[[], None]) -> Iterator[None]:
-    """Calls `stop` at the first SIGTERM or SIGINT."""
+def stop_on_signal(stop: Callable[[], None]) -> Iterator[Callable[[], None]]:
+    """Calls `stop` at the first SIGTERM or SIGINT, and ignores both for a second.
+
+    A signal to a process group arrives twice if a launcher also forwards it. Call the yielded
+    function regularly: it restores the default action, which works even while the GIL is held.
+    """
+    ignore_until = math.inf
     pid = os.getpid()
     previous: dict[int, Any] = {}
 
@@ -252,17 +189,25 @@ def stop_on_signal(stop: Callable[[], None]) -> Iterator[None]:
         for number, handler in previous.items():
             signal.signal(number, handler or signal.SIG_DFL)
 
+    def restore_if_due() -> None:
+        if time.monotonic() >= ignore_until:
+            restore()
+
     def handle(number: int, _: object) -> None:
-        restore()
-        stop()
-        if pid != os.getpid():  # A forked child inherits the handler.
+        nonlocal ignore_until
+        # A forked child inherits the handler.
+        if pid != os.getpid() or time.monotonic() >= ignore_until:
+            restore()
             signal.raise_signal(number)
+        elif ignore_until == math.inf:
+            ignore_until = time.monotonic() + _SAME_SIGNAL_SECONDS
+            stop()
 
     if threading.current_thread() is threading.main_thread():
         for number in signal.SIGTERM, signal.SIGINT:
             previous[number] = signal.signal(number, handle)
     try:
-        yield
+        yield restore_if_due
     finally:
         restore()
 
@@ -329,6 +274,95 @@ def _message(body: str) -> str:
     with suppress(ValueError, LookupError, TypeError):  # A proxy may have replied.
         return str(json.loads(body)["error"]["message"])
     return body.strip()
+
+
+# _log.py
+# Logs on a thread of its own, because the application's handlers can block or raise.
+#
+# Heartbeats, supervisors and releases log here. A call from the application can use `LOG` directly.
+
+_MAX_QUEUED_RECORDS = 1000
+_FLUSH_SECONDS = 2.0
+
+
+class LogQueue:
+    """One process's records that the logger `incumbent` has not handled yet."""
+
+    def __init__(self) -> None:
+        self._pid = os.getpid()
+        self._changed = threading.Condition()
+        self._records: deque[tuple[Context, logging.LogRecord]] = deque()
+        self._dropped = 0
+        self._flush_deadline = 0.0
+        self._has_writer = False
+
+    def start(self) -> None:
+        """Call it early, so that a lack of threads can be logged. Each record tries it again."""
+        with self._changed, suppress(RuntimeError):
+            if not self._has_writer:
+                threading.Thread(target=self._write, name="incumbent log", daemon=True).start()
+                self._has_writer = True
+
+    def put(self, record: logging.LogRecord) -> None:
+        with self._changed:
+            if len(self._records) < _MAX_QUEUED_RECORDS:
+                self._records.append((copy_context(), record))
+                self._flush_deadline = time.monotonic() + _FLUSH_SECONDS
+                self._changed.notify_all()
+            else:
+                self._dropped += 1
+        self.start()
+
+    def flush(self, timeout: float = _FLUSH_SECONDS) -> None:
+        """Waits briefly for the handlers, because the process may be about to exit."""
+        with self._changed:
+            left = min(timeout, self._flush_deadline - time.monotonic())
+            self._changed.wait_for(lambda: not self._records, max(left, 0))
+
+    def _write(self) -> None:
+        while True:
+            with self._changed:
+                self._changed.wait_for(lambda: self._records)
+            if self._pid != os.getpid():  # Under gevent, it continues in a forked child.
+                return
+            self._write_oldest()
+
+    def _write_oldest(self) -> None:
+        context, record = self._records[0]
+        with suppress(Exception, SystemExit):  # There is nowhere else to report it.
+            context.run(LOG.handle, record)
+        with self._changed:
+            self._records.popleft()
+            if self._dropped and not self._records:
+                log(logging.WARNING, "the log was blocked, and lost %d messages", self._dropped)
+                self._dropped = 0
+            self._changed.notify_all()
+
+
+# By process id, because a forked child inherits no thread, and possibly a held lock.
+_LOG_QUEUES: dict[int, LogQueue] = {}
+
+
+def log_queue() -> LogQueue:
+    return _LOG_QUEUES.get(os.getpid()) or _LOG_QUEUES.setdefault(os.getpid(), LogQueue())
+
+
+def log(level: int, message: str, *args: object, exc_info: bool = False) -> None:
+    """Queues a record with the caller's time, thread name and context variables."""
+    with suppress(Exception):  # The application can replace the record factory.
+        if LOG.isEnabledFor(level):
+            caller = sys._getframe(1)
+            record = LOG.makeRecord(
+                LOG.name,
+                level,
+                caller.f_code.co_filename,
+                caller.f_lineno,
+                "incumbent: " + message,
+                args,
+                sys.exc_info() if exc_info else None,
+                caller.f_code.co_name,
+            )
+            log_queue().put(record)
 
 
 # _sql.py
@@ -491,6 +525,77 @@ def _unsupported(target: object) -> TypeError:
         f"{what} cannot execute SQL in your transaction. Pass the transaction's connection, "
         "cursor or SQLAlchemy session, or a function that executes one statement in it."
     )
+
+
+# _django.py
+# Replaces Django's stale database connections, which Django does only between requests.
+#
+# Nothing here imports Django or raises an error, so it never changes the outcome of the work.
+
+# Other work can occupy the thread of `sync_to_async`. Its queue keeps the order without us.
+_SYNC_THREAD_WAIT_SECONDS = 1.0
+_AWAITED_WORK: set[object] = set()
+
+
+def close_stale_connections(*, only_broken: bool = False) -> None:
+    """Closes this thread's connections that are broken, or older than CONN_MAX_AGE."""
+    if not _uses_django():
+        return
+    with _ignoring_errors():
+        for connection in sys.modules["django.db"].connections.all():
+            with _ignoring_errors():
+                # Closing would roll back the writes of whatever opened the block.
+                if connection.connection is None or connection.in_atomic_block:
+                    continue
+                if not only_broken:
+                    connection.close_if_unusable_or_obsolete()
+                if connection.connection is not None and not connection.is_usable():
+                    connection.close()
+
+
+def close_broken_shared_connections() -> None:
+    """For a plain function, which reaches the thread of `sync_to_async` through `asyncio.run`."""
+    if _uses_django():
+        with _ignoring_errors():
+            executor = sys.modules["asgiref.sync"].SyncToAsync.single_thread_executor
+            if executor._threads:
+                executor.submit(close_stale_connections, only_broken=True)
+
+
+@contextmanager
+def fresh_async_connections(loop: asyncio.AbstractEventLoop) -> Iterator[None]:
+    """Closes the stale connections of the thread that `sync_to_async` uses for this loop."""
+    work = object()
+    _close_on_sync_thread(loop)
+    _AWAITED_WORK.add(work)
+    try:
+        yield
+    finally:
+        _AWAITED_WORK.discard(work)
+        _close_on_sync_thread(loop)
+
+
+def _close_on_sync_thread(loop: asyncio.AbstractEventLoop) -> None:
+    if _uses_django() and not loop.is_closed():
+        with _ignoring_errors():
+            close = sys.modules["asgiref.sync"].sync_to_async(close_stale_connections)
+            # Other work shares these connections, and may have a server-side cursor open.
+            call = close(only_broken=bool(_AWAITED_WORK))
+            asyncio.run_coroutine_threadsafe(call, loop).result(_SYNC_THREAD_WAIT_SECONDS)
+
+
+def _uses_django() -> bool:
+    with suppress(KeyError, AttributeError):  # Another thread may still be importing it.
+        return "django.db" in sys.modules and bool(sys.modules["django.conf"].settings.configured)
+    return False
+
+
+@contextmanager
+def _ignoring_errors() -> Iterator[None]:
+    try:
+        yield
+    except Exception:  # noqa: BLE001 - the work reports a connection that is still broken
+        log(logging.DEBUG, "Django's stale connections were not closed", exc_info=True)
 
 
 # _leadership.py
@@ -719,7 +824,11 @@ def start_loop() -> asyncio.AbstractEventLoop:
         loop.run_forever()
         loop.close()
 
-    threading.Thread(target=run, name="incumbent", daemon=True).start()
+    try:
+        threading.Thread(target=run, name="incumbent", daemon=True).start()
+    except RuntimeError:
+        loop.close()
+        raise
     return loop
 
 
@@ -821,7 +930,7 @@ class Candidacy:
             cause, leadership._loss_cause = leadership._loss_cause, None
         if cause:
             effect = "the run may be repeated" if isinstance(leadership, Run) else "it must stop"
-            LOG.warning("incumbent: the %s lost its lease, so %s. %s", label, effect, cause)
+            log(logging.WARNING, "the %s lost its lease, so %s. %s", label, effect, cause)
 
     def _is_open(self) -> bool:
         return self._pid == os.getpid() and not self._ended
@@ -902,7 +1011,7 @@ class Candidacy:
 
     def _warn(self, problem: str | None) -> None:
         if problem and problem != self._problem and self._is_open() and self._http.is_news(problem):
-            LOG.warning("incumbent: %s", problem)
+            log(logging.WARNING, "%s", problem)
         self._problem = problem
 
 
@@ -1030,12 +1139,18 @@ class Supervisor:
         self._threads: list[Task] = []  # The task of each.
         self._candidacies: dict[str, Candidacy] = {}
         self._left_behind: set[Candidacy] = set()
+        self._returned_early: set[str] = set()
 
     def start(self) -> None:
         at_exit(self._stop_at_exit)
+        log_queue().start()
         with self._changed:
-            for task in self._tasks:
-                self._spawn(task)
+            try:
+                for task in self._tasks:
+                    self._spawn(task)
+            except RuntimeError:  # No thread has campaigned yet, so the caller can start again.
+                self.request_stop()
+                raise
 
     def add(self, task: Task) -> None:
         """Starts a task that was registered after the start."""
@@ -1044,24 +1159,32 @@ class Supervisor:
             self._spawn(task)
 
     def _spawn(self, task: Task) -> None:
-        self._threads.append(task)
         threading.Thread(target=self._main, args=[task], name=task.label, daemon=True).start()
+        self._threads.append(task)  # The thread cannot end first, because the lock is held.
 
     def _replace(self, task: Task, hung: Candidacy) -> None:
-        """Leaves a hung attempt behind on its thread, and lets another thread take the runs."""
+        """Leaves a hung attempt behind, and takes the runs on the thread that sent its heartbeats.
+
+        A new thread might not be available.
+        """
         with self._changed:
-            if self._candidacies.get(task.label) is hung:
-                del self._candidacies[task.label]
-                self._left_behind.add(hung)
-                self._changed.notify_all()
-                count = self._threads.count(task)
-                LOG.error(
-                    "incumbent: an attempt of the %s does not stop, and is left behind (%d of %d). "
-                    "At that limit, this process takes no runs until one has returned.",
-                    *(task.label, count, _MAX_HUNG_ATTEMPTS),
-                )
-                if count < _MAX_HUNG_ATTEMPTS and self.is_running():
-                    self._spawn(task)
+            if self._candidacies.get(task.label) is not hung:
+                return
+            del self._candidacies[task.label]
+            self._left_behind.add(hung)
+            self._changed.notify_all()
+            count = self._threads.count(task)
+            log(
+                logging.ERROR,
+                "an attempt of the %s does not stop, and is left behind (%d of %d). "
+                "At that limit, this process takes no runs until one has returned.",
+                *(task.label, count, _MAX_HUNG_ATTEMPTS),
+            )
+            if count >= _MAX_HUNG_ATTEMPTS or not self.is_running():
+                return
+            self._threads.append(task)
+        threading.current_thread().name = task.label
+        self._main(task)
 
     def is_running(self) -> bool:
         return self.pid == os.getpid() and not self._stopping
@@ -1076,24 +1199,37 @@ class Supervisor:
                     candidacy.cancel()
                 self._changed.notify_all()
 
-    def join(self, timeout: float | None) -> bool:
-        if self.pid != os.getpid() or self._has_ended():
+    def join(self, timeout: float | None, each_second: Callable[[], None] = lambda: None) -> bool:
+        if self.pid != os.getpid():
             return True
         if timeout == 0 or _CURRENT.get() is self:
-            return False
+            return self._has_ended()
         on_loop = self._loop is not None and self._loop is running_loop()
+        end = math.inf if timeout is None else time.monotonic() + timeout
         with self._changed:
-            end = math.inf if timeout is None else time.monotonic() + timeout
-            while not self._has_ended() and not (on_loop and self._awaits):
-                only_jobs = all(task.is_job for task in self._threads)
-                limit = min(end, self._deadline + HUNG_SECONDS) if only_jobs else end
-                if (left := limit - time.monotonic()) <= 0:
-                    break
+            while (left := self._seconds_to_wait(end)) > 0 and not (on_loop and self._awaits):
                 # A signal handler on this thread can set the deadline before the wait begins.
                 self._changed.wait(min(left, 1))
+                each_second()
         if not self._has_ended() and on_loop and self._awaits:
             raise RuntimeError("stop would block the work's event loop. Use `await agent.astop()`.")
+        log_queue().flush(end - time.monotonic())
         return self._has_ended()
+
+    async def ajoin(self, timeout: float | None) -> bool:
+        end = math.inf if timeout is None else time.monotonic() + timeout
+        try:
+            return await asyncio.to_thread(self.join, timeout)
+        except RuntimeError:  # No thread is available.
+            while _CURRENT.get() is not self and (left := self._seconds_to_wait(end)) > 0:
+                await asyncio.sleep(min(left, RETRY_SECONDS))
+            return self._has_ended()
+
+    def _seconds_to_wait(self, end: float) -> float:
+        with self._changed:
+            if all(task.is_job for task in self._threads):
+                end = min(end, self._deadline + HUNG_SECONDS)
+            return 0 if self._has_ended() else end - time.monotonic()
 
     def _has_ended(self) -> bool:
         """An attempt that was left behind has nothing to release, and may never return."""
@@ -1106,15 +1242,29 @@ class Supervisor:
         self._has_waited_at_exit = True
         self.request_stop()
         if not self.join(max(_EXIT_SECONDS, (self._shutdown_timeout or 0) + HUNG_SECONDS)):
-            LOG.warning("incumbent: work is still running, so its successor waits for the lease")
+            log(logging.WARNING, "work is still running, so its successor waits for the lease")
+            log_queue().flush()
 
     def _main(self, task: Task) -> None:
         _CURRENT.set(self)
         backoff = _MIN_BACKOFF_SECONDS
         try:
-            while candidacy := self._register(task):
-                has_failed, led_seconds = self._campaign(task, candidacy)
-                if led_seconds >= _MAX_BACKOFF_SECONDS:
+            while True:
+                began = time.monotonic()
+                try:
+                    if not (candidacy := self._register(task)):
+                        return
+                    has_failed, led_seconds = self._campaign(task, candidacy)
+                except Exception as error:  # noqa: BLE001 - nothing would restart this thread
+                    log(
+                        logging.ERROR,
+                        "the %s cannot run (%s), and is retried. "
+                        "Check this process's limits on threads, files and memory.",
+                        *(task.label, describe(error)),
+                    )
+                    has_failed, led_seconds = True, 0
+                healthy_seconds = time.monotonic() - began if task.is_job else led_seconds
+                if healthy_seconds >= _MAX_BACKOFF_SECONDS:
                     backoff = _MIN_BACKOFF_SECONDS
                 self._pause(backoff if has_failed else RETRY_SECONDS)
                 if has_failed:
@@ -1149,8 +1299,9 @@ class Supervisor:
                 began = time.monotonic()
                 self._close_stale_connections()
                 if not leadership.should_stop():
+                    ended = self._start_threads(task, candidacy, leadership)
                     candidacy.outcome = {}
-                    candidacy.outcome = self._work(task, candidacy, leadership)
+                    candidacy.outcome = self._work(task, leadership, ended)
                 candidacy.log_lost_lease(task.label, leadership)
                 if not isinstance(leadership, Run):
                     return not leadership.should_stop(), time.monotonic() - began
@@ -1159,7 +1310,7 @@ class Supervisor:
                 self._close_stale_connections()
             return False, 0
         except AgentError as error:
-            LOG.error("incumbent: the %s was rejected: %s", task.label, error)
+            log(logging.ERROR, "the %s was rejected: %s", task.label, error)
             if self._ends_on_rejection:
                 self.rejection = error
                 self.request_stop()
@@ -1179,17 +1330,31 @@ class Supervisor:
             close_stale_connections()
             close_broken_shared_connections()
 
-    def _work(self, task: Task, candidacy: Candidacy, leadership: Leadership) -> Json:
+    def _start_threads(
+        self, task: Task, candidacy: Candidacy, leadership: Leadership
+    ) -> threading.Event:
+        """Returns the event for the work's end. If it raises, a run is declined, and not failed."""
         ended = threading.Event()
         try:
+            if inspect.iscoroutinefunction(task.work):
+                self._require_loop()
             threading.Thread(
                 target=self._watch, args=[task, candidacy, leadership, ended], daemon=True
             ).start()
+        except Exception as error:
+            if not task.is_job:
+                candidacy.outcome = failure(leadership, error)
+            raise
+        return ended
+
+    def _work(self, task: Task, leadership: Leadership, ended: threading.Event) -> Json:
+        try:
             if inspect.isawaitable(result := task.work(leadership)):
                 self._await(result, leadership, task.cancel_after)
             elif inspect.isgenerator(result) or inspect.isasyncgen(result):
                 raise TypeError("The function returned a generator, which has not run.")
             if not isinstance(leadership, Run):
+                self._warn_of_early_return(task, leadership)
                 return {}
             if leadership._lacks_completion:
                 leadership.raise_if_stopping()
@@ -1201,10 +1366,21 @@ class Supervisor:
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
             outcome = failure(leadership, error)
             if outcome or not isinstance(error, StoppedError):
-                LOG.exception("incumbent: the %s failed", task.label)
+                log(logging.ERROR, "the %s failed", task.label, exc_info=True)
             return outcome
         finally:
             ended.set()
+
+    def _warn_of_early_return(self, task: Task, leadership: Leadership) -> None:
+        if not leadership.should_stop() and task.label not in self._returned_early:
+            self._returned_early.add(task.label)
+            log(
+                logging.WARNING,
+                "the %s returned without being asked to stop, which ends its leadership. Anything "
+                "that it left running will run on several replicas. Wait for should_stop or "
+                "ashould_stop, and stop what you started before you return.",
+                task.label,
+            )
 
     def _watch(
         self, task: Task, candidacy: Candidacy, leadership: Leadership, ended: threading.Event
@@ -1216,14 +1392,15 @@ class Supervisor:
             candidacy.log_lost_lease(task.label, leadership)
             now, is_valid = time.monotonic(), leadership.remaining() > 0
             if is_valid and task.is_job and now >= self._deadline:
-                LOG.warning(
-                    "incumbent: the %s did not end within the shutdown timeout, and is given up. "
+                log(
+                    logging.WARNING,
+                    "the %s did not end within the shutdown timeout, and is given up. "
                     "Raise shutdown_timeout, or call raise_if_stopping between its steps.",
                     task.label,
                 )
                 candidacy.end()
             elif now >= warn_at and not (is_valid and self._may_finish(leadership)):
-                LOG.warning("incumbent: the %s was asked to stop, and is still running", task.label)
+                log(logging.WARNING, "the %s was asked to stop, and is still running", task.label)
                 warn_at = math.inf
             elif not is_valid and warn_at == math.inf:
                 return
@@ -1237,11 +1414,15 @@ class Supervisor:
             and leadership._reply.body.get("reason") in (None, "shutdown")
         )
 
-    def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
+    def _require_loop(self) -> asyncio.AbstractEventLoop:
         with self._changed:
-            loop = self._loop = self._loop or start_loop()
+            self._loop = self._loop or start_loop()
             self._awaits = True
             self._changed.notify_all()
+            return self._loop
+
+    def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
+        loop = self._require_loop()
         if not loop.is_closed():
             done = threading.Event()
             with fresh_async_connections(loop):
@@ -1323,7 +1504,10 @@ class Agent:
     ) -> Callable[[_Service], _Service]:
         """Registers a function that runs whenever this process leads the election.
 
-        If it raises, the error is reported, and the process campaigns again after a backoff.
+        Returning ends the leadership, so wait for `should_stop`, and leave nothing running. If it
+        raises, the error is reported. Either way, the process campaigns again after a backoff.
+
+        A thread sends the heartbeats, so a function or an event loop that hangs keeps leading.
 
         With `prefer_after`, it takes over from a leader of lower priority once it has campaigned
         for that many seconds, and has seen that leader for `prefer_interval` (by default 300).
@@ -1375,15 +1559,16 @@ class Agent:
     def run(self) -> None:
         """Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end.
 
-        Raises AgentError if the agent rejects one. A second signal has its usual effect. Call it
-        under `if __name__ == "__main__":`, because `multiprocessing` imports the script again.
+        Raises AgentError if the agent rejects one. While it waits, another signal is ignored for
+        a second, and has its usual effect after that. Call it under `if __name__ == "__main__":`,
+        because `multiprocessing` imports the script again.
         """
         if is_reimporting_main():
             raise RuntimeError(MISSING_MAIN_GUARD)
         supervisor = self._supervise(None, ends_on_rejection=True)
-        with stop_on_signal(supervisor.request_stop):
+        with stop_on_signal(supervisor.request_stop) as restore_handlers_if_due:
             supervisor.start()
-            supervisor.join(None)
+            supervisor.join(None, restore_handlers_if_due)
         if supervisor.rejection:
             raise supervisor.rejection
 
@@ -1414,7 +1599,7 @@ class Agent:
 
     async def astop(self, timeout: float | None = None) -> bool:
         """Like `stop`, without blocking the event loop."""
-        return self.stop(0) or await asyncio.to_thread(self.stop, timeout)
+        return not self._supervisor or self.stop(0) or await self._supervisor.ajoin(timeout)
 
     async def __aenter__(self: _AgentT) -> _AgentT:  # noqa: PYI019 - Self needs Python 3.11
         """Starts the agent. A function that is registered inside the block starts immediately."""
@@ -1466,6 +1651,7 @@ class Agent:
                     return
             finally:
                 candidacy.leave()
+                log_queue().flush()
             time.sleep(RETRY_SECONDS)
 
     def leader(self, election: str, while_token: int | None = None) -> dict[str, Any] | None:
@@ -1488,9 +1674,10 @@ class Agent:
                 raise TypeError(f"The {label} is a generator, so it would not run. Remove `yield`.")
             if any(task.label == label for task in self._tasks):
                 raise ValueError(f"The {label} is already registered. Use another name.")
-            self._tasks.append(Task(label, request, work, self._cancel_after))
+            task = Task(label, request, work, self._cancel_after)
             if running:
-                running.add(self._tasks[-1])
+                running.add(task)
+            self._tasks.append(task)
             return work
 
         return register

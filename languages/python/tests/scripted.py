@@ -110,4 +110,5 @@ class AgentCase(unittest.IsolatedAsyncioTestCase):
         return line
 
     def rest_of_log(self) -> str:
+        internals("_log").log_queue().flush()
         return "\n".join(self.log.get().getMessage() for _ in range(self.log.qsize()))

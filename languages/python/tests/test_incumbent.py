@@ -1,7 +1,6 @@
 """Run with `python3 -m unittest discover -s tests`."""
 
 import asyncio
-import logging
 import os
 import queue
 import signal
@@ -149,18 +148,42 @@ class ServiceTest(AgentCase):
 
     @mock.patch.object(internals("_supervisor"), "HUNG_SECONDS", 0)
     def test_logs_work_that_delays_the_stop(self) -> None:
-        logged: queue.Queue[str] = queue.Queue()
-
         @self.agent.service("e")
         def work(_: Leadership) -> None:
             self.agent.stop()
-            self.sql.append(logged.get(timeout=5))
+            self.sql.append(self.await_log("still running"))
 
         self.elect()
-        logger = logging.getLogger("incumbent")
-        with mock.patch.object(logger, "warning", lambda text, *args: logged.put(text % args)):
-            self.agent.run()
+        self.agent.run()
         self.assertIn("the service e was asked to stop", "".join(self.sql))
+
+    def test_warns_once_of_a_return_that_was_not_asked_for(self) -> None:
+        for work in mock.Mock(), mock.AsyncMock():
+            self.elect(leading(1), leading(2))
+            self.agent = Agent(self.url)
+            self.agent.service("e")(work)
+            with mock.patch.object(internals("_supervisor").Supervisor, "_pause"):
+                self.agent.start()
+                for call in "candidacies", "leave", "candidacies", "leave", "candidacies":
+                    self.server.expect(call)
+            self.agent.stop()
+            self.server.expect("leave")
+            self.assertEqual(self.rest_of_log().count("the service e returned without"), 1)
+
+    async def test_blocked_event_loop_keeps_leading(self) -> None:
+        started: asyncio.Queue[Leadership] = asyncio.Queue()
+
+        @self.agent.service("e")
+        async def work(leadership: Leadership) -> None:
+            started.put_nowait(leadership)
+            await leadership.ashould_stop(PATIENCE)
+
+        self.elect()
+        async with self.agent:
+            leadership = await started.get()
+            self.server.answer(leading(validMillis=900_000))
+            while leadership.remaining() <= 600:  # This blocks the loop until the renewal.
+                self.assertFalse(leadership.should_stop(0.01))
 
     def test_run_ends_at_sigterm(self) -> None:
         @self.agent.service("e")
@@ -173,6 +196,7 @@ class ServiceTest(AgentCase):
         self.server.expect("candidacies")
         self.assertEqual(self.server.expect("leave"), {"stopped": True})
         self.assertEqual(signal.getsignal(signal.SIGTERM), signal.SIG_DFL)
+        self.assertEqual(self.rest_of_log(), "")
 
     def test_run_raises_a_rejection_and_start_retries_it(self) -> None:
         self.elect(401, 401)

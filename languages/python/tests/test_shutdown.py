@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import signal
 import subprocess
 import sys
 import tempfile
@@ -129,6 +130,47 @@ class ProcessTest(AgentCase):
         self.server.expect("workers")
         self.assertEqual(self.server.expect("leave"), RETURNED, result.stderr)
         self.assertTrue(self.server.posts.empty())
+
+    SIGNALS = """
+        import ctypes, os, signal
+
+        @agent.job("j")
+        %s job(run):
+            os.kill(os.getpid(), signal.SIGTERM)
+            run.should_stop(600)
+            %s
+            time.sleep(0.3)
+
+        agent.run()
+        """
+
+    def test_forwarded_signal_lets_the_run_finish(self) -> None:
+        for kind, name in ("def", "SIGTERM"), ("async def", "SIGTERM"), ("def", "SIGINT"):
+            script = self.SIGNALS % (kind, f"os.kill(os.getpid(), signal.{name})")
+            self.assert_only_run_returned(self.execute(script))
+
+    def test_signal_after_a_second_ends_the_process(self) -> None:
+        repeat = "time.sleep(1); os.kill(os.getpid(), signal.SIGTERM); time.sleep(600)"
+        self.assertEqual(self.execute(self.SIGNALS % ("def", repeat)).returncode, -signal.SIGTERM)
+
+    def test_later_signal_ends_a_process_that_holds_the_gil(self) -> None:
+        repeat = "time.sleep(3); ctypes.PyDLL(None).system(b'kill $PPID'); os._exit(0)"
+        self.assertEqual(self.execute(self.SIGNALS % ("def", repeat)).returncode, -signal.SIGTERM)
+
+    def test_exit_waits_for_a_slow_log(self) -> None:
+        script = """
+            import logging
+            logging.getLogger("incumbent").addFilter(lambda _: time.sleep(0.3) or True)
+
+            @agent.job("j")
+            def job(run):
+                started.set()
+                raise ValueError("boom")
+
+            agent.start()
+            started.wait()
+            """
+        self.assertIn("ValueError: boom", self.execute(script).stderr)
 
     def test_exit_stops_the_work_while_executors_still_accept_tasks(self) -> None:
         script = """

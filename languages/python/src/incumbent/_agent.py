@@ -18,6 +18,7 @@ from ._common import LOG, RETRY_SECONDS, Json
 from ._hosts import MISSING_MAIN_GUARD, check_uwsgi, is_reimporting_main, stop_on_signal
 from ._http import Http
 from ._leadership import Leadership, Run
+from ._log import log_queue
 from ._supervisor import Supervisor, Task
 
 _MAX_SHUTDOWN_SECONDS = 86_400
@@ -82,7 +83,10 @@ class Agent:
     ) -> Callable[[_Service], _Service]:
         """Registers a function that runs whenever this process leads the election.
 
-        If it raises, the error is reported, and the process campaigns again after a backoff.
+        Returning ends the leadership, so wait for `should_stop`, and leave nothing running. If it
+        raises, the error is reported. Either way, the process campaigns again after a backoff.
+
+        A thread sends the heartbeats, so a function or an event loop that hangs keeps leading.
 
         With `prefer_after`, it takes over from a leader of lower priority once it has campaigned
         for that many seconds, and has seen that leader for `prefer_interval` (by default 300).
@@ -134,15 +138,16 @@ class Agent:
     def run(self) -> None:
         """Runs the services and jobs until SIGTERM, SIGINT or `stop`, and waits for their end.
 
-        Raises AgentError if the agent rejects one. A second signal has its usual effect. Call it
-        under `if __name__ == "__main__":`, because `multiprocessing` imports the script again.
+        Raises AgentError if the agent rejects one. While it waits, another signal is ignored for
+        a second, and has its usual effect after that. Call it under `if __name__ == "__main__":`,
+        because `multiprocessing` imports the script again.
         """
         if is_reimporting_main():
             raise RuntimeError(MISSING_MAIN_GUARD)
         supervisor = self._supervise(None, ends_on_rejection=True)
-        with stop_on_signal(supervisor.request_stop):
+        with stop_on_signal(supervisor.request_stop) as restore_handlers_if_due:
             supervisor.start()
-            supervisor.join(None)
+            supervisor.join(None, restore_handlers_if_due)
         if supervisor.rejection:
             raise supervisor.rejection
 
@@ -173,7 +178,7 @@ class Agent:
 
     async def astop(self, timeout: float | None = None) -> bool:
         """Like `stop`, without blocking the event loop."""
-        return self.stop(0) or await asyncio.to_thread(self.stop, timeout)
+        return not self._supervisor or self.stop(0) or await self._supervisor.ajoin(timeout)
 
     async def __aenter__(self: _AgentT) -> _AgentT:  # noqa: PYI019 - Self needs Python 3.11
         """Starts the agent. A function that is registered inside the block starts immediately."""
@@ -225,6 +230,7 @@ class Agent:
                     return
             finally:
                 candidacy.leave()
+                log_queue().flush()
             time.sleep(RETRY_SECONDS)
 
     def leader(self, election: str, while_token: int | None = None) -> dict[str, Any] | None:
@@ -247,9 +253,10 @@ class Agent:
                 raise TypeError(f"The {label} is a generator, so it would not run. Remove `yield`.")
             if any(task.label == label for task in self._tasks):
                 raise ValueError(f"The {label} is already registered. Use another name.")
-            self._tasks.append(Task(label, request, work, self._cancel_after))
+            task = Task(label, request, work, self._cancel_after)
             if running:
-                running.add(self._tasks[-1])
+                running.add(task)
+            self._tasks.append(task)
             return work
 
         return register

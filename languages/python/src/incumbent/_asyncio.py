@@ -65,5 +65,9 @@ def start_loop() -> asyncio.AbstractEventLoop:
         loop.run_forever()
         loop.close()
 
-    threading.Thread(target=run, name="incumbent", daemon=True).start()
+    try:
+        threading.Thread(target=run, name="incumbent", daemon=True).start()
+    except RuntimeError:
+        loop.close()
+        raise
     return loop

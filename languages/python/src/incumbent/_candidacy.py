@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import os
 import threading
 import time
@@ -9,10 +10,11 @@ import uuid
 from collections.abc import Callable
 from contextlib import suppress
 
-from ._common import HUNG_SECONDS, LOG, RETRY_SECONDS, Json
+from ._common import HUNG_SECONDS, RETRY_SECONDS, Json
 from ._errors import AgentError, describe
 from ._http import Http, Reply
 from ._leadership import BLOCKED, NOT_RENEWED, Leadership, Run
+from ._log import log
 
 _LOSS_CAUSES = {
     "no-heartbeat": BLOCKED,
@@ -109,7 +111,7 @@ class Candidacy:
             cause, leadership._loss_cause = leadership._loss_cause, None
         if cause:
             effect = "the run may be repeated" if isinstance(leadership, Run) else "it must stop"
-            LOG.warning("incumbent: the %s lost its lease, so %s. %s", label, effect, cause)
+            log(logging.WARNING, "the %s lost its lease, so %s. %s", label, effect, cause)
 
     def _is_open(self) -> bool:
         return self._pid == os.getpid() and not self._ended
@@ -190,7 +192,7 @@ class Candidacy:
 
     def _warn(self, problem: str | None) -> None:
         if problem and problem != self._problem and self._is_open() and self._http.is_news(problem):
-            LOG.warning("incumbent: %s", problem)
+            log(logging.WARNING, "%s", problem)
         self._problem = problem
 
 

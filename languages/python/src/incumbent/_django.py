@@ -6,11 +6,12 @@ Nothing here imports Django or raises an error, so it never changes the outcome 
 from __future__ import annotations
 
 import asyncio
+import logging
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from ._common import LOG
+from ._log import log
 
 # Other work can occupy the thread of `sync_to_async`. Its queue keeps the order without us.
 _SYNC_THREAD_WAIT_SECONDS = 1.0
@@ -75,4 +76,4 @@ def _ignoring_errors() -> Iterator[None]:
     try:
         yield
     except Exception:  # noqa: BLE001 - the work reports a connection that is still broken
-        LOG.debug("incumbent: Django's stale connections were not closed", exc_info=True)
+        log(logging.DEBUG, "Django's stale connections were not closed", exc_info=True)

@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import atexit
 import importlib
+import math
 import os
 import signal
 import sys
 import threading
+import time
 import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
 
 from ._common import LOG
+
+_SAME_SIGNAL_SECONDS = 1.0
 
 MISSING_MAIN_GUARD = (
     "multiprocessing is importing the main script in a child process, which must not campaign. "
@@ -82,8 +86,13 @@ def _keeps_the_program_running(thread: threading.Thread) -> bool:
 
 
 @contextmanager
-def stop_on_signal(stop: Callable[[], None]) -> Iterator[None]:
-    """Calls `stop` at the first SIGTERM or SIGINT."""
+def stop_on_signal(stop: Callable[[], None]) -> Iterator[Callable[[], None]]:
+    """Calls `stop` at the first SIGTERM or SIGINT, and ignores both for a second.
+
+    A signal to a process group arrives twice if a launcher also forwards it. Call the yielded
+    function regularly: it restores the default action, which works even while the GIL is held.
+    """
+    ignore_until = math.inf
     pid = os.getpid()
     previous: dict[int, Any] = {}
 
@@ -91,16 +100,24 @@ def stop_on_signal(stop: Callable[[], None]) -> Iterator[None]:
         for number, handler in previous.items():
             signal.signal(number, handler or signal.SIG_DFL)
 
+    def restore_if_due() -> None:
+        if time.monotonic() >= ignore_until:
+            restore()
+
     def handle(number: int, _: object) -> None:
-        restore()
-        stop()
-        if pid != os.getpid():  # A forked child inherits the handler.
+        nonlocal ignore_until
+        # A forked child inherits the handler.
+        if pid != os.getpid() or time.monotonic() >= ignore_until:
+            restore()
             signal.raise_signal(number)
+        elif ignore_until == math.inf:
+            ignore_until = time.monotonic() + _SAME_SIGNAL_SECONDS
+            stop()
 
     if threading.current_thread() is threading.main_thread():
         for number in signal.SIGTERM, signal.SIGINT:
             previous[number] = signal.signal(number, handle)
     try:
-        yield
+        yield restore_if_due
     finally:
         restore()

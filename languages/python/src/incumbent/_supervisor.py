@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import logging
 import math
 import os
 import threading
@@ -16,16 +17,17 @@ from typing import Any
 
 from ._asyncio import drive, running_loop, start_loop
 from ._candidacy import Candidacy, failure
-from ._common import HUNG_SECONDS, LOG, RETRY_SECONDS, Json
+from ._common import HUNG_SECONDS, RETRY_SECONDS, Json
 from ._django import (
     close_broken_shared_connections,
     close_stale_connections,
     fresh_async_connections,
 )
-from ._errors import AgentError, StoppedError
+from ._errors import AgentError, StoppedError, describe
 from ._hosts import at_exit
 from ._http import Http
 from ._leadership import Leadership, Run
+from ._log import log, log_queue
 
 _MIN_BACKOFF_SECONDS = 1.0
 _MAX_BACKOFF_SECONDS = 60.0
@@ -74,12 +76,18 @@ class Supervisor:
         self._threads: list[Task] = []  # The task of each.
         self._candidacies: dict[str, Candidacy] = {}
         self._left_behind: set[Candidacy] = set()
+        self._returned_early: set[str] = set()
 
     def start(self) -> None:
         at_exit(self._stop_at_exit)
+        log_queue().start()
         with self._changed:
-            for task in self._tasks:
-                self._spawn(task)
+            try:
+                for task in self._tasks:
+                    self._spawn(task)
+            except RuntimeError:  # No thread has campaigned yet, so the caller can start again.
+                self.request_stop()
+                raise
 
     def add(self, task: Task) -> None:
         """Starts a task that was registered after the start."""
@@ -88,24 +96,32 @@ class Supervisor:
             self._spawn(task)
 
     def _spawn(self, task: Task) -> None:
-        self._threads.append(task)
         threading.Thread(target=self._main, args=[task], name=task.label, daemon=True).start()
+        self._threads.append(task)  # The thread cannot end first, because the lock is held.
 
     def _replace(self, task: Task, hung: Candidacy) -> None:
-        """Leaves a hung attempt behind on its thread, and lets another thread take the runs."""
+        """Leaves a hung attempt behind, and takes the runs on the thread that sent its heartbeats.
+
+        A new thread might not be available.
+        """
         with self._changed:
-            if self._candidacies.get(task.label) is hung:
-                del self._candidacies[task.label]
-                self._left_behind.add(hung)
-                self._changed.notify_all()
-                count = self._threads.count(task)
-                LOG.error(
-                    "incumbent: an attempt of the %s does not stop, and is left behind (%d of %d). "
-                    "At that limit, this process takes no runs until one has returned.",
-                    *(task.label, count, _MAX_HUNG_ATTEMPTS),
-                )
-                if count < _MAX_HUNG_ATTEMPTS and self.is_running():
-                    self._spawn(task)
+            if self._candidacies.get(task.label) is not hung:
+                return
+            del self._candidacies[task.label]
+            self._left_behind.add(hung)
+            self._changed.notify_all()
+            count = self._threads.count(task)
+            log(
+                logging.ERROR,
+                "an attempt of the %s does not stop, and is left behind (%d of %d). "
+                "At that limit, this process takes no runs until one has returned.",
+                *(task.label, count, _MAX_HUNG_ATTEMPTS),
+            )
+            if count >= _MAX_HUNG_ATTEMPTS or not self.is_running():
+                return
+            self._threads.append(task)
+        threading.current_thread().name = task.label
+        self._main(task)
 
     def is_running(self) -> bool:
         return self.pid == os.getpid() and not self._stopping
@@ -120,24 +136,37 @@ class Supervisor:
                     candidacy.cancel()
                 self._changed.notify_all()
 
-    def join(self, timeout: float | None) -> bool:
-        if self.pid != os.getpid() or self._has_ended():
+    def join(self, timeout: float | None, each_second: Callable[[], None] = lambda: None) -> bool:
+        if self.pid != os.getpid():
             return True
         if timeout == 0 or _CURRENT.get() is self:
-            return False
+            return self._has_ended()
         on_loop = self._loop is not None and self._loop is running_loop()
+        end = math.inf if timeout is None else time.monotonic() + timeout
         with self._changed:
-            end = math.inf if timeout is None else time.monotonic() + timeout
-            while not self._has_ended() and not (on_loop and self._awaits):
-                only_jobs = all(task.is_job for task in self._threads)
-                limit = min(end, self._deadline + HUNG_SECONDS) if only_jobs else end
-                if (left := limit - time.monotonic()) <= 0:
-                    break
+            while (left := self._seconds_to_wait(end)) > 0 and not (on_loop and self._awaits):
                 # A signal handler on this thread can set the deadline before the wait begins.
                 self._changed.wait(min(left, 1))
+                each_second()
         if not self._has_ended() and on_loop and self._awaits:
             raise RuntimeError("stop would block the work's event loop. Use `await agent.astop()`.")
+        log_queue().flush(end - time.monotonic())
         return self._has_ended()
+
+    async def ajoin(self, timeout: float | None) -> bool:
+        end = math.inf if timeout is None else time.monotonic() + timeout
+        try:
+            return await asyncio.to_thread(self.join, timeout)
+        except RuntimeError:  # No thread is available.
+            while _CURRENT.get() is not self and (left := self._seconds_to_wait(end)) > 0:
+                await asyncio.sleep(min(left, RETRY_SECONDS))
+            return self._has_ended()
+
+    def _seconds_to_wait(self, end: float) -> float:
+        with self._changed:
+            if all(task.is_job for task in self._threads):
+                end = min(end, self._deadline + HUNG_SECONDS)
+            return 0 if self._has_ended() else end - time.monotonic()
 
     def _has_ended(self) -> bool:
         """An attempt that was left behind has nothing to release, and may never return."""
@@ -150,15 +179,29 @@ class Supervisor:
         self._has_waited_at_exit = True
         self.request_stop()
         if not self.join(max(_EXIT_SECONDS, (self._shutdown_timeout or 0) + HUNG_SECONDS)):
-            LOG.warning("incumbent: work is still running, so its successor waits for the lease")
+            log(logging.WARNING, "work is still running, so its successor waits for the lease")
+            log_queue().flush()
 
     def _main(self, task: Task) -> None:
         _CURRENT.set(self)
         backoff = _MIN_BACKOFF_SECONDS
         try:
-            while candidacy := self._register(task):
-                has_failed, led_seconds = self._campaign(task, candidacy)
-                if led_seconds >= _MAX_BACKOFF_SECONDS:
+            while True:
+                began = time.monotonic()
+                try:
+                    if not (candidacy := self._register(task)):
+                        return
+                    has_failed, led_seconds = self._campaign(task, candidacy)
+                except Exception as error:  # noqa: BLE001 - nothing would restart this thread
+                    log(
+                        logging.ERROR,
+                        "the %s cannot run (%s), and is retried. "
+                        "Check this process's limits on threads, files and memory.",
+                        *(task.label, describe(error)),
+                    )
+                    has_failed, led_seconds = True, 0
+                healthy_seconds = time.monotonic() - began if task.is_job else led_seconds
+                if healthy_seconds >= _MAX_BACKOFF_SECONDS:
                     backoff = _MIN_BACKOFF_SECONDS
                 self._pause(backoff if has_failed else RETRY_SECONDS)
                 if has_failed:
@@ -193,8 +236,9 @@ class Supervisor:
                 began = time.monotonic()
                 self._close_stale_connections()
                 if not leadership.should_stop():
+                    ended = self._start_threads(task, candidacy, leadership)
                     candidacy.outcome = {}
-                    candidacy.outcome = self._work(task, candidacy, leadership)
+                    candidacy.outcome = self._work(task, leadership, ended)
                 candidacy.log_lost_lease(task.label, leadership)
                 if not isinstance(leadership, Run):
                     return not leadership.should_stop(), time.monotonic() - began
@@ -203,7 +247,7 @@ class Supervisor:
                 self._close_stale_connections()
             return False, 0
         except AgentError as error:
-            LOG.error("incumbent: the %s was rejected: %s", task.label, error)
+            log(logging.ERROR, "the %s was rejected: %s", task.label, error)
             if self._ends_on_rejection:
                 self.rejection = error
                 self.request_stop()
@@ -223,17 +267,31 @@ class Supervisor:
             close_stale_connections()
             close_broken_shared_connections()
 
-    def _work(self, task: Task, candidacy: Candidacy, leadership: Leadership) -> Json:
+    def _start_threads(
+        self, task: Task, candidacy: Candidacy, leadership: Leadership
+    ) -> threading.Event:
+        """Returns the event for the work's end. If it raises, a run is declined, and not failed."""
         ended = threading.Event()
         try:
+            if inspect.iscoroutinefunction(task.work):
+                self._require_loop()
             threading.Thread(
                 target=self._watch, args=[task, candidacy, leadership, ended], daemon=True
             ).start()
+        except Exception as error:
+            if not task.is_job:
+                candidacy.outcome = failure(leadership, error)
+            raise
+        return ended
+
+    def _work(self, task: Task, leadership: Leadership, ended: threading.Event) -> Json:
+        try:
             if inspect.isawaitable(result := task.work(leadership)):
                 self._await(result, leadership, task.cancel_after)
             elif inspect.isgenerator(result) or inspect.isasyncgen(result):
                 raise TypeError("The function returned a generator, which has not run.")
             if not isinstance(leadership, Run):
+                self._warn_of_early_return(task, leadership)
                 return {}
             if leadership._lacks_completion:
                 leadership.raise_if_stopping()
@@ -245,10 +303,21 @@ class Supervisor:
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
             outcome = failure(leadership, error)
             if outcome or not isinstance(error, StoppedError):
-                LOG.exception("incumbent: the %s failed", task.label)
+                log(logging.ERROR, "the %s failed", task.label, exc_info=True)
             return outcome
         finally:
             ended.set()
+
+    def _warn_of_early_return(self, task: Task, leadership: Leadership) -> None:
+        if not leadership.should_stop() and task.label not in self._returned_early:
+            self._returned_early.add(task.label)
+            log(
+                logging.WARNING,
+                "the %s returned without being asked to stop, which ends its leadership. Anything "
+                "that it left running will run on several replicas. Wait for should_stop or "
+                "ashould_stop, and stop what you started before you return.",
+                task.label,
+            )
 
     def _watch(
         self, task: Task, candidacy: Candidacy, leadership: Leadership, ended: threading.Event
@@ -260,14 +329,15 @@ class Supervisor:
             candidacy.log_lost_lease(task.label, leadership)
             now, is_valid = time.monotonic(), leadership.remaining() > 0
             if is_valid and task.is_job and now >= self._deadline:
-                LOG.warning(
-                    "incumbent: the %s did not end within the shutdown timeout, and is given up. "
+                log(
+                    logging.WARNING,
+                    "the %s did not end within the shutdown timeout, and is given up. "
                     "Raise shutdown_timeout, or call raise_if_stopping between its steps.",
                     task.label,
                 )
                 candidacy.end()
             elif now >= warn_at and not (is_valid and self._may_finish(leadership)):
-                LOG.warning("incumbent: the %s was asked to stop, and is still running", task.label)
+                log(logging.WARNING, "the %s was asked to stop, and is still running", task.label)
                 warn_at = math.inf
             elif not is_valid and warn_at == math.inf:
                 return
@@ -281,11 +351,15 @@ class Supervisor:
             and leadership._reply.body.get("reason") in (None, "shutdown")
         )
 
-    def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
+    def _require_loop(self) -> asyncio.AbstractEventLoop:
         with self._changed:
-            loop = self._loop = self._loop or start_loop()
+            self._loop = self._loop or start_loop()
             self._awaits = True
             self._changed.notify_all()
+            return self._loop
+
+    def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
+        loop = self._require_loop()
         if not loop.is_closed():
             done = threading.Event()
             with fresh_async_connections(loop):
