@@ -8,6 +8,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.spring.internal.Misuses;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,7 +58,9 @@ class ClusterLockSettingsTest {
     Logger logger = Logger.getLogger(ClusterLock.class.getName());
     logger.setFilter(it -> warnings.add(it.getMessage()));
     try {
-      var locks = new ClusterLockInterceptor(new DefaultListableBeanFactory());
+      var beans = new DefaultListableBeanFactory();
+      beans.registerSingleton("misuses", new Misuses());
+      var locks = new ClusterLockInterceptor(beans);
       Stream.of(Reports.class.getDeclaredMethods()).forEach(locks::register);
     } finally {
       logger.setFilter(null);

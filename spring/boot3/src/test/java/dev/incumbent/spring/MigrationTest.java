@@ -146,7 +146,7 @@ class MigrationTest {
   void warnsOfAnUnsupportedSpringBoot() {
     Replica replica = start(List.of());
     try (replica) {
-      List.of("3.4.5", "3.5.0", "4.1.0", "5.0.0").forEach(IgnoredAnnotations::warnOfVersion);
+      List.of("3.4.5", "3.5.0", "4.1.0", "5.0.0").forEach(new IgnoredAnnotations()::warnOfVersion);
     }
 
     assertThat(warnings("Spring Boot"))

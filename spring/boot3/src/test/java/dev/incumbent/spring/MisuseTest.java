@@ -183,6 +183,31 @@ class MisuseTest {
     }
   }
 
+  @Test
+  void logsOtherFindingsOncePerApplicationUnderTheirOwnLoggers() {
+    for (int application = 0; application < 2; application++) {
+      try (Replica a = start(Harmless.class, "spring.reactor.context-propagation=limited")) {
+        a.bean(Harmless.class).bill();
+        a.bean(Harmless.class).bill();
+        assertThat(BeanTableTest.misuses(a.context())).isEmpty();
+      }
+    }
+    assertThat(log.text().lines().filter(it -> it.contains("Harmless.bill() was called directly")))
+        .hasSize(2)
+        .allMatch(it -> it.contains("WARN") && it.contains("spring.ClusterJob "));
+    assertThat(log.text().lines().filter(it -> it.contains("does not evaluate")))
+        .hasSize(2)
+        .allMatch(it -> it.contains("WARN") && it.contains("spring.LeaderOnly "));
+  }
+
+  static class Harmless {
+    @ClusterJob(name = "bill", cron = "-")
+    public void bill() {}
+
+    @LeaderOnly("#{tenant}")
+    public void relay() {}
+  }
+
   static class Early {
     Early(LeaderElections elections) {
       elections.misuses().report("early", "it's {0} password=secret");

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.spring.internal.Misuses;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -98,8 +99,8 @@ class RoutingDataSourceTest {
     try (Replica replica = start("incumbent.data-source=shared");
         HikariDataSource unstarted = new HikariDataSource()) {
       unstarted.setJdbcUrl(url);
-      Routers.warnOf(replica.bean("shared", DataSource.class));
-      Routers.warnOf(unstarted);
+      Routers.warnOf(replica.bean("shared", DataSource.class), replica.bean(Misuses.class));
+      Routers.warnOf(unstarted, replica.bean(Misuses.class));
 
       assertThat(log.text().contains("routes to several targets")).isEqualTo(warns);
     }

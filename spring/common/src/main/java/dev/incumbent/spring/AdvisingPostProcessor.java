@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.spring.internal.Misuses;
 import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.Set;
@@ -157,7 +158,7 @@ abstract class AdvisingPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
 
   private void report(String name, String problem) {
     String cause = "Bean '%s' %s. Inject it with @Lazy.".formatted(name, problem);
-    beans.getBean(LeaderElections.class).misuses().report(name, cause);
+    beans.getBean(Misuses.class).report(name, cause);
   }
 
   private final class Unwrapper implements BeanPostProcessor {

@@ -8,14 +8,12 @@ import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.JobLifecycle;
 import dev.incumbent.jobs.internal.LocalRequests;
-import java.lang.System.Logger.Level;
+import dev.incumbent.spring.internal.Misuses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ApplicationListener;
@@ -42,7 +40,7 @@ final class ClusterJobLifecycle
   /** False if the jobs of other contexts, and those scheduled in code, belong to a parent. */
   private final boolean ownsAll;
 
-  private final Set<String> warnedOf = ConcurrentHashMap.newKeySet();
+  private final Misuses misuses;
   private volatile Controls controls = new Controls(() -> {}, names -> {}, List::of);
   private volatile @Nullable Observation observation;
   private volatile @Nullable Instant closingSince;
@@ -59,6 +57,7 @@ final class ClusterJobLifecycle
     this.jobs = jobs;
     this.annotated = annotated;
     this.ownsAll = ownsAll;
+    misuses = context.getBean(Misuses.class);
     context.addApplicationListener(this);
     // By name, so that it follows every other unordered listener, even a lazy bean.
     var listener = forEventType(ContextRefreshedEvent.class, it -> refreshed(it.getSource()));
@@ -117,9 +116,10 @@ final class ClusterJobLifecycle
 
   /** In a child context, removes only the jobs that it has {@code scheduled}. */
   void stop(Set<String> scheduled) {
-    warnOfJobsInCode(
-        name -> isRefreshed && closingSince == null,
-        "Stopping the context removes the jobs that were scheduled in code: %s. Schedule them again when it starts.");
+    if (isRefreshed && closingSince == null) {
+      warnOfJobsInCode(
+          "Stopping the context removes the jobs that were scheduled in code: %s. Schedule them again when it starts.");
+    }
     if (ownsAll) {
       jobs.close();
     } else {
@@ -132,18 +132,15 @@ final class ClusterJobLifecycle
   public void scheduled(JobDefinition job) {
     if (!campaign.isOn() && !campaign.wasSwitchedOff()) {
       warnOfJobsInCode(
-          warnedOf::add,
           "incumbent.campaign=false does not stop jobs that are scheduled in code, so these can run here: %s. To stop them, call Jobs.drain() before scheduling them.");
     }
   }
 
-  private void warnOfJobsInCode(Predicate<String> filter, String message) {
+  private void warnOfJobsInCode(String message) {
     List<String> names =
         controls.inService().get().stream()
-            .filter(it -> ownsAll && !annotated.contains(it) && filter.test(it))
+            .filter(it -> ownsAll && !annotated.contains(it))
             .toList();
-    if (!names.isEmpty()) {
-      ClusterJobMethod.LOG.log(Level.WARNING, message.formatted(String.join(", ", names)));
-    }
+    misuses.warnOnceOfEach(ClusterJob.class, names, message);
   }
 }

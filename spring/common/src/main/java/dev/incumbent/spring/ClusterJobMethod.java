@@ -4,6 +4,7 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.spring.internal.Misuses;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
@@ -16,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -37,8 +37,6 @@ import org.springframework.util.ReflectionUtils;
 
 /** One {@link ClusterJob} method. The constructor rejects what would not run as declared. */
 final class ClusterJobMethod {
-  static final System.Logger LOG = System.getLogger(ClusterJob.class.getName());
-
   private static final List<Class<? extends Annotation>> CONFLICTING =
       List.of(Async.class, Scheduled.class, LeaderOnly.class);
 
@@ -54,7 +52,7 @@ final class ClusterJobMethod {
   private final Method invocable;
   private final Optional<ClusterJobTransaction> transaction;
   private final ClusterJobObservation observation;
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private final Misuses misuses;
 
   ClusterJobMethod(
       ConfigurableListableBeanFactory beans,
@@ -64,6 +62,7 @@ final class ClusterJobMethod {
       ClusterJob annotation) {
     label = ClassUtils.getUserClass(type).getSimpleName() + "." + method.getName() + "()";
     placeholders = new EmbeddedValueResolver(beans);
+    misuses = beans.getBean(Misuses.class);
     LeaderOnlyMethod.requireNotSuspending(method, "@ClusterJob");
     LeaderOnlyMethod.requireEffective(method, ClusterJob.class);
     try {
@@ -103,9 +102,9 @@ final class ClusterJobMethod {
   }
 
   private @Nullable Object warnOfDirectCall(MethodInvocation call) throws Throwable {
-    if (!definition.name().equals(CURRENT_JOB.get()) && !hasWarned.getAndSet(true)) {
-      LOG.log(
-          System.Logger.Level.WARNING,
+    if (!definition.name().equals(CURRENT_JOB.get())) {
+      misuses.warnOnce(
+          ClusterJob.class,
           "%s was called directly, which is not a run of its job and can overlap one. Outside tests, call Jobs.runNow(\"%s\") instead."
               .formatted(label, definition.name()));
     }

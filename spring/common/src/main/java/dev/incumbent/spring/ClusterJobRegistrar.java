@@ -1,6 +1,7 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.spring.internal.Misuses;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -154,9 +155,9 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
     if (!LeaderOnlyMethod.isSchedulingOn(beans)
         && beans.getBean(ClusterJobProperties.class).cronEnabled()
         && !(find(beans, Scheduled.class).isEmpty() && find(beans, Schedules.class).isEmpty())) {
-      ClusterJobMethod.LOG.log(
-          System.Logger.Level.WARNING,
-          "@EnableScheduling is off, so @Scheduled methods do not run here, but @ClusterJob methods do. To keep this replica from running jobs, set incumbent.campaign=false.");
+      String cause =
+          "@EnableScheduling is off, so @Scheduled methods do not run here, but @ClusterJob methods do. To keep this replica from running jobs, set incumbent.campaign=false.";
+      beans.getBean(Misuses.class).warnOnce(ClusterJob.class, cause);
     }
   }
 

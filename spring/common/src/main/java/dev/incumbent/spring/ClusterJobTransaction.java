@@ -109,8 +109,8 @@ record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, M
           "Its transaction manager was not found (%s). Name one in @Transactional."
               .formatted(e.getMessage()));
     } catch (Throwable t) {
-      ClusterJobMethod.LOG.log(
-          Level.DEBUG, "The transaction of " + method + " is checked when it runs", t);
+      System.getLogger(ClusterJob.class.getName())
+          .log(Level.DEBUG, "The transaction of " + method + " is checked when it runs", t);
       return Optional.empty();
     }
   }

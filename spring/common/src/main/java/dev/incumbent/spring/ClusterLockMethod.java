@@ -82,11 +82,9 @@ final class ClusterLockMethod {
     if (annotations.isPresent(Scheduled.class)
         && !annotations.isPresent(LeaderOnly.class)
         && !annotations.isPresent(PerShard.class)) {
-      System.getLogger(ClusterLock.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              describe(
-                  "With @Scheduled, it runs on every replica, one after another. To run it once per schedule, replace both annotations with @ClusterJob."));
+      String cause =
+          "With @Scheduled, it runs on every replica, one after another. To run it once per schedule, replace both annotations with @ClusterJob.";
+      beans.getBean(Misuses.class).warnOnce(ClusterLock.class, describe(cause));
     }
   }
 
@@ -172,7 +170,7 @@ final class ClusterLockMethod {
       return (arguments, body) -> named.call(wait, body);
     }
     Locks group = builder.build();
-    Misuses misuses = beans.getBean(LeaderElections.class).misuses();
+    Misuses misuses = beans.getBean(Misuses.class);
     return (arguments, body) ->
         group.callAll(keys(key.get(), arguments, group, misuses), wait, body);
   }

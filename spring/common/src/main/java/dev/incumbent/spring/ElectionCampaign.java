@@ -160,11 +160,9 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
     if (!stopping && health() != CoordinatorHealth.State.CLOSED) {
       stopping = true;
       answer.answer();
-      LOG.log(
-          Level.WARNING,
-          "This replica has left election ''{0}'', and its @LeaderOnly methods will not run here"
-              + " again. Remove onlyIfVacant() and finishAfterLoss() from the LeadOptions bean.",
-          election);
+      String cause =
+          "This replica has left election '%s', and its @LeaderOnly methods will not run here again. Remove onlyIfVacant() and finishAfterLoss() from the LeadOptions bean.";
+      environment.misuses().warnOnce(LeaderOnly.class, cause.formatted(election));
     }
   }
 

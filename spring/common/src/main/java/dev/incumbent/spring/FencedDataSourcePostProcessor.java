@@ -4,6 +4,7 @@ import com.zaxxer.hikari.pool.ProxyConnection;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.internal.PoolHandle;
 import dev.incumbent.spi.Counters;
+import dev.incumbent.spring.internal.Misuses;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
@@ -134,7 +135,7 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
     FencedDataSource.Builder builder = FencedDataSource.builder(pool);
     IncumbentProperties properties = database.getObject().properties();
     if (properties.dataSource() == null) {
-      Routers.warnOf(pool);
+      Routers.warnOf(pool, database.getObject().beans().getBean(Misuses.class));
     }
     builder.keepIdleTimeout(properties.keepIdleTimeout());
     Optional.ofNullable(properties.schema()).ifPresent(builder::schema);

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.spring.internal.Misuses;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +43,7 @@ final class HiddenJobs implements BeanPostProcessor {
     if (found != null && !found.contains(job)) {
       String cause =
           "Job '%s' is never scheduled, because the class of bean '%s' was unknown at startup. Declare that class as the type of its @Bean method or FactoryBean.";
-      beans.getBean(LeaderElections.class).misuses().report(bean, cause.formatted(job, bean));
+      beans.getBean(Misuses.class).report(bean, cause.formatted(job, bean));
     }
   }
 }

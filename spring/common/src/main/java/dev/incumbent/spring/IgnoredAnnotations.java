@@ -1,7 +1,6 @@
 package dev.incumbent.spring;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import dev.incumbent.spring.internal.Misuses;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -21,7 +20,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  */
 final class IgnoredAnnotations
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+  private static final String IGNORED =
+      "%s is ignored, so %s: Incumbent's auto-configuration is not active. Do not exclude it; to keep a replica from leading, set incumbent.campaign=false.";
 
   /**
    * @param bean the name of the bean that implements the annotation
@@ -35,19 +35,23 @@ final class IgnoredAnnotations
           new Feature(PerShard.class, "perShardPostProcessor", "runs on every replica"),
           new Feature(ClusterJob.class, "clusterJobRegistrar", "is never scheduled"));
 
+  /** Not the bean, which is missing without the auto-configuration. */
+  private final Misuses misuses = new Misuses();
+
   @Override
   public void initialize(ConfigurableApplicationContext context) {
     warnOfVersion(SpringBootVersion.getVersion());
     context.addBeanFactoryPostProcessor(beans -> beans.addBeanPostProcessor(warning(beans)));
   }
 
-  static void warnOfVersion(String boot) {
+  void warnOfVersion(String boot) {
     if (!boot.startsWith("3.5.") && !boot.startsWith("4.")) {
-      LOG.log(Level.WARNING, "Incumbent does not support Spring Boot {0}. Use 3.5 or 4.", boot);
+      misuses.warnOnce(
+          LeaderOnly.class, "Incumbent does not support Spring Boot " + boot + ". Use 3.5 or 4.");
     }
   }
 
-  private static BeanPostProcessor warning(ConfigurableListableBeanFactory beans) {
+  private BeanPostProcessor warning(ConfigurableListableBeanFactory beans) {
     Set<Class<?>> seen = ConcurrentHashMap.newKeySet();
     return new BeanPostProcessor() {
       @Override
@@ -76,7 +80,7 @@ final class IgnoredAnnotations
     }
   }
 
-  private static void warn(Class<?> type, Feature feature) {
+  private void warn(Class<?> type, Feature feature) {
     for (Method method : ClusterJobRegistrar.annotated(type, feature.annotation()).keySet()) {
       warn(
           "@" + feature.annotation().getSimpleName(),
@@ -84,12 +88,7 @@ final class IgnoredAnnotations
     }
   }
 
-  private static void warn(String ignored, String effect) {
-    LOG.log(
-        Level.WARNING,
-        "{0} is ignored, so {1}: Incumbent''s auto-configuration is not active. Do not exclude it;"
-            + " to keep a replica from leading, set incumbent.campaign=false.",
-        ignored,
-        effect);
+  private void warn(String ignored, String effect) {
+    misuses.warnOnce(LeaderOnly.class, IGNORED.formatted(ignored, effect));
   }
 }

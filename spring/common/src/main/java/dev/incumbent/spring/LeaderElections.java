@@ -63,7 +63,7 @@ final class LeaderElections
   private final AtomicBoolean hasBound = new AtomicBoolean();
   private final AtomicBoolean keepsAlive = new AtomicBoolean();
   private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
-  private final Misuses misuses = new Misuses(this::startWatch);
+  private final Misuses misuses;
   private final WorkWatch watch;
   private volatile Optional<ScheduledTaskRegistrar> registrar = Optional.empty();
   private volatile boolean hasUnfenced;
@@ -84,6 +84,8 @@ final class LeaderElections
     this.options = options;
     this.events = events;
     this.properties = properties;
+    misuses = beans.getBean(Misuses.class);
+    misuses.onNewProblem(this::startWatch);
     watch = new WorkWatch(this::findScheduler, campaign::wasSwitchedOff, misuses);
   }
 

@@ -78,4 +78,15 @@ public @interface LeaderOnly {
    * dev.incumbent.election.CurrentLeadership#find}.
    */
   String[] fences() default {};
+
+  /**
+   * Declares that this is a message listener whose every message reaches every replica, as with one
+   * consumer group per replica. Otherwise a listener gets a warning at startup, and the first
+   * message that it skips is reported as a {@link dev.incumbent.election.WorkProblem.Kind#MISUSE}.
+   * It does not change which calls run.
+   *
+   * <p>Not guaranteed: that each message is handled once. While the leader changes, all replicas
+   * can skip a message, or two can handle it. To lose none, use a {@link LeaderLifecycle}.
+   */
+  boolean broadcast() default false;
 }

@@ -6,6 +6,8 @@ import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
+import dev.incumbent.spring.internal.Misuses;
 import dev.incumbent.spring.internal.jpa.OpenView;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -111,11 +113,21 @@ final class LeaderOnlyInterceptor {
     }
     calls.clearError();
     skip(invocation, method, candidate, leadership);
-    if (isForeign) {
-      String cause = FOREIGN_SKIP.formatted(method.name(), method.election());
-      elections.obtain().misuses().report(method.election(), cause);
-    }
+    reportLostWork(method, proxy, target, isForeign);
     return defaultValue(target.getReturnType());
+  }
+
+  /** Nothing is lost if the method is also scheduled, or catches up: the leader will call it. */
+  private void reportLostWork(
+      LeaderOnlyMethod method, Object proxy, Method target, boolean isForeign) {
+    Misuses misuses = elections.obtain().misuses();
+    if (isForeign) {
+      misuses.report(method.election(), FOREIGN_SKIP.formatted(method.name(), method.election()));
+    } else if (method.schedule() != Schedule.ON && method.catchUp() == CatchUp.NEVER) {
+      method
+          .findLossIfSkipped(proxy.getClass(), target)
+          .ifPresent(it -> misuses.report(method.election(), "A call was skipped. " + it));
+    }
   }
 
   /**

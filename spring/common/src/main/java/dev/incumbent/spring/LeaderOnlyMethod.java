@@ -1,7 +1,5 @@
 package dev.incumbent.spring;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -19,6 +17,7 @@ import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.KotlinDetector;
@@ -52,7 +51,10 @@ record LeaderOnlyMethod(
     Optional<String> listener,
     List<String> fences) {
 
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+  private static final String DROPS_MESSAGES =
+      "%s has @%s and @LeaderOnly: a standby receives its share of the messages and drops them. Remove @LeaderOnly, and bind the container to the election with a LeaderLifecycle bean. If every replica receives every message, set broadcast = true on @LeaderOnly instead.";
+  private static final String NEVER_STARTS =
+      "@LeaderOnly on %s does not follow the leader: Spring calls it once, so a standby never starts, and a former leader never stops. Remove the annotation, and bind the bean to the election with a LeaderLifecycle bean.";
 
   /** By simple name: none of these libraries has to be present, and some have moved packages. */
   private static final Set<String> LISTENERS =
@@ -139,6 +141,27 @@ record LeaderOnlyMethod(
   }
 
   /**
+   * Explains why a skipped call loses work, unless the leader gets a call of its own.
+   *
+   * @param type the class of the bean, which may have inherited {@code method}
+   */
+  Optional<String> findLossIfSkipped(Class<?> type, Method method) {
+    if (Lifecycle.class.isAssignableFrom(type)
+        && method.getName().equals("start")
+        && method.getParameterCount() == 0) {
+      return Optional.of(NEVER_STARTS.formatted(name));
+    }
+    return listener
+        .filter(it -> !isBroadcast(method))
+        .map(it -> DROPS_MESSAGES.formatted(name, it));
+  }
+
+  private static boolean isBroadcast(Method method) {
+    LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
+    return annotation != null && annotation.broadcast();
+  }
+
+  /**
    * Empty if the method is not annotated.
    *
    * @throws IllegalStateException if it cannot be guarded
@@ -154,13 +177,6 @@ record LeaderOnlyMethod(
     String election =
         Objects.requireNonNullElse(
             beans.resolveEmbeddedValue(annotation.value()), annotation.value());
-    if (election.contains("#{")) {
-      // Evaluating it would rename an election that earlier versions are running.
-      LOG.log(
-          Level.WARNING,
-          "@LeaderOnly on %s does not evaluate #{...}, so all replicas share one election named '%s'. Use a property placeholder, ${...}."
-              .formatted(name(method), election));
-    }
     List<String> fences = FenceBeans.names(annotation.fences(), beans);
     return Optional.of(of(method, election, fences, beans));
   }

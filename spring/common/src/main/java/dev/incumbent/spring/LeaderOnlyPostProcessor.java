@@ -1,7 +1,6 @@
 package dev.incumbent.spring;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import dev.incumbent.spring.internal.Misuses;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,6 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.context.Lifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
@@ -35,7 +33,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  */
 final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
   private static final long serialVersionUID = 1L;
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+  private static final String NOT_EVALUATED =
+      "@LeaderOnly on %s does not evaluate #{...}, so all replicas share one election named '%s'. Use a property placeholder, ${...}.";
   private static final String KOTLIN_JOB =
       "%s returns a Kotlin Job, whose coroutine continues without the method's lock or leadership. Replace launch or async with runBlocking.";
 
@@ -87,7 +86,7 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
     List<LeaderOnlyMethod> methods = new ArrayList<>();
     for (Method method : MethodIntrospector.selectMethods(type, LeaderOnlyPostProcessor::isOurs)) {
       interceptor.find(method).ifPresent(methods::add);
-      interceptor.find(method).ifPresent(it -> warnOfStart(type, method));
+      interceptor.find(method).ifPresent(it -> warnOfDeclaration(it, type, method));
       if (isKotlinJob(method.getReturnType())
           && (interceptor.find(method).isPresent()
               || AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class))) {
@@ -112,16 +111,17 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
         || Stream.of(type.getInterfaces()).anyMatch(LeaderOnlyPostProcessor::isKotlinJob);
   }
 
-  private static void warnOfStart(Class<?> type, Method method) {
-    if (Lifecycle.class.isAssignableFrom(type)
-        && method.getName().equals("start")
-        && method.getParameterCount() == 0) {
-      LOG.log(
-          Level.WARNING,
-          "@LeaderOnly on {0} does not follow the leader: Spring calls it once, so a standby never"
-              + " starts, and a former leader never stops. Remove the annotation, and bind the"
-              + " bean to the election with a LeaderLifecycle bean.",
-          LeaderOnlyMethod.name(method));
+  private void warnOfDeclaration(LeaderOnlyMethod declared, Class<?> type, Method method) {
+    Misuses misuses = beans.getBean(Misuses.class);
+    if (declared.election().contains("#{")) {
+      // Evaluating it would rename an election that earlier versions are running.
+      misuses.warnOnce(
+          LeaderOnly.class, NOT_EVALUATED.formatted(declared.name(), declared.election()));
+    }
+    if (declared.listener().isEmpty()) {
+      declared
+          .findLossIfSkipped(type, method)
+          .ifPresent(it -> misuses.warnOnce(LeaderOnly.class, it));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.micrometer.LeadershipAccessor;
+import dev.incumbent.spring.internal.Misuses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -104,7 +105,7 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
       String cause =
           "SimpleAsyncTaskScheduler loses the leadership on this Spring or JDK version, so its"
               + " tasks are not fenced. Use a ThreadPoolTaskScheduler bean.";
-      beans.getBean(LeaderElections.class).misuses().report("scheduler", cause);
+      beans.getBean(Misuses.class).report("scheduler", cause);
     }
   }
 
@@ -153,13 +154,14 @@ final class LeadershipPropagation implements BeanPostProcessor, SmartInitializin
     if (applied.stream().noneMatch(CompositeTaskDecorator.class::isInstance)
         && declared.stream().anyMatch(it -> !applied.contains(it) && propagates(it))
         && applied.stream().noneMatch(LeadershipPropagation::propagates)) {
-      LOG.log(
-          Level.WARNING,
+      // Only a suspicion: an executor that is not a bean may use the decorator.
+      String cause =
           "@Async methods are not fenced: no executor uses the TaskDecorator bean that propagates"
               + " the leadership. Spring Boot 3.5 ignores all decorators if there are several, and"
               + " no version applies them to your own executors. Set "
               + PROPERTY
-              + "=true instead.");
+              + "=true instead.";
+      beans.getBean(Misuses.class).warnOnce(LeaderOnly.class, cause);
     }
   }
 

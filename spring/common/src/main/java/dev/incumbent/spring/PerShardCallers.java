@@ -4,7 +4,6 @@ import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.internal.Misuses;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Reports calls of one {@link PerShard} method from a job or a leader. Those run on one replica, so
@@ -12,21 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>Threads: thread-safe.
  */
-final class PerShardCallers {
+record PerShardCallers(String method, Shards shards, Misuses misuses) {
   private static final String REMEDY =
       " Call a method without @PerShard, or let every replica call this one with @Scheduled.";
-
-  private final String method;
-  private final Shards shards;
-  private final Misuses misuses;
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
-  private final AtomicBoolean hasReported = new AtomicBoolean();
-
-  PerShardCallers(String method, Shards shards, Misuses misuses) {
-    this.method = method;
-    this.shards = shards;
-    this.misuses = misuses;
-  }
 
   /**
    * Checks the calling thread's work.
@@ -40,18 +27,16 @@ final class PerShardCallers {
     if (caller == null) {
       return;
     }
-    if (!hasWarned.getAndSet(true)) {
-      misuses.warnOnce(
-          "%s calls %s, which runs only for the shards of '%s' that this replica owns.%s"
-              .formatted(caller, method, shards.name(), REMEDY));
-    }
+    // Per method, because each of thousands of shards can be a caller with its own name.
+    misuses.warnOncePer(
+        this,
+        "%s calls %s, which runs only for the shards of '%s' that this replica owns.%s"
+            .formatted(caller, method, shards.name(), REMEDY));
     if (covered < shards.count()) {
       String message =
           "%s cannot run %s for every shard of '%s', because this replica does not own them all.%s"
               .formatted(caller, method, shards.name(), REMEDY);
-      if (!hasReported.getAndSet(true)) {
-        misuses.report(shards.name(), message);
-      }
+      misuses.reportOncePer(this, shards.name(), message);
       if (job.isPresent()) {
         throw new IllegalStateException(message);
       }

@@ -6,9 +6,8 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.spring.internal.Misuses;
 import dev.incumbent.threads.internal.Daemon;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -44,7 +43,6 @@ import reactor.core.scheduler.Schedulers;
  * them, because their tasks may rely on outliving a lock. It never fails the start.
  */
 final class PropagationProbe implements ApplicationListener<ContextRefreshedEvent> {
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
   private static final long WAIT_SECONDS = 5;
   private static final String LOSES = " loses the leadership, so a stale leader can write there. ";
   private static final String DECORATE =
@@ -151,7 +149,7 @@ final class PropagationProbe implements ApplicationListener<ContextRefreshedEven
 
   private void check(String name, String cause, Callable<Boolean> probe) throws Exception {
     if (!await(probe)) {
-      beans.getBean(LeaderElections.class).misuses().report(name, cause);
+      beans.getBean(Misuses.class).report(name, cause);
     }
   }
 
@@ -173,15 +171,12 @@ final class PropagationProbe implements ApplicationListener<ContextRefreshedEven
     void run() throws Exception;
   }
 
-  private static void attempt(String name, ProbeStep step) {
+  private void attempt(String name, ProbeStep step) {
     try {
       step.run();
     } catch (Exception | LinkageError e) {
-      LOG.log(
-          Level.WARNING,
-          "{0} could not be checked, and may lose the leadership: {1}",
-          name,
-          ServiceErrors.describe(e));
+      String cause = name + " could not be checked, and may lose the leadership: ";
+      beans.getBean(Misuses.class).warnOnce(LeaderOnly.class, cause + ServiceErrors.describe(e));
     }
   }
 

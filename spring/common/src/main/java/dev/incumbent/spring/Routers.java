@@ -1,8 +1,7 @@
 package dev.incumbent.spring;
 
 import com.zaxxer.hikari.HikariDataSource;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import dev.incumbent.spring.internal.Misuses;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -11,8 +10,6 @@ import org.springframework.util.ClassUtils;
 
 /** Recognizes data sources that can send a leader to a database without its claim. */
 final class Routers {
-  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
-
   private static final List<String> TYPES =
       List.of(
           "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
@@ -25,10 +22,10 @@ final class Routers {
 
   private Routers() {}
 
-  static void warnOf(DataSource source) {
+  static void warnOf(DataSource source, Misuses misuses) {
     if (TYPES.stream().anyMatch(type -> wraps(source, type)) || hasRoutingDriver(source)) {
-      LOG.log(
-          Level.WARNING,
+      misuses.warnOnce(
+          LeaderOnly.class,
           "The fenced DataSource routes to several targets, but a lock, job or leader can use only"
               + " the default one. With read replicas, choose the primary while"
               + " CurrentLeadership.find() is present (docs/guides/spring.md#read-replicas). With"

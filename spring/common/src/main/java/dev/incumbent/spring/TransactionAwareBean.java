@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.spring.internal.Misuses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -52,7 +53,7 @@ record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) 
   void reportUnfenced(String target) {
     String cause =
         "Data source '%s' is a TransactionAwareDataSourceProxy whose target is not fenced, and MyBatis and transaction managers use that target. Set incumbent.data-source=%s.";
-    beans.getBean(LeaderElections.class).misuses().report(name, cause.formatted(name, target));
+    beans.getBean(Misuses.class).report(name, cause.formatted(name, target));
   }
 
   /** Throws if a target that the fence has replaced is also a bean. */
@@ -68,6 +69,6 @@ record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) 
   void reportBypass(String user) {
     String cause =
         "Bean '%s' can write without the fence, because it uses the target of the TransactionAwareDataSourceProxy '%s' directly. Declare that target as a bean, and set incumbent.data-source to it.";
-    beans.getBean(LeaderElections.class).misuses().report(name, cause.formatted(user, name));
+    beans.getBean(Misuses.class).report(name, cause.formatted(user, name));
   }
 }

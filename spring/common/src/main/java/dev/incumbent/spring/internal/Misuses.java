@@ -2,28 +2,50 @@ package dev.incumbent.spring.internal;
 
 import dev.incumbent.election.WorkProblem;
 import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArraySet;
 
-/** Reports an application's mistakes. Causes are kept, so they must name only code. Thread-safe. */
+/**
+ * Receives every finding about one application's code and configuration. Its harm decides the
+ * channel:
+ *
+ * <ul>
+ *   <li>{@link #report} is for lost work and unfenced writes. It lists a problem, which raises an
+ *       alert until a restart, so a suspicion is not enough.
+ *   <li>{@link #warnOnce} is for the rest, which is only a risk or may be intended.
+ * </ul>
+ *
+ * <p>Both log a finding once, so callers keep no state. Findings are kept, so they must name only
+ * code. An event that can end and recur, such as an outage or a failed call, is not a finding, and
+ * is logged where it happens.
+ *
+ * <p>Threads: thread-safe.
+ */
 public final class Misuses {
   private static final int MAX_MISUSES = 100;
 
-  private final Set<WorkProblem> problems = new CopyOnWriteArraySet<>();
-  private final Set<String> warnings = ConcurrentHashMap.newKeySet();
-  private final Runnable onNewProblem;
+  private final Map<Object, WorkProblem> problems = new LinkedHashMap<>();
+  private final Set<Object> warnings = ConcurrentHashMap.newKeySet();
+  private volatile Runnable onNewProblem = () -> {};
 
-  public Misuses(Runnable onNewProblem) {
-    this.onNewProblem = onNewProblem;
+  /** Sets the only listener, which runs on the reporting thread. */
+  public void onNewProblem(Runnable listener) {
+    onNewProblem = listener;
   }
 
   /** Logs a warning once, and lists it in {@link #problems} until the application stops. */
   public void report(String name, String cause) {
+    reportOncePer(List.of(name, cause), name, cause);
+  }
+
+  /** Reports only the first cause for this subject, for a finding whose text varies. */
+  public void reportOncePer(Object subject, String name, String cause) {
     WorkProblem misuse = new WorkProblem(WorkProblem.Kind.MISUSE, name, cause);
-    synchronized (problems) {
-      if (problems.size() == MAX_MISUSES || !problems.add(misuse)) {
+    synchronized (this) {
+      if (problems.size() == MAX_MISUSES || problems.putIfAbsent(subject, misuse) != null) {
         return;
       }
     }
@@ -31,14 +53,34 @@ public final class Misuses {
     onNewProblem.run();
   }
 
-  /** Raises no alert, for what may be intended. */
+  /** Logs a warning once, and raises no alert. */
   public void warnOnce(String cause) {
+    warnOncePer(cause, cause);
+  }
+
+  /** Logs a warning once, to the logger that is named after {@code annotation}. */
+  public void warnOnce(Class<?> annotation, String cause) {
     if (warnings.add(cause)) {
+      System.getLogger(annotation.getName()).log(Level.WARNING, cause);
+    }
+  }
+
+  /** Logs only the first cause for this subject, for a finding whose text varies. */
+  public void warnOncePer(Object subject, String cause) {
+    if (warnings.add(subject)) {
       System.getLogger("dev.incumbent.spring.LeaderElections").log(Level.WARNING, cause);
     }
   }
 
-  public List<WorkProblem> problems() {
-    return List.copyOf(problems);
+  /** Logs one warning, in which {@code %s} lists the names that have not had it yet. */
+  public void warnOnceOfEach(Class<?> annotation, List<String> names, String cause) {
+    List<String> added = names.stream().filter(it -> warnings.add(List.of(cause, it))).toList();
+    if (!added.isEmpty()) {
+      warnOnce(annotation, cause.formatted(String.join(", ", added)));
+    }
+  }
+
+  public synchronized List<WorkProblem> problems() {
+    return List.copyOf(problems.values());
   }
 }

@@ -1,0 +1,159 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.election.WorkProblem;
+import dev.incumbent.test.TestCoordinator;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.springframework.context.Lifecycle;
+import org.springframework.integration.annotation.ServiceActivator;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.messaging.MessageChannel;
+import org.springframework.messaging.support.GenericMessage;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** A skipped {@code @LeaderOnly} call is a problem only if the application's setup loses it. */
+@Tag("spring")
+@Isolated
+class LostCallsTest {
+  @RegisterExtension final ConsoleLog log = new ConsoleLog();
+
+  private final TestCoordinator coordinator = TestCoordinator.start();
+  private final String database = Replica.memory(UUID.randomUUID().toString());
+
+  @AfterEach
+  void closeCoordinator() {
+    coordinator.close();
+  }
+
+  private Replica start(String name, Class<?>... beans) {
+    return Replica.start(
+        List.of(beans), name, database, "incumbent.coordinator=" + coordinator.uri());
+  }
+
+  private Replica startLeader(Class<?>... beans) {
+    Replica leader = start("a", beans);
+    leader.awaitLeading();
+    return leader;
+  }
+
+  private static void send(Replica replica, String channel) {
+    replica.bean(channel, MessageChannel.class).send(new GenericMessage<>(channel));
+  }
+
+  private static List<WorkProblem> problems(Replica replica) {
+    return replica.bean(Incumbent.class).coordinator().problems();
+  }
+
+  private static void assertMisuse(Replica replica, String... cause) {
+    assertThat(problems(replica)).hasSize(1);
+    WorkProblem problem = problems(replica).get(0);
+    assertThat(problem.kind()).isEqualTo(WorkProblem.Kind.MISUSE);
+    assertThat(problem.name()).isEqualTo("job");
+    assertThat(problem.cause()).contains(cause);
+    assertThat(replica.bean(ReplicaStatus.class).healthStatus()).isEqualTo("UP");
+  }
+
+  @Test
+  void l6_reportsAListenerOnceItHasSkippedAMessage() {
+    try (Replica leader = startLeader(Listeners.class);
+        Replica standby = start("b", Listeners.class)) {
+      send(leader, "orders");
+      assertThat(leader.bean(Listeners.class).handled()).containsExactly("orders");
+      assertThat(problems(leader)).isEmpty();
+      assertThat(problems(standby)).isEmpty();
+
+      send(standby, "orders");
+      send(standby, "orders");
+
+      assertThat(standby.bean(Listeners.class).handled()).isEmpty();
+      assertMisuse(standby, "Listeners.order() has @ServiceActivator", "broadcast = true");
+      assertThat(log.text()).containsOnlyOnce("A call was skipped");
+    }
+  }
+
+  @Test
+  void doesNotReportABroadcastAScheduledCallOrACallThatThrows() {
+    try (Replica leader = startLeader(Listeners.class);
+        Replica standby = start("b", Listeners.class)) {
+      send(leader, "prices");
+      send(standby, "prices");
+      standby.bean(Listeners.class).poll();
+      assertThatThrownBy(() -> send(standby, "quotes"))
+          .hasRootCauseInstanceOf(NotLeadingException.class);
+
+      assertThat(leader.bean(Listeners.class).handled()).containsExactly("prices");
+      assertThat(standby.bean(Listeners.class).handled()).isEmpty();
+      assertThat(problems(standby)).isEmpty();
+    }
+  }
+
+  @Test
+  void l6_reportsAComponentWhoseStartWasSkipped() {
+    try (Replica leader = startLeader(Feed.class);
+        Replica standby = start("b", Feed.class)) {
+      leader.context().start();
+      standby.context().start();
+
+      assertThat(problems(leader)).isEmpty();
+      assertMisuse(standby, "Feed.start() does not follow the leader");
+    }
+  }
+
+  @EnableIntegration
+  @EnableScheduling
+  static class Listeners {
+    private final List<String> handled = new CopyOnWriteArrayList<>();
+
+    List<String> handled() {
+      return handled;
+    }
+
+    @ServiceActivator(inputChannel = "orders")
+    @LeaderOnly("job")
+    public void order(String message) {
+      handled.add(message);
+    }
+
+    @ServiceActivator(inputChannel = "prices")
+    @LeaderOnly(value = "job", broadcast = true)
+    public void price(String message) {
+      handled.add(message);
+    }
+
+    @ServiceActivator(inputChannel = "quotes")
+    @LeaderOnly("job")
+    public String quote(String message) {
+      return message;
+    }
+
+    @ServiceActivator(inputChannel = "hints")
+    @Scheduled(cron = "@yearly")
+    @LeaderOnly("job")
+    public void poll() {}
+  }
+
+  static class Feed implements Lifecycle {
+    @Override
+    @LeaderOnly("job")
+    public void start() {}
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public boolean isRunning() {
+      return false;
+    }
+  }
+}
