@@ -12,14 +12,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 
 /** Which of the application's data sources holds the elections and is fenced. */
-final class ApplicationDatabase {
-  private final ConfigurableListableBeanFactory beans;
-  private final IncumbentProperties properties;
-
-  ApplicationDatabase(ConfigurableListableBeanFactory beans, IncumbentProperties properties) {
-    this.beans = beans;
-    this.properties = properties;
-  }
+record ApplicationDatabase(ConfigurableListableBeanFactory beans, IncumbentProperties properties) {
 
   /**
    * The bean name: the configured one, else the only default candidate, else the primary one.
@@ -30,14 +23,7 @@ final class ApplicationDatabase {
     List<String> names = names();
     Optional<String> set = properties.findDataSource();
     if (set.isPresent()) {
-      if (!names.contains(set.get())) {
-        throw new IllegalArgumentException(
-            "incumbent.data-source is '"
-                + set.get()
-                + "', but there is no such DataSource bean. Use one of "
-                + names
-                + ".");
-      }
+      requireBean("incumbent.data-source", set.get(), names);
       return set;
     }
     List<String> defaults =
@@ -78,13 +64,8 @@ final class ApplicationDatabase {
    */
   Optional<DataSource> findClaims() {
     String name = properties.claimsDataSource();
-    if (name != null && !allNames().contains(name)) {
-      throw new IllegalArgumentException(
-          "incumbent.claims-data-source is '"
-              + name
-              + "', but there is no such DataSource bean. Use one of "
-              + allNames()
-              + ".");
+    if (name != null) {
+      requireBean("incumbent.claims-data-source", name, allNames());
     }
     if (name != null && names().isEmpty()) {
       throw new IllegalArgumentException(
@@ -148,12 +129,12 @@ final class ApplicationDatabase {
     return Arrays.asList(beans.getBeanNamesForType(DataSource.class, true, false));
   }
 
-  ConfigurableListableBeanFactory beans() {
-    return beans;
-  }
-
-  IncumbentProperties properties() {
-    return properties;
+  private static void requireBean(String property, String name, List<String> known) {
+    if (!known.contains(name)) {
+      throw new IllegalArgumentException(
+          "%s is '%s', but there is no such DataSource bean. Use one of %s."
+              .formatted(property, name, known));
+    }
   }
 
   private boolean isDefault(String name) {
