@@ -16,7 +16,6 @@ import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -27,11 +26,6 @@ import org.springframework.util.ReflectionUtils;
  * <p>Threads: an instance belongs to one call. Create and close it under the body's leadership.
  */
 final class BodyConnections implements AutoCloseable {
-  private static final boolean HAS_SPRING_JDBC =
-      ClassUtils.isPresent(
-          "org.springframework.jdbc.datasource.ConnectionHolder",
-          BodyConnections.class.getClassLoader());
-
   /** The classes whose callbacks bind and unbind the holders. */
   private static final List<String> BINDERS =
       List.of(
@@ -165,7 +159,7 @@ final class BodyConnections implements AutoCloseable {
 
   /** Empty unless the thread is in one of those callers. */
   private static List<Object> holders() {
-    return HAS_SPRING_JDBC
+    return LeaderOnlyInterceptor.HAS_SPRING_JDBC
             && TransactionSynchronizationManager.isSynchronizationActive()
             && !TransactionSynchronizationManager.isActualTransactionActive()
         ? new ArrayList<>(TransactionSynchronizationManager.getResourceMap().values())

@@ -3,11 +3,13 @@ package dev.incumbent.spring;
 import dev.incumbent.spi.Secrets;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
@@ -90,12 +92,13 @@ public final class CampaignSwitch {
     CompletableFuture<Void> done = new CompletableFuture<>();
     drained = done;
     on = false;
-    var unused =
-        CompletableFuture.allOf(
-                participants.stream()
-                    .map(Participant::switchOff)
-                    .toArray(CompletableFuture<?>[]::new))
-            .thenAccept(done::complete);
+    var unused = allOf(participants, Participant::switchOff).thenAccept(done::complete);
+  }
+
+  /** Starts the action for each part, and completes when all have completed. */
+  static <T> CompletableFuture<Void> allOf(
+      Collection<T> parts, Function<T, CompletableFuture<?>> action) {
+    return CompletableFuture.allOf(parts.stream().map(action).toArray(CompletableFuture<?>[]::new));
   }
 
   private void logDrained() {

@@ -27,7 +27,6 @@ import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Creates a {@link Shards} bean named {@code NAMEShards} for each {@code incumbent.shards.NAME},
@@ -80,11 +79,6 @@ public class IncumbentShardsAutoConfiguration {
 
   /** Defines the beans. They own nothing until the context starts. */
   static final class Groups implements ImportBeanDefinitionRegistrar {
-    private static final boolean HAS_TRANSACTIONS =
-        ClassUtils.isPresent(
-            "org.springframework.transaction.support.TransactionSynchronizationManager",
-            Groups.class.getClassLoader());
-
     private final Environment environment;
 
     Groups(Environment environment) {
@@ -134,7 +128,7 @@ public class IncumbentShardsAutoConfiguration {
         IncumbentProperties properties = beans.getBean(IncumbentProperties.class);
         Optional.ofNullable(properties.candidate()).ifPresent(builder::member);
         // A @Transactional test has one transaction for all shards.
-        if (HAS_TRANSACTIONS && !properties.isUnfencedTest()) {
+        if (ClusterLocks.HAS_TRANSACTIONS && !properties.isUnfencedTest()) {
           builder.transactionCheck(TransactionSynchronizationManager::isActualTransactionActive);
         }
         group.applyTo(builder);
@@ -182,10 +176,7 @@ public class IncumbentShardsAutoConfiguration {
 
     @Override
     public synchronized CompletableFuture<Void> switchOff() {
-      return CompletableFuture.allOf(
-          groups.stream()
-              .map(it -> it.drain().toCompletableFuture())
-              .toArray(CompletableFuture<?>[]::new));
+      return CampaignSwitch.allOf(groups, it -> it.drain().toCompletableFuture());
     }
 
     private void join() {

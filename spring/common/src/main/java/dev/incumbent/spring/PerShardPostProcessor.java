@@ -1,7 +1,6 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.shards.Shards;
-import dev.incumbent.threads.internal.Daemon;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +19,6 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Repeats each call of a {@link PerShard} method for the owned shards, outside all other advice.
@@ -36,9 +34,7 @@ final class PerShardPostProcessor extends AdvisingPostProcessor implements Dispo
 
   PerShardPostProcessor(ConfigurableListableBeanFactory beans) {
     super(beans);
-    CustomizableThreadFactory threads = new CustomizableThreadFactory("incumbent-per-shard-");
-    threads.setDaemon(true);
-    timer = Daemon.timer(threads);
+    timer = LeaderElections.newTimer("incumbent-per-shard-");
     advisor =
         new DefaultPointcutAdvisor(
             new AnnotationMatchingPointcut(null, PerShard.class, true),

@@ -47,11 +47,9 @@ final class SkippedCalls {
   }
 
   /** Keeps a call that was skipped. {@code again} calls the method through the bean's proxy. */
-  void keep(Object bean, LeaderOnlyMethod method, Runnable again) {
-    synchronized (this) {
-      if (find(bean, method).isEmpty()) {
-        calls.add(new LatestCall(bean, method));
-      }
+  synchronized void keep(Object bean, LeaderOnlyMethod method, Runnable again) {
+    if (find(bean, method).isEmpty()) {
+      calls.add(new LatestCall(bean, method));
     }
     find(bean, method).orElseThrow().skipped.set(Optional.of(again));
   }
