@@ -1,82 +1,61 @@
 package dev.incumbent.spring;
 
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Holds calls back while this replica does not know yet whether it leads. All calls share one
  * deadline, so an unreachable coordinator delays the application only once.
  *
- * <p>Threads: thread-safe.
+ * <p>Threads: thread-safe. No thread waits inside the monitor, where up to Java 23 a virtual thread
+ * would pin its carrier.
  */
 final class PendingAnswer {
-  /** No monitor: up to Java 23 a virtual thread that waits for one pins its carrier. */
-  private final ReentrantLock lock = new ReentrantLock();
-
-  private final Condition changed = lock.newCondition();
   private final Duration limit;
-  private volatile boolean answered;
+
+  /** Replaced only when it is open, so that no waiting call misses an answer. */
+  private volatile CountDownLatch answered = new CountDownLatch(1);
+
+  private volatile long deadlineNanos;
   private boolean hasDeadline;
-  private long deadlineNanos;
 
   PendingAnswer(Duration limit) {
     this.limit = limit;
   }
 
   /** Calls wait from now on, up to the limit. */
-  void expect() {
-    lock.lock();
-    try {
-      answered = false;
-      hasDeadline = true;
-      deadlineNanos = System.nanoTime() + limit.toNanos();
-    } finally {
-      lock.unlock();
-    }
+  synchronized void expect() {
+    hasDeadline = true;
+    deadlineNanos = System.nanoTime() + limit.toNanos();
+    answered = isAnswered() ? new CountDownLatch(1) : answered;
   }
 
-  void answer() {
-    lock.lock();
-    try {
-      answered = true;
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
+  synchronized void answer() {
+    answered.countDown();
   }
 
   boolean isAnswered() {
-    return answered;
+    return answered.getCount() == 0;
   }
 
-  /** Whether a call would wait now. */
-  boolean isAwaited() {
-    lock.lock();
-    try {
-      return !answered && deadlineNanos - System.nanoTime() > 0;
-    } finally {
-      lock.unlock();
+  /** Whether a call would wait now. Before the first {@link #expect}, this starts the limit. */
+  synchronized boolean isAwaited() {
+    if (!isAnswered() && !hasDeadline) {
+      expect();
     }
+    return !isAnswered() && deadlineNanos - System.nanoTime() > 0;
   }
 
   /** Returns with the answer, at the deadline, or when the thread is interrupted. */
   void await() {
-    if (answered) {
-      return;
-    }
-    lock.lock();
     try {
-      if (!answered && !hasDeadline) {
-        expect();
-      }
-      while (!answered && deadlineNanos - System.nanoTime() > 0) {
-        var unused = changed.awaitNanos(deadlineNanos - System.nanoTime());
+      // The first check keeps a leader's calls out of the monitor.
+      while (!isAnswered() && isAwaited()) {
+        var unused = answered.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } finally {
-      lock.unlock();
     }
   }
 }
