@@ -38,6 +38,18 @@ class DeterminismRulesTest {
   }
 
   @Test
+  void theStartersDecisionsAreDeterministic() {
+    List<String> decisions =
+        List.of(
+            "dev.incumbent.spring.CandidateProtocol",
+            "dev.incumbent.spring.HandOverPolicy",
+            "dev.incumbent.spring.SuspensionPolicy");
+
+    assertThat(decisions).allMatch(Classes.PROJECT::contain);
+    DeterminismRules.areDeterministic(decisions).check(Classes.PROJECT);
+  }
+
+  @Test
   void detectsTheThreadAroundTheJobSchedulersDecisions() {
     ArchRule rule = DeterminismRules.areDeterministic(List.of("dev.incumbent.jobs.JobScheduler"));
 

@@ -1,13 +1,19 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.spring.CandidateProtocol.Action;
+import dev.incumbent.spring.CandidateProtocol.Event;
+import dev.incumbent.spring.CandidateProtocol.State;
 import dev.incumbent.spring.ElectionCampaign.Environment;
+import dev.incumbent.spring.HandOverPolicy.DueHandOver;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -23,13 +29,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * This replica's part in one election: decides from the election's methods whether it campaigns,
- * and what follows when a call is skipped or fails.
+ * This replica's part in one election. {@link CandidateProtocol} decides when it campaigns, and
+ * {@link HandOverPolicy} when failures make it hand over. This class passes them the events,
+ * performs their decisions, and reports calls that may have run nowhere.
  *
- * <p>Threads: thread-safe.
+ * <p>Threads: thread-safe. Its monitor covers each event of the protocol with its actions, and a
+ * leader's calls never take it. The policy has its own, under which nothing else runs.
  */
 final class ElectionCandidate implements WorkWatch.Duty {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
@@ -37,21 +47,28 @@ final class ElectionCandidate implements WorkWatch.Duty {
   /** Shorter than the time for which the client's health reports a denial. */
   private static final long DENIED_RETRY_SECONDS = 30;
 
-  private static final long MAX_POSTPONEMENT_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final long SLOW_DRAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** A hand-over that a method's failures have made due. */
-  private record DueHandOver(LeaderOnlyMethod method, Leadership leadership, long sinceNanos) {}
+  private static final String NOT_CAMPAIGNING =
+      "Not campaigning for election ''{0}'': this replica does not schedule {1}";
+  private static final String NOT_SCHEDULED =
+      "While this replica leads election ''{0}'', no replica runs {1}: it is not scheduled here. If it should run elsewhere, give it its own election.";
+  private static final String SLOW_DRAIN =
+      "%s is still running over a minute after its stop signal, and the election's other work runs nowhere until it returns. Make it check the stop signal, or give it its own election.";
+  private static final String POSTPONING =
+      "{0} keeps failing. The hand-over of election ''{1}'' waits up to 5 min for {2}.";
+  private static final String HANDING_OVER =
+      "{0} failed at least {1} times in a row (incumbent.max-failures). Handing election ''{2}'' over to {3}.";
 
   private final String election;
   private final IncumbentProperties properties;
   private final BooleanSupplier mayCampaign;
   private final PendingAnswer answer;
-  private final FailureStreaks failures;
+  private final CandidateProtocol protocol;
+  private final HandOverPolicy handOvers;
   private final SkippedCalls skippedCalls;
   private final LeadershipEvents events;
   private final Map<LeaderOnlyMethod, MethodCalls> methods = new ConcurrentHashMap<>();
-  private final Map<LeaderOnlyMethod, DueHandOver> postponed = new ConcurrentHashMap<>();
   private final List<BoundComponent> components = new CopyOnWriteArrayList<>();
 
   /** Methods whose skipped call was logged since this replica last knew of a leader. */
@@ -60,20 +77,16 @@ final class ElectionCandidate implements WorkWatch.Duty {
   /** The thread that creates the beans cannot wait for what it has yet to start. */
   private final Thread startupThread = Thread.currentThread();
 
-  /** Present while the application context runs. */
+  /** From the latest start that the protocol awaited. */
   private volatile Optional<Environment> environment = Optional.empty();
 
-  /** Replaces the environment while this replica cannot serve the election. */
-  private volatile Optional<Environment> suspended = Optional.empty();
-
+  /** The latest campaign. It stays after a stop, because its methods may still be running. */
   private volatile Optional<ElectionCampaign> campaign = Optional.empty();
-  private volatile boolean stopped;
-  private volatile boolean called;
-  private volatile long lastSkipNanos = System.nanoTime();
+
+  /** Completes when the campaign that was stopped last has left the election. */
   private volatile CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
-  /** From the stop of one campaign until the next has started. */
-  private boolean mustRejoin;
+  private volatile long lastSkipNanos = System.nanoTime();
 
   ElectionCandidate(
       String election,
@@ -82,14 +95,13 @@ final class ElectionCandidate implements WorkWatch.Duty {
       LeadershipEvents events,
       BooleanSupplier mayCampaign) {
     this.mayCampaign = mayCampaign;
-    // So that it keeps its calls while a switch is still starting jobs and shards.
-    stopped = !mayCampaign.getAsBoolean();
     this.skippedCalls = skippedCalls;
     this.events = events;
     this.election = election;
     this.properties = properties;
     answer = new PendingAnswer(properties.effectiveStartupWait());
-    failures = new FailureStreaks(properties.maxFailures());
+    protocol = new CandidateProtocol(mayCampaign.getAsBoolean());
+    handOvers = new HandOverPolicy(properties.maxFailures());
   }
 
   void add(MethodCalls calls) {
@@ -118,7 +130,8 @@ final class ElectionCandidate implements WorkWatch.Duty {
     List<WorkProblem> problems = new ArrayList<>(events.problems(nowNanos));
     components.forEach(it -> it.findProblem(nowNanos).ifPresent(problems::add));
     if (isBlockedByDrain(nowNanos)) {
-      working().map(this::slowDrain).forEach(problems::add);
+      Stream<String> causes = working().map(it -> SLOW_DRAIN.formatted(it.name()));
+      causes.forEach(it -> problems.add(new WorkProblem(WorkProblem.Kind.SLOW, election, it)));
     }
     return problems;
   }
@@ -129,12 +142,6 @@ final class ElectionCandidate implements WorkWatch.Duty {
         .flatMapToLong(ElectionCampaign::drainStartNanos)
         .filter(start -> nowNanos - start > SLOW_DRAIN_NANOS)
         .anyMatch(start -> lastSkipNanos - start > 0 || !components.isEmpty());
-  }
-
-  private WorkProblem slowDrain(LeaderOnlyMethod method) {
-    String cause =
-        "%s is still running over a minute after its stop signal, and the election's other work runs nowhere until it returns. Make it check the stop signal, or give it its own election.";
-    return new WorkProblem(WorkProblem.Kind.SLOW, election, cause.formatted(method.name()));
   }
 
   private Stream<LeaderOnlyMethod> working() {
@@ -151,36 +158,17 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   /** Whether this replica is a candidate now. */
   boolean campaigns() {
-    return campaign.isPresent() && mayCampaign.getAsBoolean();
+    return campaign.isPresent() && mayCampaign.getAsBoolean() && !isSuspended();
   }
 
   /** Whether it is a candidate, or may become one when the replica is switched on. */
   boolean keepsSkippedCalls() {
-    return campaign.isPresent() || stopped || !mayCampaign.getAsBoolean();
+    return isOutOfService() || protocol.state() == State.REJOINING || campaign.isPresent();
   }
 
-  /** Reads the switch under the lock, so that a start cannot overtake the stop that follows it. */
-  synchronized void start(Environment shared) {
-    if (environment.isPresent() || suspended.isPresent() || !mayCampaign.getAsBoolean()) {
-      return;
-    }
-    environment = Optional.of(shared);
-    stopped = false;
-    campaign = Optional.empty();
-    if (called || !isGuest()) {
-      campaign();
-    }
-    List<String> unscheduled = names(Schedule.OFF);
-    if (!unscheduled.isEmpty()) {
-      LOG.log(
-          Level.INFO,
-          isGuest()
-              ? "Not campaigning for election ''{0}'': this replica does not schedule {1}"
-              : "While this replica leads election ''{0}'', no replica runs {1}: it is not"
-                  + " scheduled here. If it should run elsewhere, give it its own election.",
-          election,
-          String.join(", ", unscheduled));
-    }
+  private boolean isOutOfService() {
+    State state = protocol.state();
+    return state == State.STOPPED || state == State.SUSPENDED || !mayCampaign.getAsBoolean();
   }
 
   /** Whether the election has scheduled methods, but this replica has no work for it. */
@@ -196,55 +184,11 @@ final class ElectionCandidate implements WorkWatch.Duty {
         .toList();
   }
 
-  private synchronized void campaign() {
-    if (campaign.isEmpty()) {
-      environment.ifPresent(this::startCampaign);
+  synchronized void start(Environment shared) {
+    if (protocol.awaitsStart()) {
+      environment = Optional.of(shared);
     }
-  }
-
-  private synchronized void startCampaign(Environment shared) {
-    ElectionCampaign next =
-        new ElectionCampaign(
-            shared, election, events, answer, isGuest(), skippedCalls::catchUp, components);
-    answer.expect();
-    if (!mustRejoin) {
-      next.start();
-    }
-    campaign = Optional.of(next);
-    if (mustRejoin) {
-      // A method from before the stop may still be running.
-      var unused = left.thenRun(() -> rejoin(next, shared.timer()));
-    }
-    var unused = next.denial().thenRun(() -> retryLater(next, shared.timer()));
-  }
-
-  /** A closed candidacy keeps its name until the coordinator has confirmed that it has left. */
-  private synchronized void rejoin(ElectionCampaign next, ScheduledExecutorService timer) {
-    if (environment.isPresent() && campaign.equals(Optional.of(next))) {
-      try {
-        next.start();
-        mustRejoin = false;
-      } catch (RejectedException e) {
-        LOG.log(Level.DEBUG, "Cannot rejoin election '" + election + "' yet", e);
-        var unused = timer.schedule(() -> rejoin(next, timer), 1, TimeUnit.SECONDS);
-      }
-    }
-  }
-
-  /** A new credential takes effect without a restart. */
-  private void retryLater(ElectionCampaign denied, ScheduledExecutorService timer) {
-    var unused = timer.schedule(() -> replace(denied), DENIED_RETRY_SECONDS, TimeUnit.SECONDS);
-  }
-
-  private synchronized void replace(ElectionCampaign denied) {
-    if (environment.isPresent() && campaign.equals(Optional.of(denied))) {
-      startCampaign(environment.get());
-    }
-  }
-
-  /** Whether this replica's credential lacks the permission to lead the election. */
-  boolean isDenied() {
-    return campaign.filter(it -> it.denial().isDone()).isPresent();
+    handle(Event.START);
   }
 
   /**
@@ -253,39 +197,88 @@ final class ElectionCandidate implements WorkWatch.Duty {
    * @return completes when running methods have returned and the election is released
    */
   synchronized CompletableFuture<Void> stop(String why) {
-    suspended = Optional.empty();
-    stopped = true;
-    leave(why);
-    answer.answer();
+    handle(Event.STOP, why);
     return left;
   }
 
-  private void leave(String why) {
-    if (environment.isPresent()) {
-      environment = Optional.empty();
-      stopped = true;
-      if (campaign.isPresent() && !mustRejoin) {
-        left = campaign.get().stop(why);
-        mustRejoin = true;
+  @Override
+  public void setSuspended(boolean isSuspended) {
+    handle(isSuspended ? Event.SUSPEND : Event.RESUME, "an abandoned call blocks the scheduler");
+  }
+
+  private void handle(Event event) {
+    handle(event, "");
+  }
+
+  /** Reads the switch under the lock, so that a start cannot overtake the stop that follows it. */
+  private synchronized void handle(Event event, String whyLeave) {
+    for (Action action : protocol.on(event, mayCampaign.getAsBoolean(), isGuest())) {
+      switch (action) {
+        case OPEN -> open();
+        case JOIN -> join(newCampaign(environment.orElseThrow()));
+        case AWAIT_LEFT -> awaitLeft(newCampaign(environment.orElseThrow()));
+        case REJOIN -> rejoin(campaign.orElseThrow());
+        case LEAVE -> left = campaign.orElseThrow().stop(whyLeave);
+        case ANSWER -> answer.answer();
       }
-      answer.answer();
     }
   }
 
-  @Override
-  public synchronized void setSuspended(boolean isSuspended) {
-    if (!isSuspended) {
-      Optional<Environment> shared = suspended;
-      suspended = Optional.empty();
-      shared.ifPresent(this::start);
-    } else if (environment.isPresent()) {
-      suspended = environment;
-      leave("an abandoned call blocks the scheduler");
+  /** Drops a late event for a campaign that has been replaced. */
+  private synchronized void handleFor(ElectionCampaign target, Event event) {
+    if (campaign.equals(Optional.of(target))) {
+      handle(event);
     }
+  }
+
+  private void handleLater(ElectionCampaign target, Event event, long seconds) {
+    ScheduledExecutorService timer = environment.orElseThrow().timer();
+    var unused = timer.schedule(() -> handleFor(target, event), seconds, TimeUnit.SECONDS);
+  }
+
+  private void open() {
+    campaign = Optional.empty();
+    String unscheduled = String.join(", ", names(Schedule.OFF));
+    if (!unscheduled.isEmpty()) {
+      LOG.log(Level.INFO, isGuest() ? NOT_CAMPAIGNING : NOT_SCHEDULED, election, unscheduled);
+    }
+  }
+
+  private ElectionCampaign newCampaign(Environment shared) {
+    answer.expect();
+    return new ElectionCampaign(
+        shared, election, events, answer, isGuest(), skippedCalls::catchUp, components);
+  }
+
+  private void join(ElectionCampaign next) {
+    next.start();
+    campaign = Optional.of(next);
+    handle(Event.JOINED);
+    var unused = next.denial().thenRun(() -> handleLater(next, Event.DENIED, DENIED_RETRY_SECONDS));
+  }
+
+  private void awaitLeft(ElectionCampaign next) {
+    campaign = Optional.of(next);
+    var unused = left.thenRun(() -> handleFor(next, Event.LEFT));
+  }
+
+  /** A closed candidacy keeps its name until the coordinator has confirmed that it has left. */
+  private void rejoin(ElectionCampaign next) {
+    try {
+      join(next);
+    } catch (RejectedException e) {
+      LOG.log(Level.DEBUG, "Cannot rejoin election '" + election + "' yet", e);
+      handleLater(next, Event.LEFT, 1);
+    }
+  }
+
+  /** Whether this replica's credential lacks the permission to lead the election. */
+  boolean isDenied() {
+    return campaign.filter(it -> it.denial().isDone()).isPresent();
   }
 
   boolean isSuspended() {
-    return suspended.isPresent();
+    return protocol.state() == State.SUSPENDED;
   }
 
   @Override
@@ -295,17 +288,11 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   @Override
   public CompletionStage<Boolean> isVacant(Coordinator coordinator) {
-    return coordinator
-        .elections()
-        .find(new ElectionName(election), Freshness.LINEARIZABLE)
-        .thenApply(
-            read ->
-                !isGuest()
-                    && read.value().stream()
-                        .noneMatch(
-                            it ->
-                                it.view().conditions().paused()
-                                    || (it.view().holder().isPresent() && !it.isOverdue())));
+    var read = coordinator.elections().find(new ElectionName(election), Freshness.LINEARIZABLE);
+    Predicate<Listed> isPausedOrLed =
+        it ->
+            it.view().conditions().paused() || (it.view().holder().isPresent() && !it.isOverdue());
+    return read.thenApply(it -> !isGuest() && it.value().filter(isPausedOrLed).isEmpty());
   }
 
   @Override
@@ -325,13 +312,12 @@ final class ElectionCandidate implements WorkWatch.Duty {
     }
     if (isSuspended() && method.schedule() == Schedule.ON && left.isDone()) {
       // The scheduler runs again, and no other replica may have taken this call.
-      setSuspended(false);
+      handle(Event.RESUME);
     }
     if (campaign.isEmpty()) {
-      called = true;
-      campaign();
+      handle(Event.CALL);
     }
-    boolean isStarting = environment.isEmpty() && Thread.currentThread().equals(startupThread);
+    boolean isStarting = protocol.awaitsStart() && Thread.currentThread().equals(startupThread);
     if (!isStarting && !ElectionCampaign.isInListener()) {
       answer.await();
     }
@@ -339,72 +325,58 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   void succeeded(LeaderOnlyMethod method) {
-    failures.succeeded(method.name());
-    postponed.remove(method);
+    synchronized (handOvers) {
+      handOvers.succeeded(method.name());
+    }
     reported.remove(method.name());
   }
 
   void failed(LeaderOnlyMethod method, Leadership leadership) {
-    if (method.isJob()
-        && leadership.stopSignal().cause().isEmpty()
-        && failures.failed(method.name(), System.nanoTime())) {
-      long nowNanos = System.nanoTime();
-      DueHandOver due = new DueHandOver(method, leadership, nowNanos);
-      campaign.ifPresent(it -> handOver(it, postponed.getOrDefault(method, due), nowNanos));
+    long nowNanos = System.nanoTime();
+    boolean counts = method.isJob() && leadership.stopSignal().cause().isEmpty();
+    if (counts && decide(it -> it.failed(method.name(), nowNanos))) {
+      DueHandOver due = new DueHandOver(method, leadership.token(), nowNanos);
+      campaign.ifPresent(it -> seekSuccessor(it, due, nowNanos));
     }
   }
 
   /** The method that failed may not be called again for hours. */
   @Override
   public void check(long nowNanos) {
-    postponed.values().removeIf(it -> it.leadership().stopSignal().cause().isPresent());
-    postponed.values().forEach(due -> campaign.ifPresent(it -> handOver(it, due, nowNanos)));
+    var token =
+        findLeadership().filter(it -> it.stopSignal().cause().isEmpty()).map(Leadership::token);
+    decide(it -> it.retainPostponed(token))
+        .forEach(due -> campaign.ifPresent(it -> seekSuccessor(it, due, nowNanos)));
   }
 
-  /** A hand-over would stop the failing method until the others return, even if it recovers. */
-  private boolean postpone(DueHandOver due, long nowNanos) {
-    Optional<LeaderOnlyMethod> other = working().filter(it -> !it.equals(due.method())).findAny();
-    if (other.isEmpty() || nowNanos - due.sinceNanos() >= MAX_POSTPONEMENT_NANOS) {
-      postponed.remove(due.method());
-      return false;
-    }
-    if (postponed.putIfAbsent(due.method(), due) == null) {
-      LOG.log(
-          Level.INFO,
-          "{0} keeps failing. The hand-over of election ''{1}'' waits up to 5 min for {2}.",
-          due.method().name(),
-          election,
-          other.get().name());
-    }
-    return true;
-  }
-
-  private void handOver(ElectionCampaign leading, DueHandOver due, long nowNanos) {
-    LeaderOnlyMethod method = due.method();
-    if (leading.health() != CoordinatorHealth.State.AVAILABLE) {
+  private void seekSuccessor(ElectionCampaign leading, DueHandOver due, long nowNanos) {
+    if (leading.health() == CoordinatorHealth.State.AVAILABLE) {
+      leading.seekSuccessor(successor -> handOver(leading, due, successor, nowNanos));
+    } else {
       // Nobody could be elected, and this leadership may outlast the outage (L-11).
-      postponed.putIfAbsent(method, due);
-      return;
+      var unused = decide(it -> it.postpone(due));
     }
-    leading.seekSuccessor(
-        successor -> {
-          if (!failures.isOverLimit(method.name())) {
-            // It has succeeded while the successor was sought.
-            postponed.remove(method);
-          } else if (!postpone(due, nowNanos)
-              && failures.handOver(method.name(), System.nanoTime())) {
-            LOG.log(
-                Level.WARNING,
-                "{0} failed at least {1} times in a row (incumbent.max-failures). Handing election"
-                    + " ''{2}'' over to {3}.",
-                method.name(),
-                properties.maxFailures(),
-                election,
-                successor);
-            leading.deferPreference(failures.backoff(method.name()));
-            leading.handOver(successor);
-          }
-        });
+  }
+
+  private void handOver(
+      ElectionCampaign leading, DueHandOver due, CandidateName successor, long nowNanos) {
+    String job = due.method().name();
+    Optional<LeaderOnlyMethod> other = working().filter(it -> !it.equals(due.method())).findAny();
+    if (other.isPresent() && decide(it -> it.mayWait(job, nowNanos))) {
+      if (decide(it -> it.postpone(due))) {
+        LOG.log(Level.INFO, POSTPONING, job, election, other.get().name());
+      }
+    } else if (decide(it -> it.handOver(job, System.nanoTime()))) {
+      LOG.log(Level.WARNING, HANDING_OVER, job, properties.maxFailures(), election, successor);
+      leading.deferPreference(decide(it -> it.backoff(job)));
+      leading.handOver(successor);
+    }
+  }
+
+  private <T> T decide(Function<HandOverPolicy, T> decision) {
+    synchronized (handOvers) {
+      return decision.apply(handOvers);
+    }
   }
 
   /** A skipped call is routine on a standby, and a warning if it may have run nowhere. */
@@ -420,14 +392,13 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   private Optional<String> findProblem() {
-    if (stopped || !mayCampaign.getAsBoolean() || ElectionCampaign.isInListener()) {
+    if (isOutOfService() || ElectionCampaign.isInListener()) {
       return Optional.empty();
     }
     Optional<ElectionCampaign> current = campaign;
     if (current.isEmpty()) {
       return Optional.of(
-          "it was called before the application had started. Call it from an ApplicationRunner or"
-              + " a listener of ApplicationReadyEvent.");
+          "it was called before the application had started. Call it from an ApplicationRunner or a listener of ApplicationReadyEvent.");
     }
     if (current.get().denial().isDone()) {
       return Optional.of(
@@ -436,12 +407,8 @@ final class ElectionCandidate implements WorkWatch.Duty {
     if (current.get().health() != CoordinatorHealth.State.AVAILABLE) {
       return Optional.of("the coordinator is unavailable. It may not have run in any replica.");
     }
-    return answer.isAnswered()
-        ? Optional.empty()
-        : Optional.of(
-            "election '"
-                + election
-                + "' had no working leader within incumbent.startup-wait. It may not have run in"
-                + " any replica.");
+    String late =
+        "election '%s' had no working leader within incumbent.startup-wait. It may not have run in any replica.";
+    return answer.isAnswered() ? Optional.empty() : Optional.of(late.formatted(election));
   }
 }

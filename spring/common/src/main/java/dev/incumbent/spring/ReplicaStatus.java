@@ -122,7 +122,7 @@ public final class ReplicaStatus {
   }
 
   private String otherRole(String election, boolean connected) {
-    if (!elections.candidate(election).campaigns() || elections.candidate(election).isSuspended()) {
+    if (!elections.candidate(election).campaigns()) {
       return "not campaigning";
     }
     if (elections.candidate(election).isDenied()) {
@@ -153,9 +153,7 @@ public final class ReplicaStatus {
       // The client keeps its copy of an election up to date only while it is a candidate.
       ElectionCandidate candidate = elections.candidate(election);
       Freshness freshness =
-          candidate.campaigns() && !candidate.isSuspended() && !candidate.isDenied()
-              ? Freshness.STALE
-              : Freshness.LINEARIZABLE;
+          candidate.campaigns() && !candidate.isDenied() ? Freshness.STALE : Freshness.LINEARIZABLE;
       asked.put(
           election,
           incumbent.coordinator().elections().find(new ElectionName(election), freshness));

@@ -5,6 +5,7 @@ import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
+import dev.incumbent.spring.SuspensionPolicy.MethodProgress;
 import dev.incumbent.spring.internal.Misuses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -28,18 +29,16 @@ import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Reports {@link LeaderOnly} and {@link PerShard} methods that fail or hang, and suspends the
- * elections and shard groups that an abandoned call keeps this replica from serving (L-6). Once the
- * replica is switched off, it reports those that no other serves. It counts its own checks, one a
- * second, so that a paused process does not look blocked.
+ * Reports {@link LeaderOnly} and {@link PerShard} methods that fail or hang, and applies the {@link
+ * SuspensionPolicy} to each election and shard group (L-6). Once the replica is switched off, it
+ * reports those that no other serves. It counts its own checks, one a second, so that a paused
+ * process does not look blocked.
  *
  * <p>Threads: thread-safe.
  */
 final class WorkWatch {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);
-  private static final int LATE_CHECKS = 5;
-  private static final int SUSPEND_CHECKS = 10;
   private static final int REPORT_CHECKS = 60;
 
   /** An error's text can differ in every call, and publishing it is a write. */
@@ -49,6 +48,10 @@ final class WorkWatch {
   private static final int VACANT_READS = 4;
   private static final String UNSERVED =
       "This replica is out of service, and no other has taken over '%s'. Switch one on.";
+  private static final String STARVED =
+      "The scheduler of %s has had no free thread for %s s. Look for a task that hangs, or raise spring.task.scheduling.pool.size.";
+  private static final String SUSPENDED =
+      "An abandoned call of %s blocks the scheduled methods of '%s'. This replica leaves them to the others until it returns.";
 
   /** An election or a shard group. No method blocks. */
   interface Duty {
@@ -136,7 +139,7 @@ final class WorkWatch {
         state.duty.check(System.nanoTime());
         state.publishError();
         state.checkVacancy(Objects.requireNonNull(coordinator));
-        state.suspendIfBlockedBy(abandoned);
+        state.checkSuspension(abandoned.map(it -> it.method().name()));
         state.scheduled().forEach(it -> startHeartbeat(it.method().scheduler()));
       } catch (RuntimeException e) {
         // The scheduler or the client is shutting down.
@@ -179,11 +182,10 @@ final class WorkWatch {
     private final Duty duty;
     private final String name;
     private final Map<LeaderOnlyMethod, MethodCalls> methods = new ConcurrentHashMap<>();
-    private volatile Optional<String> suspension = Optional.empty();
+    private volatile SuspensionPolicy suspension = SuspensionPolicy.SERVING;
     private Optional<String> published = Optional.empty();
     private final AtomicInteger vacantReads = new AtomicInteger();
     private long checks;
-    private long blockedChecks;
 
     DutyState(Duty duty, String name) {
       this.duty = duty;
@@ -201,12 +203,9 @@ final class WorkWatch {
     /** A former leader keeps an error only if a scheduled call will clear it. */
     Stream<String> errors() {
       return all()
-          .flatMap(
-              it ->
-                  it
-                      .findError()
-                      .filter(any -> it.method().schedule() == Schedule.ON || duty.isHeld())
-                      .stream());
+          .filter(it -> it.findError().isPresent())
+          .filter(it -> it.method().schedule() == Schedule.ON || duty.isHeld())
+          .flatMap(it -> it.findError().stream());
     }
 
     void publishError() {
@@ -232,25 +231,17 @@ final class WorkWatch {
       }
     }
 
-    /** A scheduler that is only busy suspends nothing: those of all replicas may be. */
-    void suspendIfBlockedBy(Optional<MethodCalls> abandoned) {
-      boolean isBlocked =
-          abandoned.isPresent()
-              && (scheduled().anyMatch(MethodCalls::isStuck)
-                  || (scheduled().noneMatch(MethodCalls::isWorking)
-                      && scheduled().anyMatch(it -> missedChecks(it) >= LATE_CHECKS)));
-      blockedChecks = isBlocked ? blockedChecks + 1 : 0;
-      if (blockedChecks == SUSPEND_CHECKS) {
-        suspension =
-            abandoned.map(
-                it ->
-                    "An abandoned call of %s blocks the scheduled methods of '%s'. This replica leaves them to the others until it returns."
-                        .formatted(it.method().name(), name));
-        LOG.log(Level.WARNING, suspension.orElseThrow());
-      }
-      if (suspension.isPresent()) {
-        duty.setSuspended(isBlocked);
-        suspension = suspension.filter(it -> isBlocked);
+    /** Repeats a suspension at every check, because a call or a restart may have ended it. */
+    void checkSuspension(Optional<String> abandoned) {
+      Stream<MethodProgress> progress =
+          scheduled().map(it -> new MethodProgress(it.isStuck(), it.isWorking(), missedChecks(it)));
+      boolean wasSuspended = suspension.blocker().isPresent();
+      suspension = suspension.afterCheck(abandoned, progress.toList());
+      if (wasSuspended) {
+        duty.setSuspended(suspension.blocker().isPresent());
+      } else if (suspension.blocker().isPresent()) {
+        LOG.log(Level.WARNING, SUSPENDED.formatted(suspension.blocker().get(), name));
+        duty.setSuspended(true);
       }
     }
 
@@ -262,6 +253,8 @@ final class WorkWatch {
         problems.add(new WorkProblem(Kind.CANNOT_START, name, UNSERVED.formatted(name)));
       }
       suspension
+          .blocker()
+          .map(it -> SUSPENDED.formatted(it, name))
           .or(this::findStarved)
           .ifPresent(it -> problems.add(new WorkProblem(Kind.SCHEDULER_BLOCKED, name, it)));
     }
@@ -272,10 +265,7 @@ final class WorkWatch {
           .filter(it -> it.method().catchUp() == CatchUp.SCHEDULED && !it.isWorking())
           .filter(it -> missedChecks(it) >= REPORT_CHECKS && duty.isHeld())
           .findAny()
-          .map(
-              it ->
-                  "The scheduler of %s has had no free thread for %s s. Look for a task that hangs, or raise spring.task.scheduling.pool.size."
-                      .formatted(it.method().name(), missedChecks(it)));
+          .map(it -> STARVED.formatted(it.method().name(), missedChecks(it)));
     }
   }
 }

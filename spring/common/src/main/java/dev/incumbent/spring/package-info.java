@@ -18,10 +18,10 @@
  *       CallerTransaction}, {@code FinishedTransaction} and the package {@code internal.jpa} handle
  *       what a caller already has open. {@code FenceBeans} finds other fences.
  *   <li><b>Elections:</b> {@code LeaderElections} has one {@code ElectionCandidate} per election,
- *       whose {@code ElectionCampaign} holds each {@code StoppableLeadership}. {@link
- *       CampaignSwitch} takes the replica out of service. Changes are reported by {@link
- *       LeadershipStarted}, {@link LeadershipEnded}, {@link CampaignSwitched} and {@code
- *       LeadershipLog}.
+ *       which hosts the state machine {@code CandidateProtocol}. Its {@code ElectionCampaign} holds
+ *       each {@code StoppableLeadership}. {@link CampaignSwitch} takes the replica out of service.
+ *       Changes are reported by {@link LeadershipStarted}, {@link LeadershipEnded}, {@link
+ *       CampaignSwitched} and {@code LeadershipLog}.
  *   <li><b>Leader-only methods:</b> {@code LeaderOnlyPostProcessor} finds each {@code
  *       LeaderOnlyMethod}. {@code LeaderOnlyInterceptor} runs a call, skips it, or throws {@link
  *       NotLeadingException}. {@code PendingAnswer}, {@code RenewalDetector} and {@code
@@ -40,7 +40,8 @@
  *       {@code PollerControl}. {@code LeaderLifecycleAutoConfiguration} keeps the context from
  *       starting it.
  *   <li><b>Failing and hanging work:</b> {@code WorkWatch} reports it from each method's {@code
- *       MethodCalls}. {@code FailureStreaks} decides when another replica should try.
+ *       MethodCalls}. {@code HandOverPolicy} decides when another replica should try failing work,
+ *       and {@code SuspensionPolicy} when a blocked replica leaves its work to the others.
  *   <li><b>Actuator:</b> {@link ReplicaStatus}, {@code IncumbentEndpoint}, {@link
  *       ClusterJobsEndpoint}, {@link IncumbentInfoAutoConfiguration} and {@link
  *       IncumbentMetricsAutoConfiguration}. The health indicators are in the packages {@code boot3}
