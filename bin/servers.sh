@@ -46,18 +46,25 @@ from_conda() {
 }
 
 # from_npm VARIABLE PROGRAM VERSION [PACKAGES]: the same for packages of npm, whose install scripts are not run.
+# They are installed again when the list changes.
 from_npm() {
   [ -z "$(printenv "$1")" ] || return 0
   from_debian node nodejs
   prefix=$root/target/servers/$2
   installed=$prefix/node_modules/.bin/$2
-  if [ ! -x "$installed" ] && [ -z "${INCUMBENT_NO_INSTALL:-}" ]; then
+  pinned="$2@$3 ${4:-}"
+  if { [ ! -x "$installed" ] || [ "$(cat "$prefix/pinned" 2>/dev/null)" != "$pinned" ]; } &&
+    [ -z "${INCUMBENT_NO_INSTALL:-}" ]; then
     from_debian npm npm
     say "installing $2 $3 with npm"
     mkdir -p "$prefix"
     # shellcheck disable=SC2086 # a list of packages
-    npm install --prefix "$prefix" --ignore-scripts --no-audit --no-fund --no-update-notifier "$2@$3" ${4:-} \
-      >"$root/target/setup.log" 2>&1 </dev/null || tail -n 20 "$root/target/setup.log" >&2
+    if npm install --prefix "$prefix" --ignore-scripts --no-audit --no-fund --no-update-notifier $pinned \
+      >"$root/target/setup.log" 2>&1 </dev/null; then
+      echo "$pinned" >"$prefix/pinned"
+    else
+      tail -n 20 "$root/target/setup.log" >&2
+    fi
   fi
   if [ ! -x "$installed" ]; then
     say "$2 is not installed. Set $1 to its path, or run: npm install --prefix $prefix --ignore-scripts $2@$3${4:+ $4}"
@@ -156,6 +163,7 @@ need_servers() {
         from_npm INCUMBENT_TEST_PRISMA prisma 7.10.1 '@prisma/client@7.10.1 @prisma/adapter-pg@7.10.1
           drizzle-orm@0.45.4 kysely@0.28.21 sequelize@6.37.8 knex@3.3.0 postgres@4.4.0 typeorm@1.1.4
           @mikro-orm/postgresql@6.6.17 @nestjs/core@11.2.14 @nestjs/common@11.2.14 reflect-metadata@0.2.2 rxjs@7.8.2
+          @prisma/adapter-mariadb@7.10.1 @mikro-orm/mysql@6.6.17 postgres3@npm:postgres@3.4.7
           pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@20.19.43'
         ;;
       kubernetes)
