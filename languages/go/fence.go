@@ -23,6 +23,8 @@ func (f TxFunc) ExecContext(ctx context.Context, query string, _ ...any) (sql.Re
 // Fence fences the transaction, so that it cannot commit after a successor has started. It returns
 // ErrStopped if the lease has ended, and the driver's error for a stale grant or in autocommit
 // mode. The transaction can then only roll back.
+//
+// Above READ COMMITTED, it fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
 func (l *Leadership) Fence(ctx context.Context, tx Tx) error { return l.FenceNamed(ctx, tx, "") }
 
 // FenceNamed is Fence for a campaign with several SQL fences.

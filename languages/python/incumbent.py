@@ -684,6 +684,8 @@ class Leadership:
         Raises StoppedError if the lease has ended, and the driver's error for a stale grant or in
         autocommit mode. The transaction can then only roll back. Raises TypeError for any other
         kind of `cursor`.
+
+        Above READ COMMITTED, it fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
         """
         execute(cursor, self._statements("fence", name), self._find_sql(name))
 

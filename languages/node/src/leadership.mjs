@@ -1,7 +1,13 @@
 import { StoppedError } from "./errors.mjs";
 import { Log } from "./log.mjs";
 import { sleep } from "./time.mjs";
-import { abortTransaction, explainPrepared, queryOf, sendEach } from "./transactions.mjs";
+import {
+  abortTransaction,
+  explainPrepared,
+  prepareForTermination,
+  queryOf,
+  sendEach,
+} from "./transactions.mjs";
 
 /** @import { Reply, Transaction } from "./types.mjs" */
 
@@ -79,6 +85,8 @@ export class Leadership {
    * StoppedError if the lease has ended, and the driver's error for a stale grant or in autocommit
    * mode. The transaction can then only roll back.
    *
+   * Above READ COMMITTED, this fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
+   *
    * @param {Transaction} transaction your library's transaction, or a function that executes SQL
    * @param {string} [name] selects one of several fences
    */
@@ -96,6 +104,7 @@ export class Leadership {
     const sql = this.#findFence(name);
     const statements = sql[kind];
     try {
+      prepareForTermination(transaction, this.#log);
       const { reason } = this.#requireValid();
       if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
         throw new StoppedError(`The run cannot complete: ${reason}.`);

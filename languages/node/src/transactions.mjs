@@ -8,6 +8,11 @@ const MYSQL_NO_SAVEPOINT = 1305;
 /** These would take a statement for their options, and resolve without executing it. */
 const NOT_A_QUERY = /^bound (transaction|beginTransaction|commit|rollback|getConnection|prepare)$/;
 
+/** The connections that have our error listener. @type {WeakSet<object>} */
+const guardedConnections = new WeakSet();
+/** The logs that have the error about postgres.js 3. @type {WeakSet<Log>} */
+const notifiedLogs = new WeakSet();
+
 /**
  * Recognizes a library by the shape of its objects, so that we depend on none. The order matters:
  * the objects of Knex and postgres.js are functions, and several have a `query` of another kind.
@@ -21,7 +26,7 @@ export function queryOf(tx) {
     requireTransaction(!has("$connect"), "Prisma", "prisma.$transaction(async (tx) => …)");
     return (sql) => tx.$executeRawUnsafe(sql);
   }
-  if (has("execute") && tx.constructor?.[Symbol.for("drizzle:entityKind")]) {
+  if (has("execute") && isDrizzle(tx)) {
     requireTransaction(has("rollback"), "Drizzle", "db.transaction(async (tx) => …)");
     return (sql) => tx.execute(sql);
   }
@@ -39,7 +44,7 @@ export function queryOf(tx) {
     requireTransaction(tx.isTransaction, "Knex", "knex.transaction(async (tx) => …)");
     return (sql) => tx.raw(sql);
   }
-  if (typeof tx === "function" && has("unsafe")) {
+  if (isPostgresJs(tx)) {
     const isOneConnection = has("savepoint") || has("release");
     requireTransaction(isOneConnection, "postgres.js", "sql.begin(async (tx) => …)");
     return (sql) => tx.unsafe(sql);
@@ -63,6 +68,55 @@ export function queryOf(tx) {
 function requireTransaction(isTransaction, library, example) {
   if (isTransaction) return;
   throw new TypeError(`This ${library} object is not a transaction. Pass the tx of ${example}.`);
+}
+
+/**
+ * Prepares for a successor's claim, which terminates the session of a fenced transaction.
+ *
+ * @param {any} tx
+ * @param {Log} log
+ */
+export function prepareForTermination(tx, log) {
+  if (isPgClient(tx)) listenForErrors(tx, log);
+  // A pool wraps the same connection in a new promise API at each checkout.
+  else if (isMysql2Connection(tx)) listenForErrors(tx.connection ?? tx, log);
+  // Drizzle keeps the driver's transaction in its session.
+  else reportPostgresJs3(isDrizzle(tx) ? tx._?.session?.client : tx, log);
+}
+
+/**
+ * An error event without a listener ends the process, and a pg.Pool listens only to idle clients.
+ * The listener stays, because we do not see the end of the transaction.
+ *
+ * @param {any} connection
+ * @param {Log} log
+ */
+function listenForErrors(connection, log) {
+  if (typeof connection.on !== "function" || guardedConnections.has(connection)) return;
+  guardedConnections.add(connection);
+  let isReported = false;
+  connection.on("error", (/** @type {unknown} */ error) => {
+    if (!isReported && connection.listenerCount("error") === 1) {
+      log.warn(`a database connection has ended: ${describe(error)}. Use a new connection.`);
+    }
+    isReported = true;
+  });
+}
+
+/**
+ * Version 3 cannot be made safe from outside, and rejecting it would stop running programs.
+ *
+ * @param {any} tx
+ * @param {Log} log
+ */
+function reportPostgresJs3(tx, log) {
+  if (notifiedLogs.has(log) || !isPostgresJs3(tx)) return;
+  notifiedLogs.add(log);
+  log.error(
+    "postgres.js 3 continues a terminated transaction on a new connection, without the fence, " +
+      "so a stale leader's writes can commit and a transactional job can write twice. " +
+      "Version 4 is required: run `npm install postgres@4`.",
+  );
 }
 
 /**
@@ -127,10 +181,38 @@ function errnoOf(error) {
   return (error?.cause ?? error?.original ?? error)?.errno;
 }
 
+/** @param {any} tx */
+function isDrizzle(tx) {
+  return Boolean(tx?.constructor?.[Symbol.for("drizzle:entityKind")]);
+}
+
+/** @param {any} tx */
+function isPostgresJs(tx) {
+  return typeof tx === "function" && typeof tx.unsafe === "function";
+}
+
+/**
+ * The driver does not expose its version. `array` only builds a parameter, and throws from 4.0.0.
+ *
+ * @param {any} tx
+ */
+function isPostgresJs3(tx) {
+  try {
+    return isPostgresJs(tx) && Boolean(tx.array([]));
+  } catch {
+    return false;
+  }
+}
+
+/** @param {any} tx */
+function isPgClient(tx) {
+  return typeof tx?.setTypeParser === "function";
+}
+
 /**
  * @param {any} tx
- * @returns {tx is {destroy(): void}}
+ * @returns {tx is {destroy(): void, connection?: object}}
  */
 function isMysql2Connection(tx) {
-  return typeof tx.destroy === "function" && typeof tx.threadId === "number";
+  return typeof tx?.destroy === "function" && typeof tx.threadId === "number";
 }

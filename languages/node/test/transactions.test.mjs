@@ -1,14 +1,15 @@
 // The languages suite tests the supported libraries themselves, against real databases.
 import assert from "node:assert/strict";
+import { EventEmitter } from "node:events";
 import { test } from "node:test";
 import { Leadership } from "../src/index.mjs";
 import { Log } from "../src/log.mjs";
 import { grant, SQL } from "./script.mjs";
 
-function leadership(sql, lines = []) {
+function leadership(sql, lines = [], warnings = []) {
   const clocks = { sent: performance.now(), sentWall: Date.now() };
   const reply = grant(1, { sql: { db: { ...SQL, ...sql } }, ...clocks });
-  const log = new Log({ warn: assert.fail, error: (line) => lines.push(line) });
+  const log = new Log({ warn: (line) => warnings.push(line), error: (line) => lines.push(line) });
   return new Leadership(reply, new AbortController().signal, log);
 }
 
@@ -24,6 +25,30 @@ test("an unknown object is rejected with the remedy", async () => {
       name: "TypeError",
       message: new RegExp(`through ${name}\\. Pass your library's open transaction`),
     });
+  }
+});
+
+test("a connection gets one listener, however often it is fenced", async () => {
+  const query = async () => {};
+  const pg = Object.assign(new EventEmitter(), { query, setTypeParser() {} });
+  const mysql2 = new EventEmitter();
+  for (let checkout = 0; checkout < 3; checkout++) {
+    await leadership().fence(pg);
+    await leadership().fence({ query, destroy() {}, threadId: 1, connection: mysql2 });
+  }
+  assert.deepEqual([pg.listenerCount("error"), mysql2.listenerCount("error")], [1, 1]);
+});
+
+test("a connection's end is logged once, unless the application listens", async () => {
+  for (const isListening of [false, true]) {
+    const warnings = [];
+    const pg = Object.assign(new EventEmitter(), { async query() {}, setTypeParser() {} });
+    if (isListening) pg.on("error", () => {});
+    await leadership({}, [], warnings).fence(pg);
+    pg.emit("error", new Error("terminated"));
+    pg.emit("error", new Error("closed"));
+    assert.equal(warnings.length, isListening ? 0 : 1);
+    for (const line of warnings) assert.match(line, /has ended: .*terminated/);
   }
 });
 

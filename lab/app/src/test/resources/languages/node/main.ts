@@ -3,6 +3,7 @@ import { Agent, type Leadership, type Transaction } from "incumbent";
 import { createConnection } from "mysql2/promise";
 import pg from "pg";
 import { insert, onMysql, onPostgres } from "./libraries.js";
+import { writeAfterTermination } from "./termination.js";
 
 const [url, database] = process.argv.slice(2);
 const isMysql = url.startsWith("mysql");
@@ -10,7 +11,8 @@ const libraries = Object.entries(await (isMysql ? onMysql(url) : onPostgres(url)
 const admin: { query(sql: string): Promise<unknown> } = isMysql
   ? await createConnection(url)
   : new pg.Pool({ connectionString: url });
-const agent = new Agent({ shutdownTimeoutMillis: 60_000 });
+const logger = { warn: console.warn, error: (line: string) => console.log(`> ${line}`) };
+const agent = new Agent({ logger, shutdownTimeoutMillis: 60_000 });
 const ignore = () => {};
 
 function print(subject: string) {
@@ -60,6 +62,7 @@ async function continueAfterErrors(leadership: Leadership) {
   };
 }
 
+await writeAfterTermination(agent, database, libraries);
 const afterwards = await agent.lead({ election: database, fences: [database] }, async (leadership) => {
   for (const [name, { client, transaction }] of libraries) {
     await leadership.fence(client as Transaction).catch(print(`${name} outside`));

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The npm package with Node's ORMs and NestJS, in strict TypeScript. Each library writes the amount
- * 1 as the leader, 2 with a stale grant, and 3 in a transactional job.
+ * 1 as the leader, 2 with a stale grant, 3 in a transactional job, 4 in a transaction that a claim
+ * terminates, and 5 as the successor that made this claim.
  */
 @Tag("languages")
 class NodeLibrariesTest {
@@ -46,18 +47,26 @@ class NodeLibrariesTest {
         app.resolve("node_modules"), ClientPackage.modules(ServerProgram.PRISMA));
     Files.writeString(app.resolve("package.json"), "{\"type\": \"module\"}");
     Files.writeString(app.resolve("invoices.ts"), block(PAGE, "NestJS", "ts"));
-    // The client needs no engine. These keep Prisma from downloading one, and from calling home.
-    run(
-        app,
-        "env",
-        "PRISMA_SCHEMA_ENGINE_BINARY=/bin/false",
-        "CHECKPOINT_DISABLE=1",
-        ServerProgram.PRISMA.path().toString(),
-        "generate");
+    Files.writeString(
+        app.resolve("mysql.prisma"),
+        Files.readString(app.resolve("schema.prisma"))
+            .replace("postgresql", "mysql")
+            .replace("prisma\"", "prisma-mysql\""));
+    for (String schema : List.of("schema.prisma", "mysql.prisma")) {
+      // The client needs no engine. These keep Prisma from downloading one, and from calling home.
+      run(
+          app,
+          "env",
+          "PRISMA_SCHEMA_ENGINE_BINARY=/bin/false",
+          "CHECKPOINT_DISABLE=1",
+          ServerProgram.PRISMA.path().toString(),
+          "generate",
+          "--schema=" + schema);
+    }
     ClientPackage.typeScript(
         app,
         "--skipLibCheck --types node --module node16 --experimentalDecorators"
-            + " --emitDecoratorMetadata main.ts nest.ts");
+            + " --emitDecoratorMetadata main.ts nest.ts postgres3.ts");
   }
 
   @Test
@@ -65,9 +74,12 @@ class NodeLibrariesTest {
     List<String> libraries =
         List.of(
             "drizzle",
+            "drizzlepostgresjs",
             "knex",
             "kysely",
             "mikroorm",
+            "pg",
+            "pgpool",
             "postgresjs",
             "prisma",
             "sequelize",
@@ -75,10 +87,12 @@ class NodeLibrariesTest {
     PostgresServer postgres = PostgresServer.begin();
     try {
       String url = "postgres://postgres@127.0.0.1:" + postgres.port() + "/postgres";
-      List<String> output = runLibraries(postgres.url(), url);
+      List<String> output = runLibraries("app/main.js", postgres.url(), url);
 
       assertThat(output)
           .containsAll(libraries.stream().map(it -> it + " stale: IN002").toList())
+          .containsAll(libraries.stream().map(it -> it + " terminated: 0 accepted").toList())
+          .noneMatch(it -> it.contains("postgres.js 3"))
           .contains(
               "drizzle outside: This Drizzle object is not a transaction",
               "knex outside: This Knex object is not a transaction",
@@ -89,7 +103,7 @@ class NodeLibrariesTest {
               "sequelize outside: 25P01",
               "typeorm outside: 25P01");
       assertThat(ledger(postgres.url()))
-          .isEqualTo(libraries.stream().flatMap(it -> Stream.of(it + 1, it + 3)).toList());
+          .isEqualTo(libraries.stream().flatMap(it -> Stream.of(it + 1, it + 3, it + 5)).toList());
       String failures =
           "SELECT DISTINCT ON (job) job || ' ' || detail FROM incumbent_job"
               + " WHERE state = 'failed' ORDER BY job, run";
@@ -105,21 +119,54 @@ class NodeLibrariesTest {
     }
   }
 
+  /** Its stale rows also show that the other tests would detect a driver that reconnects. */
+  @Test
+  void postgresJs3StillRunsAndLogsOneError() throws Exception {
+    PostgresServer postgres = PostgresServer.begin();
+    try {
+      String url = "postgres://postgres@127.0.0.1:" + postgres.port() + "/postgres";
+      List<String> output = runLibraries("app/postgres3.js", postgres.url(), url);
+
+      for (String library : List.of("postgresjs", "drizzlepostgresjs")) {
+        assertThat(output)
+            .filteredOn(it -> it.startsWith(library + " incumbent: "))
+            .singleElement()
+            .asString()
+            .contains("postgres.js 3", "Version 4 is required");
+        assertThat(ledger(postgres.url())).contains(library + 4, library + 5);
+      }
+    } finally {
+      postgres.stop();
+    }
+  }
+
   /** Not MariaDB, which can prepare every statement. */
   @Test
   void librariesFenceOnMysql() throws Exception {
     List<String> libraries =
-        List.of("callbacks", "drizzle", "knex", "kysely", "mysql2", "sequelize", "typeorm");
+        List.of(
+            "callbacks",
+            "drizzle",
+            "knex",
+            "kysely",
+            "mikroorm",
+            "mysql2",
+            "mysqlpool",
+            "prisma",
+            "sequelize",
+            "typeorm");
     MysqlServer mysql = MysqlServer.realMysql();
     try {
       String url =
           "mysql://%s:%s@127.0.0.1:%d/elections"
               .formatted(MysqlServer.USER, MysqlServer.PASSWORD, mysql.port());
 
-      assertThat(runLibraries(mysql.url(), url))
+      assertThat(runLibraries("app/main.js", mysql.url(), url))
           .containsAll(libraries.stream().map(it -> it + " stale: 1231").toList())
+          .containsAll(libraries.stream().map(it -> it + " terminated: 0 accepted").toList())
           .contains("mysql2 outside: 1305", "sequelize outside: 1305", "prepared: 1295");
-      assertThat(ledger(mysql.url())).isEqualTo(libraries.stream().map(it -> it + 1).toList());
+      assertThat(ledger(mysql.url()))
+          .isEqualTo(libraries.stream().flatMap(it -> Stream.of(it + 1, it + 5)).toList());
     } finally {
       mysql.stop();
     }
@@ -157,7 +204,7 @@ class NodeLibrariesTest {
     }
   }
 
-  private List<String> runLibraries(String jdbcUrl, String url) throws Exception {
+  private List<String> runLibraries(String program, String jdbcUrl, String url) throws Exception {
     sql(
         jdbcUrl,
         "CREATE TABLE ledger (name varchar(20), amount int,"
@@ -182,7 +229,7 @@ class NodeLibrariesTest {
               "--fence=db=" + jdbcUrl,
               "--ttl=60s");
       String node = ServerProgram.NODE.path().toString();
-      return run(project, "env", "INCUMBENT_AGENT=" + agent.url(), node, "app/main.js", url, "db")
+      return run(project, "env", "INCUMBENT_AGENT=" + agent.url(), node, program, url, "db")
           .lines()
           .filter(it -> it.startsWith("> "))
           .map(it -> it.substring(2))
