@@ -2,19 +2,22 @@
 
 import asyncio
 import importlib.util
+import itertools
 import re
 import unittest
 import uuid
-from collections.abc import Callable
-from contextlib import closing, suppress
+from collections.abc import Awaitable, Callable
+from contextlib import ExitStack, closing, suppress
 from functools import partial
 from typing import Any
 
+import psycopg
 import pymysql
 import sqlalchemy
-from django.db import connection, transaction
+from django.db import connection, connections, transaction
 from incumbent import Agent, Leadership, Run
-from shop import MYSQL, PATIENCE, await_first_run, sql
+from incumbent._django import close_stale_connections
+from shop import MYSQL, MYSQL_SERVERS, PATIENCE, await_first_run, sql
 from sqlalchemy import text
 from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
 from sqlalchemy.orm import Session, scoped_session, sessionmaker
@@ -41,14 +44,42 @@ class Work:
         if isinstance(self.leadership, Run):
             self.leadership.complete(target)
 
-    async def awrite(self, target: Any) -> None:
+    async def awrite(self, target: Any, insert: Callable[[], Awaitable[object]]) -> None:
         try:
             await self.leadership.afence(target, self.fence)
         except Exception as error:
             self.rejection = str(error)
-        await target.execute(text(INSERT))
+        await insert()
         if isinstance(self.leadership, Run):
             await self.leadership.acomplete(target)
+
+
+class TerminatedWork(Work):
+    """Writes again after a successor's claim has terminated the session, and ignores the errors."""
+
+    ATTEMPTS = 3  # A library may reconnect only after it has reported an error.
+
+    def __init__(self, leadership: Leadership, fence: str, hand_over: Callable[[], None]) -> None:
+        super().__init__(leadership, fence)
+        self.hand_over, self.failures = hand_over, 0
+
+    def write(self, target: Any, insert: Callable[[], object]) -> None:
+        super().write(target, insert)
+        self.hand_over()
+        for _ in range(self.ATTEMPTS):
+            try:
+                insert()
+            except Exception:
+                self.failures += 1
+
+    async def awrite(self, target: Any, insert: Callable[[], Awaitable[object]]) -> None:
+        await super().awrite(target, insert)
+        await asyncio.to_thread(self.hand_over)
+        for _ in range(self.ATTEMPTS):
+            try:
+                await insert()
+            except Exception:
+                self.failures += 1
 
 
 def core(work: Work, engine: Any = ENGINE) -> None:
@@ -62,8 +93,8 @@ def session(work: Work, engine: Any = ENGINE) -> None:
         db.commit()
 
 
-def scoped(work: Work) -> None:
-    with closing(scoped_session(sessionmaker(ENGINE))) as db:
+def scoped(work: Work, engine: Any = ENGINE) -> None:
+    with closing(scoped_session(sessionmaker(engine))) as db:
         work.write(db, lambda: db.execute(text(INSERT)))
         db.commit()
 
@@ -75,7 +106,9 @@ class Ledger(sqlalchemy.orm.declarative_base()):
 
 def several_binds(work: Work) -> None:
     with Session(MYSQL_ENGINE, binds={Ledger: ENGINE}) as db:
-        work.write(db.connection(bind_arguments={"mapper": Ledger}), lambda: db.add(Ledger(id=1)))
+        target = db.connection(bind_arguments={"mapper": Ledger})
+        ids = itertools.count(1)
+        work.write(target, lambda: (db.add(Ledger(id=next(ids))), db.flush()))
         db.commit()
 
 
@@ -84,7 +117,7 @@ def asynchronous(work: Work, use_session: bool) -> None:
         engine = create_async_engine(ASYNC_URL)
         try:
             async with AsyncSession(engine) if use_session else engine.connect() as db:
-                await work.awrite(db)
+                await work.awrite(db, lambda: db.execute(text(INSERT)))
                 await db.commit()
         finally:
             await engine.dispose()
@@ -92,9 +125,31 @@ def asynchronous(work: Work, use_session: bool) -> None:
     asyncio.run(main())
 
 
-def django(work: Work) -> None:
-    with transaction.atomic():
-        work.write(connection, lambda: connection.cursor().execute(INSERT))
+def async_driver(work: Work, connect: Callable[[], Any]) -> None:
+    async def main() -> None:
+        db = await connect()
+        try:
+            async with db.transaction():
+                await work.awrite(db, lambda: db.execute(INSERT))
+        finally:
+            await db.close()
+
+    asyncio.run(main())
+
+
+def django(work: Work, alias: str = "default") -> None:
+    db = connection if alias == "default" else connections[alias]
+    with transaction.atomic(alias):
+        work.write(db, lambda: db.cursor().execute(INSERT))
+
+
+def django_savepoints(work: Work, alias: str = "default") -> None:
+    def insert() -> None:
+        with transaction.atomic(alias):
+            connections[alias].cursor().execute(INSERT)
+
+    with transaction.atomic(alias):
+        work.write(connections[alias], insert)
 
 
 def method(work: Work) -> None:
@@ -115,6 +170,18 @@ def driver(work: Work, connect: Callable[[], Any]) -> None:
         db.commit()
 
 
+def mysql_layers(alias: str) -> dict[str, Callable[[Work], None]]:
+    engine = sqlalchemy.create_engine("mysql+pymysql://", connect_args=MYSQL_SERVERS[alias])
+    return {
+        "core": partial(core, engine=engine),
+        "session": partial(session, engine=engine),
+        "scoped": partial(scoped, engine=engine),
+        "django": partial(django, alias=alias),
+        "django-savepoints": partial(django_savepoints, alias=alias),
+        "pymysql": partial(driver, connect=lambda: pymysql.connect(**MYSQL_SERVERS[alias])),
+    }
+
+
 LAYERS: dict[str, dict[str, Callable[[Work], None]]] = {
     "postgres": {
         "core": core,
@@ -124,16 +191,19 @@ LAYERS: dict[str, dict[str, Callable[[Work], None]]] = {
         "async-core": partial(asynchronous, use_session=False),
         "async-session": partial(asynchronous, use_session=True),
         "django": django,
+        "django-savepoints": django_savepoints,
         "method": method,
         "function": function,
         "raw": partial(driver, connect=ENGINE.raw_connection),
+        "psycopg": partial(driver, connect=psycopg.connect),
+        "async-psycopg": partial(async_driver, connect=psycopg.AsyncConnection.connect),
     },
-    "mysql": {
-        "core": partial(core, engine=MYSQL_ENGINE),
-        "session": partial(session, engine=MYSQL_ENGINE),
-        "pymysql": partial(driver, connect=lambda: pymysql.connect(**MYSQL)),
-    },
+    **{alias: mysql_layers(alias) for alias in MYSQL_SERVERS},
 }
+if importlib.util.find_spec("asyncpg"):
+    import asyncpg
+
+    LAYERS["postgres"]["asyncpg"] = partial(async_driver, connect=asyncpg.connect)
 if importlib.util.find_spec("psycopg2"):
     import psycopg2
 
@@ -167,6 +237,32 @@ class DataLayerTest(unittest.TestCase):
 
     def test_rejects_a_stale_write(self) -> None:
         self.write_with_each(is_stale=True)
+
+    def test_commits_nothing_after_a_claim_terminates_the_session(self) -> None:
+        for database, layers in LAYERS.items():
+            for name, layer in layers.items():
+                with self.subTest(f"{name} on {database}"):
+                    self.write_after_termination(database, layer)
+
+    def write_after_termination(self, database: str, layer: Callable[[Work], None]) -> None:
+        sql("DELETE FROM ledger", database)
+        leaders: list[Leadership] = []
+        with ExitStack() as leading:
+
+            def elect() -> None:
+                leading.close()
+                leaders.append(leading.enter_context(Agent().lead("e", fences=[database])))
+
+            elect()
+            work = TerminatedWork(leaders[0], database, elect)
+            with suppress(Exception):
+                layer(work)
+            close_stale_connections()  # As after a service or a job.
+            self.assertEqual(sql("SELECT * FROM ledger", database), [])
+            self.assertEqual((work.rejection, work.failures), ("", work.ATTEMPTS))
+
+            layer(Work(leaders[1], database))
+            self.assertEqual(sql("SELECT * FROM ledger", database), [1])
 
     def test_completes_a_transactional_job(self) -> None:
         agent, jobs = Agent(), {f"{it}-{uuid.uuid4()}": it for it in LAYERS["postgres"]}

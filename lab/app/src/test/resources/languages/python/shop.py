@@ -18,11 +18,17 @@ MYSQL: dict[str, Any] = {
     "password": os.environ["MYSQL_PASSWORD"],
     "database": "elections",
 }
+MYSQL_SERVERS = {"mysql": MYSQL, "mariadb": MYSQL | {"port": int(os.environ["MARIADB_PORT"])}}
 
+pymysql.install_as_MySQLdb()
 settings.configure(
     DATABASES={
         alias: {"ENGINE": "django.db.backends.postgresql", "NAME": "postgres", "CONN_MAX_AGE": age}
         for alias, age in (("default", 0), ("persistent", None))
+    }
+    | {
+        alias: {"ENGINE": "django.db.backends.mysql", "OPTIONS": server}
+        for alias, server in MYSQL_SERVERS.items()
     }
 )
 django.setup()
@@ -30,8 +36,9 @@ django.setup()
 
 def sql(statement: str, database: str = "postgres") -> list[Any]:
     """Commits a statement on a connection of its own, and returns its first column."""
-    connect: Any = psycopg.connect if database == "postgres" else lambda: pymysql.connect(**MYSQL)
-    with connect() as connection, connection.cursor() as cursor:
+    server = MYSQL_SERVERS.get(database)
+    connection: Any = pymysql.connect(**server) if server else psycopg.connect()
+    with connection, connection.cursor() as cursor:
         cursor.execute(statement)
         rows = [row[0] for row in cursor.fetchall()] if cursor.description else []
         connection.commit()

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +29,7 @@ class ClientPackageTest {
 
   private static PostgresServer postgres;
   private static MysqlServer mariadb;
+  private static MysqlServer mysql;
   private static ChildProcesses children;
   private static AgentProcess agent;
 
@@ -38,7 +40,8 @@ class ClientPackageTest {
     children = new ChildProcesses(directory);
     postgres = PostgresServer.begin();
     mariadb = MysqlServer.mariadb();
-    for (String url : List.of(postgres.url(), mariadb.url())) {
+    mysql = MysqlServer.realMysql();
+    for (String url : List.of(postgres.url(), mariadb.url(), mysql.url())) {
       CommandLineRun created =
           CommandLineRun.at(
               postgres.url(),
@@ -57,6 +60,7 @@ class ClientPackageTest {
             "--coordinator=" + postgres.url(),
             "--fence=postgres=" + postgres.url(),
             "--fence=mysql=" + mariadb.url() + "#name=mysql",
+            "--fence=real-mysql=" + mysql.url() + "#name=real-mysql",
             "--ttl=60s");
   }
 
@@ -65,6 +69,7 @@ class ClientPackageTest {
     children.close();
     postgres.stop();
     mariadb.stop();
+    mysql.stop();
   }
 
   @Test
@@ -110,6 +115,33 @@ class ClientPackageTest {
   void goModuleFences() throws Exception {
     assertThat(fence(ClientPackage.GO))
         .containsExactly("postgres 25P01 ok IN002 25P02", "mysql 1305 ok 1231 1792");
+  }
+
+  @Test
+  void goCommitsNothingAfterAClaimTerminatesTheSession() throws Exception {
+    ClientPackage.GO.install(project);
+    String program =
+        ClientPackage.GO
+            .compile(project, Files.readString(PROGRAMS.resolve("terminated.go")))
+            .get(0);
+    String login = MysqlServer.USER + ":" + MysqlServer.PASSWORD;
+    Map<String, String> sources =
+        Map.of(
+            "postgres", "host=127.0.0.1 sslmode=disable user=postgres port=" + postgres.port(),
+            "mysql", "%s@tcp(127.0.0.1:%s)/elections".formatted(login, mariadb.port()),
+            "real-mysql", "%s@tcp(127.0.0.1:%s)/elections".formatted(login, mysql.port()));
+    for (Map.Entry<String, String> source : sources.entrySet()) {
+      assertThat(
+              run(
+                  project,
+                  "env",
+                  "INCUMBENT_AGENT=" + agent.url(),
+                  program,
+                  source.getKey(),
+                  source.getValue()))
+          .as(source.getKey())
+          .contains("accepted: 0, stale rows: 0, successor's rows: 1");
+    }
   }
 
   /**

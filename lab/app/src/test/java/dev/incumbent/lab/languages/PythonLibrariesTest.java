@@ -18,11 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The Python client with SQLAlchemy, Django and PyMySQL, in Debian's and in recent versions. */
+/**
+ * The Python client with SQLAlchemy, Django and the drivers, in Debian's and in recent versions.
+ */
 @Tag("languages")
 class PythonLibrariesTest {
   private static PostgresServer postgres;
   private static MysqlServer mariadb;
+  private static MysqlServer mysql;
   private static ChildProcesses children;
   private static AgentProcess agent;
 
@@ -33,7 +36,8 @@ class PythonLibrariesTest {
     children = new ChildProcesses(directory);
     postgres = PostgresServer.begin();
     mariadb = MysqlServer.mariadb();
-    for (String url : List.of(postgres.url(), mariadb.url())) {
+    mysql = MysqlServer.realMysql();
+    for (String url : List.of(postgres.url(), mariadb.url(), mysql.url())) {
       String command = "fence create --scope=e --election=e --timeout=60s --url=" + url;
       CommandLineRun created = CommandLineRun.at(postgres.url(), command.split(" "));
       assertThat(created.exitCode()).as(created.err()).isZero();
@@ -44,7 +48,8 @@ class PythonLibrariesTest {
             Ports.free(),
             "--coordinator=" + postgres.url(),
             "--fence=postgres=" + postgres.url(),
-            "--fence=mysql=" + mariadb.url() + "#name=mysql",
+            "--fence=mariadb=" + mariadb.url() + "#name=mariadb",
+            "--fence=mysql=" + mysql.url() + "#name=mysql",
             "--ttl=60s");
   }
 
@@ -53,12 +58,13 @@ class PythonLibrariesTest {
     children.close();
     postgres.stop();
     mariadb.stop();
+    mysql.stop();
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PYTHON", "NEWEST_PYTHON"})
   void fencesThroughEachDataLayer(ServerProgram python) throws Exception {
-    assertThat(unittest(python, "data_layers")).contains("Ran 7 tests");
+    assertThat(unittest(python, "data_layers")).contains("Ran 8 tests");
   }
 
   @ParameterizedTest
@@ -77,7 +83,8 @@ class PythonLibrariesTest {
         "PGHOST=127.0.0.1",
         "PGPORT=" + postgres.port(),
         "PGUSER=postgres",
-        "MYSQL_PORT=" + mariadb.port(),
+        "MYSQL_PORT=" + mysql.port(),
+        "MARIADB_PORT=" + mariadb.port(),
         "MYSQL_USER=" + MysqlServer.USER,
         "MYSQL_PASSWORD=" + MysqlServer.PASSWORD,
         python.path().toString(),
