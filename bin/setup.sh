@@ -27,9 +27,13 @@ is_maven() {
   [ "${1:-0}" -gt 3 ] || { [ "${1:-0}" -eq 3 ] && [ "${2:-0}" -ge 8 ]; }
 }
 
-# find_maven: the one on the PATH, or else the wrapper, which downloads Maven when it first runs.
+# find_maven: the one on the PATH, or else the wrapper, which downloads Maven when it first runs. That Maven is then put
+# on the PATH, for the scripts and tests that call `mvn`.
 find_maven() {
-  is_maven mvn || is_maven "$root/mvnw"
+  ! is_maven mvn || return 0
+  is_maven "$root/mvnw" || return
+  downloaded=$(maven --version 2>/dev/null </dev/null | sed -n 's/^Maven home: //p')
+  PATH=${downloaded:+$downloaded/bin:}$PATH
 }
 
 # link_repository DIRECTORY: creates a local Maven repository with an empty dev/incumbent of its own. Third-party
@@ -79,22 +83,21 @@ apt_install() {
     apt-get install -y -q --no-install-recommends $chosen >>"$log" 2>&1 </dev/null
 }
 
-# need_build_tools: sets java_home to a JDK and mvn to Maven, or prints what to install.
-need_build_tools() {
-  missing=
-  find_java is_jdk || missing='openjdk-17-jdk-headless|openjdk-21-jdk-headless|openjdk-25-jdk-headless'
-  is_maven mvn || missing="$missing maven"
-  [ -n "$missing" ] || return 0
-  if may_install; then
-    mkdir -p "$root/target"
-    # shellcheck disable=SC2086 # a list of packages
-    if ! apt_install "$root/target/setup.log" $missing; then
-      tail -n 20 "$root/target/setup.log" >&2
-      say "apt-get failed; its output is in $root/target/setup.log"
-      exit "$failed"
-    fi
+# install_build_tool PACKAGE: fails if installing is not permitted, and exits if apt-get fails.
+install_build_tool() {
+  may_install || return
+  mkdir -p "$root/target"
+  if ! apt_install "$root/target/setup.log" "$1"; then
+    tail -n 20 "$root/target/setup.log" >&2
+    say "apt-get failed; its output is in $root/target/setup.log"
+    exit "$failed"
   fi
-  if ! find_java is_jdk || ! find_maven; then
+}
+
+# need_build_tools: sets java_home to a JDK and mvn to Maven, or prints what to install. The wrapper needs the JDK.
+need_build_tools() {
+  find_java is_jdk || install_build_tool 'openjdk-17-jdk-headless|openjdk-21-jdk-headless|openjdk-25-jdk-headless' || :
+  if ! find_java is_jdk || ! { find_maven || { install_build_tool maven && is_maven mvn; }; }; then
     say "a JDK (17 or later, with javac) and Maven (3.8 or later) are required. On macOS, run: brew install openjdk@17 maven." \
       "On Debian, run: apt-get install openjdk-17-jdk-headless maven"
     exit "$failed"

@@ -139,6 +139,17 @@ final class Checkout {
     script(machine.resolve("path/mvn"), "#!/bin/sh\nexit 127\n");
   }
 
+  /** Permits installations, by an apt-get that only moves {@code maven} to the PATH. */
+  void offerPackage(Path maven) {
+    Path path = machine.resolve("path");
+    script(path.resolve("sudo"), "#!/bin/sh\nshift; exec \"$@\"\n");
+    script(path.resolve("apt-cache"), "#!/bin/sh\n");
+    script(
+        path.resolve("apt-get"),
+        "#!/bin/sh\n[ $1 != install ] || mv '%s' '%s/mvn'\n".formatted(maven, path));
+    environment.put("INCUMBENT_NO_INSTALL", "");
+  }
+
   /** Imitates macOS: no JAVA_HOME, a java that is a shim, no flock, and a strict paste. */
   void becomeMac() throws IOException {
     Path path = machine.resolve("path");

@@ -285,9 +285,34 @@ class LauncherTest {
   @Test
   void usesTheWrapperIfMavenIsMissing() throws Exception {
     checkout.replaceMavenWithItsWrapper();
+    checkout.offerPackage(checkout.root.resolve("mvnw"));
     assertThat(checkout.run("demo").exitCode()).isEqualTo(7);
     checkout.runAs(checkout.root.resolve("verify"));
     assertThat(checkout.builds()).hasSize(2);
+    assertThat(checkout.root.resolve("target/setup.log")).doesNotExist();
+  }
+
+  @Test
+  void installsMavenIfTheWrapperFails() throws Exception {
+    checkout.replaceMavenWithItsWrapper();
+    Path wrapper = checkout.root.resolve("mvnw");
+    checkout.offerPackage(Files.copy(wrapper, checkout.root.resolveSibling("package")));
+    Files.writeString(wrapper, "#!/bin/sh\nexit 1\n");
+
+    Checkout.Run run = checkout.run("demo");
+
+    assertThat(run.err()).contains("installing maven with apt-get");
+    assertThat(run.exitCode()).isEqualTo(7);
+  }
+
+  @Test
+  void putsTheWrappersMavenOnThePathOfTheBuild() throws Exception {
+    checkout.replaceMavenWithItsWrapper();
+    Files.writeString(
+        checkout.root.resolve("mvnw"),
+        "#!/bin/sh\necho Apache Maven 3.9.11; echo Maven home: /downloaded; echo \"=$PATH\"\n");
+
+    assertThat(checkout.runAs(checkout.root.resolve("verify")).out()).contains("=/downloaded/bin:");
   }
 
   @Test
