@@ -6,34 +6,42 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The files of the project as they lie in its folder: all but what {@code .gitignore} names, which
- * is read here because a tree without its repository must be checked alike.
+ * The project's files: all but those that {@code .gitignore} names, and those that a user has saved
+ * in the root directory. Git is not asked, so that a source archive is checked in the same way.
  */
 final class ProjectFiles {
   /** The folder of the root pom. */
   static final Path ROOT =
       Path.of(Objects.requireNonNull(System.getProperty("project.root"), "project.root"));
 
+  private static final Pattern ROOT_FILE =
+      Pattern.compile("[A-Z_]+\\.md|LICENSE|pom\\.xml|incumbent|verify|mvnw(\\.cmd)?|\\.git\\w+");
+
   private ProjectFiles() {}
 
   /** Paths relative to the root, in order, with forward slashes. */
   static List<String> list() {
-    Collector collector = new Collector(ignoredNames());
+    return list(ROOT);
+  }
+
+  static List<String> list(Path root) {
     try {
-      Files.walkFileTree(ROOT, collector);
+      Collector collector = new Collector(root);
+      Files.walkFileTree(root, collector);
+      return collector.files.stream().sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return collector.files.stream().sorted().toList();
   }
 
   /** The text of a file; of one that is not text, at least what of it is. */
@@ -45,41 +53,42 @@ final class ProjectFiles {
     }
   }
 
-  private static String nameOf(Path path) {
-    return path.equals(ROOT) ? "" : path.getFileName().toString();
-  }
-
-  /** The plain names among the patterns, and the repository itself. */
-  private static Set<String> ignoredNames() {
-    Set<String> names = new TreeSet<>(Set.of(".git"));
-    read(".gitignore")
-        .lines()
-        .filter(line -> !line.isBlank() && !line.startsWith("#") && !line.contains("*"))
-        .map(line -> line.replace("/", ""))
-        .forEach(names::add);
-    return names;
-  }
-
-  /** Keeps what no ignored name hides. */
   private static final class Collector extends SimpleFileVisitor<Path> {
-    private final Set<String> ignored;
+    private final Path root;
+    private final List<PathMatcher> ignored;
     private final List<String> files = new ArrayList<>();
 
-    Collector(Set<String> ignored) {
-      this.ignored = ignored;
+    Collector(Path root) throws IOException {
+      this.root = root;
+      this.ignored =
+          Stream.concat(Stream.of(".git"), Files.readAllLines(root.resolve(".gitignore")).stream())
+              .filter(line -> !line.isBlank() && !line.startsWith("#"))
+              .map(line -> matcher(line.replaceFirst("/$", "")))
+              .toList();
+    }
+
+    /** A pattern with a leading slash matches a path from the root, and any other a name. */
+    private PathMatcher matcher(String pattern) {
+      PathMatcher glob =
+          root.getFileSystem().getPathMatcher("glob:" + pattern.replaceFirst("^/", ""));
+      return pattern.startsWith("/") ? glob : path -> glob.matches(path.getFileName());
+    }
+
+    private boolean isIgnored(Path path) {
+      Path relative = root.relativize(path);
+      return ignored.stream().anyMatch(it -> it.matches(relative));
     }
 
     @Override
     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-      return ignored.contains(nameOf(folder))
-          ? FileVisitResult.SKIP_SUBTREE
-          : FileVisitResult.CONTINUE;
+      return isIgnored(folder) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
     }
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-      if (!ignored.contains(nameOf(file))) {
-        files.add(ROOT.relativize(file).toString().replace('\\', '/'));
+      String name = root.relativize(file).toString().replace('\\', '/');
+      if (!isIgnored(file) && (name.contains("/") || ROOT_FILE.matcher(name).matches())) {
+        files.add(name);
       }
       return FileVisitResult.CONTINUE;
     }

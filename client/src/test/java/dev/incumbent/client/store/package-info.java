@@ -1,5 +1,0 @@
-/** Tests of coordinators over a store of records. */
-@NullMarked
-package dev.incumbent.client.store;
-
-import org.jspecify.annotations.NullMarked;

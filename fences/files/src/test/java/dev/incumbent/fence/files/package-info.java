@@ -1,5 +1,0 @@
-/** Tests of the file fence. */
-@NullMarked
-package dev.incumbent.fence.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.incumbent.micrometer;
-
-import org.jspecify.annotations.NullMarked;
