@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WireFormatTest {
@@ -124,6 +125,8 @@ class WireFormatTest {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void roundTripsASessionWithThreeHundredThousandLeaderships() {
     SessionId session = new SessionId(-1, -1);
     List<ServerMessage.Held> held = new ArrayList<>();

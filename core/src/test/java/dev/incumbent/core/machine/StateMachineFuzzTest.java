@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,8 @@ final class StateMachineFuzzTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
+  @Tag("simulation")
+  @Tag("ci")
   void keepsItsInvariantsAfterEachOfManyRandomCommands(long seed) {
     RandomCommands random = new RandomCommands(seed);
     CoordinatorStateMachine machine = new CoordinatorStateMachine(CONFIG);

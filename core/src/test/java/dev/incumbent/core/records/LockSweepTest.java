@@ -7,6 +7,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sweeper has no session and is never called, like a replica that has just started. */
@@ -165,6 +166,8 @@ final class LockSweepTest {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void readsAThousandLiveLocksPerSweepAcrossRanges() {
     StoreClient sweeper = sweeper();
     sweeper.wire().scansAtMost(100);

@@ -8,6 +8,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.store.StoredRecord;
 import java.util.Arrays;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -131,6 +132,8 @@ final class StoreFailoverTest {
    * new one: for some phase of the waiter's reads.
    */
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void s2_takesNothingFromAServerThatItHasNotRead() {
     for (int phase = 0; phase < 520; phase += 5) {
       world = new StoreWorld();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A record fits its storage: who stands can renew and give back, and who would not fit is told. */
@@ -93,6 +94,8 @@ final class StoreLengthTest {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void s4_claimsEveryFenceOfCrashedLeadersWhenTheRecordIsFull() {
     world.saysThatItTakes(LEAST);
     world.takes(LEAST);

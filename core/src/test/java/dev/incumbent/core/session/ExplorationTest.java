@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever happens in whatever order, the rules that hang on order hold; and it happens again. */
@@ -56,6 +57,8 @@ class ExplorationTest {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void l11_keepsThemForALeaderThatSurvivesOutages() {
     long survived = 0;
     for (long seed = FROM; seed < FROM + Math.max(50, SEEDS / 6); seed++) {

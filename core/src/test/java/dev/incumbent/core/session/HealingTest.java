@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -144,6 +145,8 @@ class HealingTest {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void l2_speaksToTheLeaderWithinALeaseAndABackOffOfAHeal() {
     assertSpeaks(500);
     assertSpeaks(1_000);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,6 +87,8 @@ class LinearizabilityRuleTest {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void reportsUndecidedSearchAsViolation() {
     List<RegisterUse> operations = new ArrayList<>();
     for (int i = 0; i < 30; i++) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +106,8 @@ class CronScheduleTest {
 
   @ParameterizedTest
   @CsvSource({"0 0 12 %s * ?, 31, 5", "0 0 12 1 %s ?, 12, 11", "0 0 12 ? * %s, 7, 1"})
+  @Tag("simulation")
+  @Tag("ci")
   void aWrappingRangeGivesTheInstantsOfItsExpandedList(String template, int max, int maxStep) {
     Random random = new Random(1);
     for (int i = 0; i < 40; i++) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,6 +145,8 @@ class SecondaryDelayTest extends JobPlanFixture {
   }
 
   @Test
+  @Tag("simulation")
+  @Tag("ci")
   void secondariesAloneRecordTheSameHistoryAsOtherReplicas() {
     for (int seed = 0; seed < 200; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -199,6 +199,8 @@ class LocksTest extends LockFixture {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void k6_shortWaitsOutlastADeadHolder() throws Exception {
     Holder dead = hold(orders(connect(Duration.ofSeconds(7))), 1);
     Runnable wake = coordinator.cutOff(dead.lock().election().value());
@@ -214,6 +216,8 @@ class LocksTest extends LockFixture {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void k6_waitsOfZeroBetweenShortWaitsOutlastADeadHolder() throws Exception {
     Holder dead = hold(orders(connect(Duration.ofSeconds(3))), 1);
     Runnable wake = coordinator.cutOff(dead.lock().election().value());
@@ -384,6 +388,8 @@ class LocksTest extends LockFixture {
   }
 
   @Test
+  @Tag("client")
+  @Tag("ci")
   void k9_aBodyThatOutlastsTheCloseLeavesNothingBehind() throws Exception {
     Incumbent client = connect(Duration.ofSeconds(3));
     Holder holder = hold(orders(client), 1);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,6 +44,8 @@ final class DistantReplicaTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0 30", "0 120", "0 200", "0 0 60", "0 30 120"})
+  @Tag("simulation")
+  @Tag("ci")
   void k4_everyReplicaGetsItsTurns(String roundTripMillis) {
     long[] millis = Arrays.stream(roundTripMillis.split(" ")).mapToLong(Long::parseLong).toArray();
 
@@ -64,6 +67,8 @@ final class DistantReplicaTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("simulation")
+  @Tag("ci")
   void starvedCampaignBlocksNoOtherElection(long seed) {
     SimWorld world = start(seed, NO_REQUESTS, 0, 20 + seed % 40);
     SimClient far = Objects.requireNonNull(world.processes.get(1).client());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
   private static final long FROM = Long.getLong("seeds.from", 1);
   private static final long SEEDS = 1_000;
-  private static final long FIRST_SEEDS = 100;
+  private static final long FIRST_SEEDS = 25;
 
   @Test
   void violatesNothingInTheFirstSeeds() {

@@ -7,6 +7,7 @@ import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +29,8 @@ class CampaignTest {
 
   @ParameterizedTest
   @EnumSource(Algorithm.class)
+  @Tag("simulation")
+  @Tag("ci")
   void everyLeadershipEndsForAReason(Algorithm algorithm) {
     for (LabRun run : runs(algorithm)) {
       assertThat(Campaign.in(run.events())).anyMatch(Campaign::won);
