@@ -74,6 +74,14 @@ other_tests() {
       END { for (class in other) if (!(class in kept)) print class }'
 }
 
+# tagged_tests: prints the test classes that have a tag as a whole, as Surefire's list of exclusions.
+tagged_tests() {
+  echo '**/*$*'
+  grep_tests -c '^@Tag(' | awk -F '/src/test/java/|:' '
+    NF == 3 { if ($3) tagged[$2]; else kept[$2] }
+    END { for (class in tagged) if (!(class in kept)) print class }'
+}
+
 # suite_names: reads @Tag annotations, and prints those that name a suite on one line.
 suite_names() {
   cut -d '"' -f 2 | sort -u | grep -vx -e long -e bench -e ci | paste -sd ' ' -

@@ -10,10 +10,32 @@
 
 record=${INCUMBENT_VERIFY_RECORD:-target/verify/steps.tsv}
 
-# fingerprint: prints a checksum of the name, content and executable bit of every file that .gitignore does not name.
-# It does not ask git, so that it is the same in a source archive.
+# page_readers: prints the steps that read Markdown, on one line: the rules, and those with a test class that names a page.
+# `newest-jdk` is not among them, because it only repeats the tests of other steps.
+page_readers() {
+  {
+    echo fast
+    grep_tests -l '\.md"' | while IFS= read -r reader; do
+      tags=$(grep -ohE '@Tag\("[a-z0-9]+"\)' "$reader")
+      areas=$(echo "$tags" | suite_names)
+      for area in ${areas:-other}; do
+        echo "$area.short"
+        case $tags in *'"long"'*) echo "$area.long" ;; esac
+      done
+    done
+    echo ci
+  } | paste -sd ' ' -
+}
+
+# fingerprint STEP: prints the checksum of the files that can affect the step.
 fingerprint() {
-  set -- -name .git -o -name target
+  case " $(page_readers) " in *" $1 "*) checksum ;; *) checksum '*.md' ;; esac
+}
+
+# checksum [PATTERN]: of the name, content and executable bit of every file that neither .gitignore nor the pattern names.
+# It does not ask git, so that it is the same in a source archive.
+checksum() {
+  set -- -name .git -o -name target -o -name "${1:-}"
   if [ -f .gitignore ]; then
     while read -r pattern; do
       case $pattern in
@@ -38,9 +60,9 @@ current_commit() {
   fi
 }
 
-# has_passed STEP FINGERPRINT: the last complete run of the step on these sources has passed.
+# has_passed STEP: the last complete run of the step on these sources has passed.
 has_passed() {
-  [ -f "$record" ] && awk -F '\t' -v step="$1" -v sources="$2" '
+  [ -f "$record" ] && awk -F '\t' -v step="$1" -v sources="$(fingerprint "$1")" '
     $1 == step && $2 == sources && ($3 == "passed" || $3 == "failed") { last = $3 }
     END { exit last != "passed" }' "$record"
 }
@@ -55,7 +77,7 @@ recorded() {
   step=$1
   shift
   mkdir -p target/verify && rm -f "target/verify/$step.result" "target/verify/$step.incomplete" || exit "$failed"
-  sources=$(fingerprint)
+  sources=$(fingerprint "$step")
   commit=$(current_commit)
   step_began=$(date +%s)
   result=passed
@@ -66,9 +88,9 @@ recorded() {
     :
   elif [ -f "target/verify/$step.incomplete" ]; then
     IFS=$(printf '\t') read -r result reason <"target/verify/$step.incomplete"
-  elif [ "$(fingerprint)" != "$sources" ]; then
+  elif [ "$(fingerprint "$step")" != "$sources" ]; then
     result=partial reason='the sources changed while it ran'
-    sources=$(fingerprint)
+    sources=$(fingerprint "$step")
   fi
   printf '%s\t%s\t%s\t%d\t%s\t%s\n' "$step" "$sources" "$result" $(($(date +%s) - step_began)) "$commit" \
     "$details${reason:+${details:+; }$reason}" >>"$record" || exit "$failed"
@@ -77,13 +99,15 @@ recorded() {
 
 # table STEP…: prints each step's result on the current sources, and its last pass on others.
 table() {
-  { [ ! -f "$record" ] || cat "$record"; } | awk -F '\t' -v steps="$*" -v sources="$(fingerprint)" -v head="$(current_commit)" '
+  { [ ! -f "$record" ] || cat "$record"; } | awk -F '\t' -v steps="$*" -v head="$(current_commit)" \
+    -v readers=" $(page_readers) " -v with_pages="$(checksum)" -v without_pages="$(checksum '*.md')" '
     function duration(seconds) { return sprintf("%d:%02d:%02d", seconds / 3600, seconds / 60 % 60, seconds % 60) }
     function row(step, state, time, commit, text) {
       line = sprintf("%-22s %-8s %8s  %-9s  %s", step, state, time, commit, text)
       sub(/ +$/, "", line)
       print line
     }
+    { sources = index(readers, " " $1 " ") ? with_pages : without_pages }
     $2 != sources && $3 == "passed" { earlier[$1] = "passed on other sources: " $5 " in " duration($4) ($6 == "" ? "" : ", " $6) }
     $2 == sources && (result[$1] != "passed" || $3 == "passed" || $3 == "failed") {
       result[$1] = $3

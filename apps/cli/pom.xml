@@ -201,6 +201,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${fast}</skip>
               <!-- A file of its own: the module's plain jar stays what other modules depend on. -->
               <outputFile>${project.build.directory}/incumbent.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>

@@ -128,6 +128,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${fast}</skip>
               <outputFile>${project.build.directory}/incumbent-lab.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>

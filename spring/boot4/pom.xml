@@ -20,6 +20,7 @@
     <lint.deprecation>deprecation</lint.deprecation>
     <!-- The tests' lock keys name parameters. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
+    <maven.test.skip>${fast}</maven.test.skip>
   </properties>
 
   <dependencyManagement>

@@ -48,6 +48,23 @@ class VerifyAllTest {
         .map(it -> it.contains("-Plint"))
         .containsExactly(false, true, true, true);
     assertThat(checkout.builds()).noneMatch(it -> it.contains("--lint"));
+    assertThat(checkout.builds())
+        .map(it -> it.contains("-Dfast"))
+        .containsExactly(true, false, false, false);
+  }
+
+  @Test
+  void theFastTestsExcludeOnlyClassesThatAreTaggedAsAWhole() throws Exception {
+    Files.writeString(checkout.write("api/src/test/java/a/WholeTest.java"), "@Tag(\"h2\")");
+    Files.writeString(checkout.write("api/src/test/java/a/MethodTest.java"), "  @Tag(\"h2\")");
+    Files.writeString(checkout.write("api/src/test/java/a/SameNameTest.java"), "@Tag(\"h2\")");
+    checkout.write("core/src/test/java/a/SameNameTest.java");
+    Path tagged = checkout.root.toRealPath().resolve("target/verify/tagged");
+
+    verify("--offline");
+
+    assertThat(Files.readAllLines(tagged)).containsExactly("**/*$*", "a/WholeTest.java");
+    assertThat(checkout.builds().get(0)).contains("-Dsurefire.excludesFile=" + tagged);
   }
 
   @Test
@@ -138,6 +155,33 @@ class VerifyAllTest {
     assertThat(checkout.builds()).hasSize(3);
     assertThat(row(run, "h2.short")).startsWith("not run (passed on other sources: - in 0:00:");
     assertThat(run.out()).endsWith("1 of 17 steps have passed on these sources.\n");
+  }
+
+  @Test
+  void aChangedPageInvalidatesOnlyTheStepsThatReadPages() throws Exception {
+    Files.writeString(checkout.write("core/src/test/D.java"), "@Tag(\"sqlite\") \"docs/a.md\"");
+    all("fast", "short", "long");
+    checkout.write("docs/a.md");
+    Checkout.Run table = verify("--table");
+    all("fast", "short", "long");
+
+    assertThat(row(table, "fast")).startsWith("not run");
+    assertThat(row(table, "sqlite.short")).startsWith("not run");
+    assertThat(table.out()).endsWith("\n3 of 17 steps have passed on these sources.\n");
+    assertThat(checkout.builds()).hasSize(5 + 2).last().asString().contains("only=sqlite");
+  }
+
+  @Test
+  void printsTheFiveSlowestTestsWithAllTheirInvocations() throws Exception {
+    checkout.mavenThat(
+        PASSES
+            + """
+            printf '  <testcase name="%s" classname="p.A" time="%s"/>\\n' a 1 b 10.5 c 3 \\
+              'd(int)[1]' 2.5 'd(int)[2]' 2.5 e 4 f 2 >>api/target/surefire-reports/TEST-A.xml
+            """);
+
+    assertThat(verify("--offline").out().replaceAll("\\s+", " "))
+        .contains("slowest tests: 10.5 s A.b 5.0 s A.d 4.0 s A.e 3.0 s A.c 2.0 s A.f fast:");
   }
 
   @Test
