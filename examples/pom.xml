@@ -145,6 +145,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>copy-libraries</id>
             <phase>package</phase>
             <goals>
