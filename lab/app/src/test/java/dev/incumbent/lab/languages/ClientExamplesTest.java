@@ -64,6 +64,34 @@ class ClientExamplesTest {
     assertThat(shell.terminate(app)).isZero();
   }
 
+  @Test
+  void schedulerExampleRunsUntilItsServiceStops() throws Exception {
+    ClientPackage.PYTHON.install(project);
+    String program =
+        """
+        import psycopg, threading
+        from incumbent import Agent, Leadership
+        agent = Agent()
+
+        def ship_packed(leadership):
+            with psycopg.connect("dbname=shop") as db:
+                leadership.fence(db)
+                db.execute("UPDATE shipment SET state = 'shipped'")
+
+        %s
+        agent.run()
+        assert "APScheduler" not in [thread.name for thread in threading.enumerate()]
+        """
+            .formatted(block(GUIDE, "Services", "python"));
+    List<String> command = ClientPackage.PYTHON.compile(project, program);
+    shell.setUp(block(GUIDE, "Install", "sh"));
+    shell.sql("INSERT INTO shipment VALUES ('packed')");
+    ChildProcess app = shell.start(String.join(" ", command));
+
+    awaitState("shipment", "shipped");
+    assertReleasesAtSigterm(app);
+  }
+
   @ParameterizedTest
   @EnumSource
   void guideExampleSurvivesAnErrorAndARestartOfTheAgent(ClientPackage library) throws Exception {
