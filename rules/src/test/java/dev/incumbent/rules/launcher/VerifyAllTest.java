@@ -159,9 +159,9 @@ class VerifyAllTest {
 
   @Test
   void aChangedPageInvalidatesOnlyTheStepsThatReadPages() throws Exception {
-    Files.writeString(checkout.write("core/src/test/D.java"), "@Tag(\"sqlite\") \"docs/a.md\"");
+    Files.writeString(checkout.write("core/src/test/D.java"), "@Tag(\"sqlite\") \"guide.md\"");
     all("fast", "short", "long");
-    checkout.write("docs/a.md");
+    checkout.write("guide.md");
     Checkout.Run table = verify("--table");
     all("fast", "short", "long");
 
