@@ -34,11 +34,8 @@ final class LeadershipLog implements LeadershipListener {
   }
 
   private static String describe(Leadership leadership) {
-    return "election '"
-        + leadership.election().value()
-        + "' as "
-        + leadership.candidate().value()
-        + " with token "
-        + leadership.token().value();
+    long token = leadership.token().value();
+    return "election '%s' as %s with token %s"
+        .formatted(leadership.election().value(), leadership.candidate().value(), token);
   }
 }

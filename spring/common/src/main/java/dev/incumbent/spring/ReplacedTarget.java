@@ -14,7 +14,6 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.ClassUtils;
 
 /**
  * The target of a {@link TransactionAwareBean} that is not a bean, so that the application can
@@ -23,9 +22,7 @@ import org.springframework.util.ClassUtils;
  */
 record ReplacedTarget(DataSource pool, DataSource fenced) implements TransactionExecutionListener {
   private static final boolean HAS_JPA =
-      ClassUtils.isPresent(
-          "org.springframework.orm.jpa.JpaTransactionManager",
-          ReplacedTarget.class.getClassLoader());
+      ComponentControl.isPresent("org.springframework.orm.jpa.JpaTransactionManager");
 
   /** Returns whether the bean can write to the pool without the fence. */
   boolean adopt(@Nullable Object bean) {

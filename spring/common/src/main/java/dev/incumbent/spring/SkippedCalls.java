@@ -5,6 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,24 +73,21 @@ final class SkippedCalls {
   void catchUp() {
     Optional<TaskScheduler> jobs = scheduler.get();
     boolean isStartup = nanos.getAsLong() - startNanos < STARTUP_NANOS;
-    List<LatestCall> kept =
-        calls.stream()
-            .filter(LatestCall::isKept)
-            .filter(it -> isStartup || it.method.catchUp() == CatchUp.SCHEDULED)
-            .toList();
-    List<LatestCall> others =
-        kept.stream()
-            .filter(it -> jobs.isEmpty() || it.method.catchUp() != CatchUp.SCHEDULED)
-            .toList();
+    List<LatestCall> scheduled = new ArrayList<>();
+    List<LatestCall> others = new ArrayList<>();
+    for (LatestCall call : calls) {
+      boolean isJob = call.method.catchUp() == CatchUp.SCHEDULED;
+      if (call.isKept() && (isJob || isStartup)) {
+        (isJob && jobs.isPresent() ? scheduled : others).add(call);
+      }
+    }
     if (!others.isEmpty()) {
       new SimpleAsyncTaskExecutor("incumbent-catch-up-")
           .execute(() -> others.forEach(LatestCall::run));
     }
     try {
-      for (LatestCall call : kept) {
-        if (!others.contains(call)) {
-          var unused = jobs.orElseThrow().schedule(call, Instant.now());
-        }
+      for (LatestCall call : scheduled) {
+        var unused = jobs.orElseThrow().schedule(call, Instant.now());
       }
     } catch (RejectedExecutionException e) {
       LOG.log(Level.DEBUG, "The scheduler is shutting down", e);
