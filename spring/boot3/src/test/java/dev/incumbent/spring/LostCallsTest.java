@@ -95,6 +95,7 @@ class LostCallsTest {
       assertThat(leader.bean(Listeners.class).handled()).containsExactly("prices");
       assertThat(standby.bean(Listeners.class).handled()).isEmpty();
       assertThat(problems(standby)).isEmpty();
+      assertThat(log.text()).contains("Listeners.order() has").doesNotContain("Listeners.price()");
     }
   }
 
@@ -107,6 +108,35 @@ class LostCallsTest {
 
       assertThat(problems(leader)).isEmpty();
       assertMisuse(standby, "Feed.start() does not follow the leader");
+    }
+  }
+
+  @Test
+  void l6_reportsACallWhileBeansAreCreatedUnlessSpringRepeatsIt() {
+    try (Replica only = start("a", Cache.class, EarlyCaller.class)) {
+      assertMisuse(only, "Cache.load() did not run", "before the application had started");
+      assertThat(log.text())
+          .containsOnlyOnce("Cache.load() did not run")
+          .containsOnlyOnce("Cache.refresh() did not run");
+    }
+  }
+
+  @EnableScheduling
+  static class Cache {
+    @LeaderOnly("job")
+    public void load() {}
+
+    @Scheduled(fixedDelay = 60_000)
+    @LeaderOnly("job")
+    public void refresh() {}
+  }
+
+  static class EarlyCaller {
+    EarlyCaller(Cache cache) {
+      for (int i = 0; i < 2; i++) {
+        cache.load();
+        cache.refresh();
+      }
     }
   }
 

@@ -14,7 +14,9 @@ import dev.incumbent.spring.CandidateProtocol.Event;
 import dev.incumbent.spring.CandidateProtocol.State;
 import dev.incumbent.spring.ElectionCampaign.Environment;
 import dev.incumbent.spring.HandOverPolicy.DueHandOver;
+import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
+import dev.incumbent.spring.internal.Misuses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -55,6 +57,8 @@ final class ElectionCandidate implements WorkWatch.Duty {
       "While this replica leads election ''{0}'', no replica runs {1}: it is not scheduled here. If it should run elsewhere, give it its own election.";
   private static final String SLOW_DRAIN =
       "%s is still running over a minute after its stop signal, and the election's other work runs nowhere until it returns. Make it check the stop signal, or give it its own election.";
+  private static final String TOO_EARLY =
+      "%s did not run, because it was called before the application had started. Call it from an ApplicationRunner or a listener of ApplicationReadyEvent.";
   private static final String POSTPONING =
       "{0} keeps failing. The hand-over of election ''{1}'' waits up to 5 min for {2}.";
   private static final String HANDING_OVER =
@@ -105,16 +109,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   void add(MethodCalls calls) {
-    LeaderOnlyMethod method = calls.method();
-    if (methods.put(method, calls) == null && method.listener().isPresent()) {
-      LOG.log(
-          Level.WARNING,
-          "{0} has @{1} and @LeaderOnly: a standby receives its share of the messages and drops"
-              + " them. Remove @LeaderOnly, and bind the container to the election with a"
-              + " LeaderLifecycle bean.",
-          method.name(),
-          method.listener().get());
-    }
+    methods.put(calls.method(), calls);
   }
 
   void add(BoundComponent component) {
@@ -380,9 +375,14 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   /** A skipped call is routine on a standby, and a warning if it may have run nowhere. */
-  void skipped(LeaderOnlyMethod method) {
+  void skipped(LeaderOnlyMethod method, Misuses misuses) {
     lastSkipNanos = System.nanoTime();
-    Optional<String> problem = findProblem();
+    boolean isExpected = isOutOfService() || ElectionCampaign.isInListener();
+    if (!isExpected && environment.isEmpty()) {
+      reportEarlyCall(method, misuses);
+      return;
+    }
+    Optional<String> problem = campaign.filter(it -> !isExpected).flatMap(this::findProblem);
     if (problem.isEmpty()) {
       reported.remove(method.name());
       LOG.log(Level.DEBUG, "Skipped {0}, because this replica is not the leader", method.name());
@@ -391,20 +391,20 @@ final class ElectionCandidate implements WorkWatch.Duty {
     }
   }
 
-  private Optional<String> findProblem() {
-    if (isOutOfService() || ElectionCampaign.isInListener()) {
-      return Optional.empty();
+  /** Every replica loses the startup thread's call. Another thread has only met a slow start. */
+  private void reportEarlyCall(LeaderOnlyMethod method, Misuses misuses) {
+    if (Thread.currentThread().equals(startupThread) && method.catchUp() == CatchUp.NEVER) {
+      misuses.report(election, TOO_EARLY.formatted(method.name()));
+    } else {
+      misuses.warnOnce(LeaderOnly.class, TOO_EARLY.formatted(method.name()));
     }
-    Optional<ElectionCampaign> current = campaign;
-    if (current.isEmpty()) {
-      return Optional.of(
-          "it was called before the application had started. Call it from an ApplicationRunner or a listener of ApplicationReadyEvent.");
+  }
+
+  private Optional<String> findProblem(ElectionCampaign current) {
+    if (current.denial().isDone()) {
+      return Optional.of("this replica may not lead its election: " + current.denial().join());
     }
-    if (current.get().denial().isDone()) {
-      return Optional.of(
-          "this replica may not lead its election: " + current.get().denial().join());
-    }
-    if (current.get().health() != CoordinatorHealth.State.AVAILABLE) {
+    if (current.health() != CoordinatorHealth.State.AVAILABLE) {
       return Optional.of("the coordinator is unavailable. It may not have run in any replica.");
     }
     String late =

@@ -25,7 +25,7 @@ import java.lang.annotation.Target;
  * lease. So the first run of a job, a runner and a startup listener all run on the leader. If the
  * coordinator does not answer within {@code incumbent.startup-wait}, the call is skipped with a
  * warning. So is a call made while beans are still being created, for example from
- * {@code @PostConstruct}.
+ * {@code @PostConstruct}; if that loses work, it is also reported as a problem.
  *
  * <p>A new leader makes up for the {@code fixedDelay} or {@code fixedRate} call that it skipped
  * last, and in its first hour for runners and startup listeners. It does not make up for a cron

@@ -160,7 +160,7 @@ final class LeaderOnlyInterceptor {
     }
   }
 
-  private static void skip(
+  private void skip(
       MethodInvocation invocation,
       LeaderOnlyMethod method,
       ElectionCandidate candidate,
@@ -168,7 +168,7 @@ final class LeaderOnlyInterceptor {
     if (!method.isSkipped()) {
       throw new NotLeadingException(method.name(), method.election());
     }
-    candidate.skipped(method);
+    candidate.skipped(method, elections.obtain().misuses());
     if (method.catchUp() != CatchUp.NEVER && candidate.keepsSkippedCalls()) {
       Object proxy = ((ProxyMethodInvocation) invocation).getProxy();
       candidate.skippedCalls().keep(proxy, method, again(proxy, invocation));

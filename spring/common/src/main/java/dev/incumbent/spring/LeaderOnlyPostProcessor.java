@@ -118,11 +118,9 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
       misuses.warnOnce(
           LeaderOnly.class, NOT_EVALUATED.formatted(declared.name(), declared.election()));
     }
-    if (declared.listener().isEmpty()) {
-      declared
-          .findLossIfSkipped(type, method)
-          .ifPresent(it -> misuses.warnOnce(LeaderOnly.class, it));
-    }
+    declared
+        .findLossIfSkipped(type, method)
+        .ifPresent(it -> misuses.warnOnce(LeaderOnly.class, it));
   }
 
   private static boolean isOurs(Method method) {

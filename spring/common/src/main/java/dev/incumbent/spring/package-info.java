@@ -11,7 +11,8 @@
  * <ul>
  *   <li><b>Startup:</b> {@link IncumbentAutoConfiguration} creates the beans from {@link
  *       IncumbentProperties} and {@code CandidateProperties}. {@code DeferredCoordinator} connects
- *       at first use. {@code IgnoredAnnotations} warns of annotations that have no effect.
+ *       at first use. {@code IgnoredAnnotations} warns of annotations that have no effect. Every
+ *       finding about the application's setup goes through {@code internal.Misuses}.
  *   <li><b>The database:</b> {@code ApplicationDatabase} chooses the data source, and {@code
  *       FencedDataSourcePostProcessor} fences it, except in {@link Unfenced} methods. {@code
  *       DatabaseSetup}, {@code PoolBudget} and {@code DefaultPool} check and size its pool. {@code
