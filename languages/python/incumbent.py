@@ -283,6 +283,7 @@ def _message(body: str) -> str:
 
 _MAX_QUEUED_RECORDS = 1000
 _FLUSH_SECONDS = 2.0
+_BLOCKED_SECONDS = 2.0
 
 
 class LogQueue:
@@ -304,6 +305,10 @@ class LogQueue:
                 self._has_writer = True
 
     def put(self, record: logging.LogRecord) -> None:
+        # A traceback keeps the work's variables alive, such as a connection that it left open.
+        if record.exc_info and self._is_blocked():
+            record.exc_text = logging.Formatter().formatException(record.exc_info)
+            record.exc_info = None
         with self._changed:
             if len(self._records) < _MAX_QUEUED_RECORDS:
                 self._records.append((copy_context(), record))
@@ -318,6 +323,13 @@ class LogQueue:
         with self._changed:
             left = min(timeout, self._flush_deadline - time.monotonic())
             self._changed.wait_for(lambda: not self._records, max(left, 0))
+
+    def _is_blocked(self) -> bool:
+        with self._changed:
+            if not self._records:
+                return False
+            _, oldest = self._records[0]
+            return time.time() - oldest.created >= _BLOCKED_SECONDS
 
     def _write(self) -> None:
         while True:

@@ -4,6 +4,7 @@ import asyncio
 import logging
 import os
 import threading
+import weakref
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -146,6 +147,22 @@ class HandlerTest(AgentCase):
             self.server.answer(503, leading(problem="it is slow"))
             self.assertEqual(self.server.expect("stopped"), {"token": 1, "error": "KeyError: 1"})
         self.await_log("the job j failed")
+
+    @mock.patch.object(internals("_log"), "_BLOCKED_SECONDS", 0)
+    def test_blocked_log_keeps_no_variables_of_failed_runs(self) -> None:
+        closed = threading.Event()
+
+        def work(_: Run) -> None:
+            connection = threading.Event()
+            weakref.finalize(connection, closed.set)
+            raise KeyError(1)
+
+        with self.blocked_log():
+            self.start(work)
+            self.server.answer(leading(problem="it is slow"))
+            self.server.expect("stopped")
+            self.assertTrue(closed.is_set())
+        self.assertIn("raise KeyError(1)", self.await_log("the job j failed"))
 
     def test_counts_the_messages_beyond_its_limit(self) -> None:
         with self.blocked_log():
