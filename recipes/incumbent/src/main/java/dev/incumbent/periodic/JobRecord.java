@@ -11,13 +11,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A {@link JobStatus} as one line of text, which earlier versions preserve and show without
@@ -51,6 +54,7 @@ public final class JobRecord {
   private static final int MAX_HOST_BYTES = 64;
   private static final String UNKNOWN_HOST = "?";
   private static final String LOCK = "[job lock=1";
+  private static final CronReader NO_CRON = fields -> Optional.empty();
   private static final Pattern RECORD = Pattern.compile("(?:^| )\\[job ([^\\[\\]]*)\\]$");
 
   /** Reads the cron expression of a record. */
@@ -62,6 +66,9 @@ public final class JobRecord {
     Optional<JobSchedule.Cron> parse(
         String expression, ZoneId zone, boolean adjustedForDst, Instant start);
   }
+
+  /** Reads the cron schedule in a record's fields. */
+  private interface CronReader extends Function<Map<String, String[]>, Optional<JobSchedule>> {}
 
   private JobRecord() {}
 
@@ -110,12 +117,15 @@ public final class JobRecord {
 
   /** Reads the status from an election, including a cron schedule. */
   public static JobStatus statusOf(ElectionView view, CronParser parser) {
-    JobStatus status = fold(view, parser);
+    // Every record repeats the schedule, which takes far longer to parse than the rest.
+    Map<List<String>, Optional<JobSchedule>> parsed = new HashMap<>();
+    CronReader once = it -> parsed.computeIfAbsent(cronKey(it), key -> cron(it, parser));
+    JobStatus status = fold(view, once);
     // A service never succeeds: its failure is over when it runs again.
     return status.schedule().isEmpty() && view.holder().isPresent() ? status.notFailing() : status;
   }
 
-  private static JobStatus fold(ElectionView view, CronParser parser) {
+  private static JobStatus fold(ElectionView view, CronReader parser) {
     JobStatus status = JobStatus.NONE;
     Optional<ElectionView.Holder> holder = view.holder();
     Optional<JobStatus> published = holder.flatMap(it -> read(it, parser));
@@ -190,7 +200,7 @@ public final class JobRecord {
   /** The last run of that leadership, if it recorded one. */
   public static Optional<PeriodicRun> runOf(ElectionView.Past past) {
     String own = "\0";
-    return parse(past.detail(), own, past.grantedAtMillis(), Optional.empty(), CronParser.NONE)
+    return parse(past.detail(), own, past.grantedAtMillis(), Optional.empty(), NO_CRON)
         .flatMap(it -> it.isFailed() ? it.lastFailure() : it.lastSuccess())
         .filter(run -> run.host().equals(own))
         .map(
@@ -205,15 +215,15 @@ public final class JobRecord {
 
   /** The status that a leadership recorded at its end. */
   public static Optional<JobStatus> read(ElectionView.Past past) {
-    return read(past, CronParser.NONE);
+    return read(past, NO_CRON);
   }
 
-  private static Optional<JobStatus> read(ElectionView.Past past, CronParser parser) {
+  private static Optional<JobStatus> read(ElectionView.Past past, CronReader parser) {
     return parse(
         past.detail(), past.candidate().value(), past.grantedAtMillis(), Optional.empty(), parser);
   }
 
-  private static Optional<JobStatus> read(ElectionView.Holder holder, CronParser parser) {
+  private static Optional<JobStatus> read(ElectionView.Holder holder, CronReader parser) {
     return parse(
         holder.metadata().toUtf8(),
         holder.candidate().value(),
@@ -291,7 +301,7 @@ public final class JobRecord {
       String writer,
       long grantedAtMillis,
       Optional<FencingToken> token,
-      CronParser parser) {
+      CronReader parser) {
     Matcher found = RECORD.matcher(text);
     if (!found.find()) {
       return Optional.empty();
@@ -305,7 +315,7 @@ public final class JobRecord {
     }
     try {
       Optional<JobSchedule> schedule =
-          field(fields, "every").map(it -> schedule(it[0], fields)).or(() -> cron(fields, parser));
+          field(fields, "every").map(it -> schedule(it[0], fields)).or(() -> parser.apply(fields));
       Instant granted = Instant.ofEpochMilli(grantedAtMillis);
       JobStatus status =
           new JobStatus(
@@ -325,6 +335,10 @@ public final class JobRecord {
 
   private static Optional<String[]> field(Map<String, String[]> fields, String name) {
     return Optional.ofNullable(fields.get(name));
+  }
+
+  private static List<String> cronKey(Map<String, String[]> fields) {
+    return Stream.of("cron", "dst", "late").map(fields::get).map(Arrays::toString).toList();
   }
 
   private static Optional<JobSchedule> cron(Map<String, String[]> fields, CronParser parser) {

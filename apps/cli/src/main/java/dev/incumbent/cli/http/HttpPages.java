@@ -6,8 +6,10 @@ import com.sun.net.httpserver.HttpServer;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.output.HttpPage;
+import dev.incumbent.spi.Secrets;
 import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -34,6 +36,10 @@ import java.util.function.Supplier;
  * <p>Pages are rendered concurrently on the server's threads.
  */
 public final class HttpPages implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger("dev.incumbent.http");
+  private static final String CUT_OFF =
+      "The response to %s was cut off after %s s. Check the load of this host and of the client.";
+
   private static final int THREADS = 64;
 
   private static final int MAX_CONNECTIONS = 16_384;
@@ -74,7 +80,7 @@ public final class HttpPages implements AutoCloseable {
     boundSlowClients();
     HttpServer server = bind(at, BACKLOG);
     HttpPages serving = new HttpPages(server, site);
-    server.createContext("/", exchange -> serving.render(exchange).send(exchange));
+    server.createContext("/", serving::respond);
     server.setExecutor(serving::admit);
     server.start();
     return serving;
@@ -121,11 +127,24 @@ public final class HttpPages implements AutoCloseable {
     requests.add(threads.submit(request));
   }
 
+  private void respond(HttpExchange exchange) throws IOException {
+    long startNanos = System.nanoTime();
+    try {
+      render(exchange).send(exchange);
+    } catch (IOException e) {
+      long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+      // A probe may hang up as soon as it has the status.
+      Level level = seconds == 0 ? Level.DEBUG : Level.WARNING;
+      LOG.log(level, CUT_OFF.formatted(exchange.getRequestURI().getRawPath(), seconds));
+      throw e;
+    }
+  }
+
   private HttpPage render(HttpExchange exchange) {
     try {
       return site.apply(exchange);
     } catch (RuntimeException e) {
-      return HttpPage.line(FAILED, "cannot render this page: " + e);
+      return HttpPage.line(FAILED, Secrets.mask("cannot render this page: " + e));
     }
   }
 

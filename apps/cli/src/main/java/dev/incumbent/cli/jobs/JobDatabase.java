@@ -138,12 +138,13 @@ public final class JobDatabase {
   public List<ElectionHealth> judge(List<Elections.Listed> elections) {
     Instant at = Instant.now();
     Optional<JobSource> source = source();
-    List<ElectionHealth> judged = HealthReport.of(elections, at, Optional.empty()).judge();
+    HealthReport report = HealthReport.of(elections, at);
+    List<ElectionHealth> judged = report.elections();
     if (source.isEmpty() || judged.stream().noneMatch(ElectionHealth::hasUnknownRuns)) {
       return judged;
     }
     try {
-      return new HealthReport(elections, at, read(JobStore::list), Instant.now()).judge();
+      return report.withJobs(read(JobStore::list), Instant.now(), name -> false);
     } catch (CompletionException e) {
       if (!source.get().isDefault() || !isMissing(e)) {
         Throwable cause = e.getCause() == null ? e : e.getCause();

@@ -1,5 +1,7 @@
 package dev.incumbent.cli.jobs;
 
+import static java.util.Comparator.comparing;
+
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Elections;
@@ -49,8 +51,8 @@ public final class ListJobsCommand implements Runnable {
     }
     Instant now = Instant.now();
     List<Elections.Listed> elections = elections(source.isEmpty());
-    List<ElectionHealth> all = new HealthReport(elections, now, rows, now).judgeExpected("");
-    List<ElectionHealth> jobs = all.stream().filter(it -> it.job().isPresent()).toList();
+    List<ElectionHealth> all = HealthReport.of(elections, now).withJobs(rows, now, name -> true);
+    List<ElectionHealth> jobs = all.stream().filter(it -> it.job().isPresent()).sorted(comparing(ElectionHealth::name)).toList();
     if (jobs.isEmpty() && noTable.isPresent()) {
       throw noTable.get();
     }

@@ -7,6 +7,7 @@ import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.output.HttpPage;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -20,7 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -70,6 +75,32 @@ final class HttpPagesTest {
     HttpResponse<String> unknown = ask("GET", "/yes/or/no");
     assertThat(unknown.statusCode()).isEqualTo(404);
     assertThat(unknown.body()).contains("/fault, /no, /yes");
+  }
+
+  @Test
+  @Tag("cli")
+  void logsAResponseThatIsCutOff() throws Exception {
+    List<String> log = new CopyOnWriteArrayList<>();
+    Logger logger = Logger.getLogger("dev.incumbent.http");
+    logger.setFilter(line -> log.add(line.getLevel() + " " + line.getMessage()));
+    Address at = Address.parse("127.0.0.1:" + Ports.free());
+    CompletableFuture<HttpPage> slow = new CompletableFuture<>();
+    HttpPages serving = HttpPages.listen(at, exchange -> slow.join());
+    try (serving) {
+      // The client gives up, because the first server of a JVM decides the time limit of all.
+      try (Socket socket = new Socket(at.host(), at.port())) {
+      socket.setSoLinger(true, 0);
+      socket.getOutputStream().write("GET /slow HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      Await.until(() -> slow.getNumberOfDependents() > 0);
+      long startNanos = System.nanoTime();
+      Await.until(() -> System.nanoTime() - startNanos > 1_000_000_000);
+      }
+      slow.complete(HttpPage.verdict(true, "too late"));
+
+      Await.until(() -> log.toString().contains("WARNING The response to /slow was cut off after"));
+    } finally {
+      logger.setFilter(null);
+    }
   }
 
   /** More than there are threads and places. */

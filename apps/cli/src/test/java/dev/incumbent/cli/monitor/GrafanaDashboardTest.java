@@ -15,6 +15,7 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.monitor.exporter.ElectionMetrics;
+import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.monitor.read.JobMonitor;
 import dev.incumbent.periodic.JobRecord;
@@ -124,7 +125,7 @@ class GrafanaDashboardTest {
             .map(it -> new Elections.Listed(it, 1_000))
             .toList();
     return ElectionMetrics.of(
-            new ElectionMonitor.Overview(elections, Optional.empty(), Optional.of(now)),
+            new ElectionMonitor.Overview(Optional.of(HealthReport.of(elections, now)), Optional.empty()),
             JobMonitor.JobOverview.NONE,
             "")
         .toString();

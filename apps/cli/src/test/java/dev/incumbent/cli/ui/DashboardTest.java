@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.incumbent.Incumbent;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.Main;
@@ -12,6 +13,8 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.monitor.dashboard.Dashboard;
+import dev.incumbent.monitor.exporter.ElectionMetrics;
+import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.output.HttpPage;
 import dev.incumbent.output.Output;
 import dev.incumbent.spi.ClientConfig;
@@ -32,8 +35,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,7 +71,42 @@ class DashboardTest {
       for (int request = 0; request < 100; request++) {
         pages.values().forEach(page -> page.render(Map.of()));
       }
+      long age = ageMillis(pages);
+      Await.until(() -> ageMillis(pages) > age);
       assertThat(reads).hasValue(1);
+    }
+  }
+
+  private static long ageMillis(Map<String, HttpPage.Route> pages) {
+    return JsonParser.parseString(pages.get("/data/attention").render(Map.of()).text())
+        .getAsJsonObject().getAsJsonObject("status").get("ageMillis").getAsLong();
+  }
+
+  @Test
+  void aHungReadMarksTheExportersCoordinatorAsDown() throws InterruptedException {
+    Semaphore reads = new Semaphore(0);
+    try (Incumbent application = Incumbent.connect("jdbc:sqlite:" + directory.resolve("e.db"))) {
+      application.lead("orders", it -> {}).finished().toCompletableFuture().join();
+      Coordinator hanging = beforeEachRead(application.coordinator(), reads::acquireUninterruptibly);
+      ElectionMonitor monitor = new ElectionMonitor(hanging, "", Duration.ofSeconds(1));
+      Supplier<HttpPage> page = ElectionMetrics.pages(monitor, Optional.empty(), "").get("/metrics");
+      Await.until(
+          () -> {
+            reads.release();
+            monitor.refresh();
+            return page.get().text().contains("election=\"orders\"");
+          });
+
+      Thread reader = new Thread(monitor::refresh);
+      reader.start();
+      try {
+        Await.until(() -> page.get().text().contains("\nincumbent_exporter_coordinator_up 0"));
+        assertThat(page.get().text()).contains("last_read_timestamp").doesNotContain("election=");
+        assertThat(monitor.overview().problem()).contains("reading the elections takes too long");
+      } finally {
+        reads.release();
+        reader.join();
+      }
     }
   }
 

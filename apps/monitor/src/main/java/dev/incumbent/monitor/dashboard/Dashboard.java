@@ -2,8 +2,8 @@ package dev.incumbent.monitor.dashboard;
 
 import com.google.gson.JsonObject;
 import dev.incumbent.election.Coordinator;
-import dev.incumbent.election.Elections;
 import dev.incumbent.election.NodeReport;
+import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.monitor.health.TimedRead;
 import dev.incumbent.monitor.read.ElectionMonitor;
@@ -91,7 +91,7 @@ public final class Dashboard implements AutoCloseable {
   private final DemandPoller nodePoller;
   private final Optional<DashboardJobs> jobs;
   private final JobViews jobViews;
-  private volatile Optional<TimedRead<Elections.Listed>> elections = Optional.empty();
+  private volatile Optional<TimedRead<ElectionHealth>> elections = Optional.empty();
   private volatile Optional<TimedRead<NodeReport>> nodes = Optional.empty();
 
   /** A dashboard without a job database. */
@@ -130,7 +130,7 @@ public final class Dashboard implements AutoCloseable {
     ElectionMonitor.Overview read = monitor.refresh();
     if (read.problem().isEmpty()) {
       elections =
-          Optional.of(new TimedRead<>(read.elections(), read.readAt().orElseThrow(), startNanos));
+          read.report().map(it -> new TimedRead<>(it.elections(), it.at(), startNanos));
       return Optional.empty();
     }
     return monitor.overview().problem().map(this::redact);
@@ -178,14 +178,14 @@ public final class Dashboard implements AutoCloseable {
       // Read the state first, so that it never marks older data as live.
       JsonObject status = state();
       JobOverview overview = jobs.map(DashboardJobs::overview).orElse(JobOverview.NONE);
-      Optional<TimedRead<Elections.Listed>> read = elections;
+      Optional<TimedRead<ElectionHealth>> read = elections;
       Optional<TimedRead<NodeReport>> reports = nodes;
       Instant at = read.map(TimedRead::at).orElseGet(Instant::now);
       Optional<JobSource> source = jobs.map(DashboardJobs::source);
       DashboardViews views =
           new DashboardViews(
-              HealthReport.of(read.map(TimedRead::values).orElse(List.of()), at, overview.read())
-                  .judgeExpected(settings.prefix()),
+              new HealthReport(read.map(TimedRead::values).orElse(List.of()), at)
+                  .withTable(overview.read(), settings.prefix()),
               it -> new ElectionConcerns(it, source, at).concerns(),
               reports.map(TimedRead::values).orElse(List.of()),
               at);

@@ -36,8 +36,7 @@ import java.util.stream.Stream;
  * The data of each view, as JSON. Only the dashboard's own scripts read it, so it may change.
  *
  * <p>Fences are listed by name only for predecessors that may still write, because for the leader
- * the coordinator reports only whether it has claimed them. No deletion is offered while an
- * election has a recent error.
+ * the coordinator reports only whether it has claimed them.
  */
 final class DashboardViews {
   private static final int PAGE_SIZE = 50;
@@ -236,7 +235,7 @@ final class DashboardViews {
 
   private static JsonObject detail(ElectionHealth election) {
     JsonObject detail =
-        Json.election(election.listed(), new Read<>(election, 0, true, OptionalLong.empty()));
+        HealthOutput.json(election, new Read<>(election, 0, true, OptionalLong.empty()));
     List<ElectionView.Past> history = election.view().history();
     for (int i = 0; i < history.size(); i++) {
       JsonObject past = detail.getAsJsonArray("history").get(i).getAsJsonObject();

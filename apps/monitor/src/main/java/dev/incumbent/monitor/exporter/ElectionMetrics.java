@@ -67,18 +67,18 @@ public final class ElectionMetrics {
         "1 if the elections could be read. While it is 0, no election is reported.",
         overview.problem().isEmpty() ? 1 : 0);
     overview
-        .readAt()
+        .report()
         .ifPresent(
-            at ->
+            read ->
                 text.gauge(
                     "incumbent_exporter_last_read_timestamp_seconds",
                     "When the last successful read started.",
-                    at.toEpochMilli() / MILLIS_PER_SECOND));
-    Instant at = overview.readAt().orElseGet(Instant::now);
+                    read.at().toEpochMilli() / MILLIS_PER_SECOND));
+    HealthReport report = overview.report().filter(it -> overview.problem().isEmpty()).orElse(HealthReport.EMPTY);
     Optional<TimedRead<JobInfo>> table =
         jobs.read().filter(it -> jobs.problem().isEmpty() && overview.problem().isEmpty());
     List<ElectionHealth> elections =
-        HealthReport.of(overview.elections(), at, table).judgeExpected(prefix);
+        report.withTable(table, prefix);
     boolean isMissing =
         table.isEmpty() && elections.stream().anyMatch(ElectionHealth::hasUnknownRuns);
     text.gauge(
@@ -86,7 +86,7 @@ public final class ElectionMetrics {
         "0 if the job table cannot be read, or if there are jobs whose table was not named.",
         jobs.problem().isPresent() || isMissing ? 0 : 1);
     for (List<ElectionHealth> entry : LockEntry.fold(elections, ElectionHealth::entryName)) {
-      new ElectionMetrics(text, entry.get(0).entryName()).add(entry, at);
+      new ElectionMetrics(text, entry.get(0).entryName()).add(entry, report.at());
     }
     return text;
   }

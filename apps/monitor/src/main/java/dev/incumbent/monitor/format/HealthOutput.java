@@ -105,7 +105,7 @@ public final class HealthOutput {
 
   /** One election of {@code list} and {@code show}. */
   public static JsonObject json(ElectionHealth it, Read<?> read) {
-    JsonObject object = Json.election(it.listed(), read);
+    JsonObject object = Json.election(it.listed(), it.records(), read);
     object.addProperty("kind", Output.word(it.kind()));
     addTo(object, it);
     LockEntry.of(List.of(it), Instant.now())

@@ -16,6 +16,7 @@ import dev.incumbent.monitor.health.TlsStatus;
 import dev.incumbent.output.CandidateJson;
 import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobRecord;
+import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.session.NodeView;
 import java.time.Instant;
 import java.util.OptionalLong;
@@ -29,6 +30,11 @@ public final class Json {
 
   /** One election. */
   public static JsonObject election(Elections.Listed listed, Read<?> read) {
+    return election(listed, CronTimes.statusOf(listed.view()), read);
+  }
+
+  /** One election whose records have been parsed. */
+  static JsonObject election(Elections.Listed listed, JobStatus records, Read<?> read) {
     ElectionView view = listed.view();
     JsonObject object = new JsonObject();
     object.addProperty("election", view.election().value());
@@ -41,7 +47,7 @@ public final class Json {
     object.add("history", history);
     ConditionsJson.addTo(object, view.conditions());
     object.add("lastRun", view.lastRun().<JsonElement>map(Json::run).orElse(JsonNull.INSTANCE));
-    JobOutput.addTo(object, CronTimes.statusOf(view), Instant.now());
+    JobOutput.addTo(object, records, Instant.now());
     addFreshness(object, read);
     return object;
   }

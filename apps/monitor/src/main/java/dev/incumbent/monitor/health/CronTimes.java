@@ -32,14 +32,14 @@ public record CronTimes(CronSchedule schedule, Instant start) implements JobSche
   }
 
   /** The newest recorded schedule with a time zone, if its zone or expression is unknown here. */
-  static Optional<String> findUnreadable(ElectionView view) {
+  static Optional<String> findUnreadable(ElectionView view, JobStatus status) {
     return Stream.concat(
             view.holder().stream().map(it -> it.metadata().toUtf8()),
             view.history().stream().map(ElectionView.Past::detail))
         .filter(it -> it.contains("[job "))
         .findFirst()
         .flatMap(it -> ZONED.matcher(it).results().findFirst())
-        .filter(it -> !isZone(it.group(2)) || statusOf(view).schedule().isEmpty())
+        .filter(it -> !isZone(it.group(2)) || status.schedule().isEmpty())
         .map(it -> it.group(1));
   }
 

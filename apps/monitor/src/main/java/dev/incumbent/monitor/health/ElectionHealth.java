@@ -85,29 +85,28 @@ public record ElectionHealth(
   }
 
   /**
+   * Judges an election without the job table.
+   *
    * @param isRetired whether it is a shard beyond its group's current count
    * @param now no later than the read of the election
-   * @param rowReadAt when {@code row} was read
    */
   static ElectionHealth of(
-      Elections.Listed listed,
-      Optional<JobInfo> row,
-      boolean isRetired,
-      Instant now,
-      Instant rowReadAt) {
-    JobStatus records = CronTimes.statusOf(listed.view());
-    Kind kind = row.isPresent() ? Kind.JOB : kindOf(listed.view(), records);
+      Elections.Listed listed, JobStatus records, boolean isRetired, Instant now) {
+    Kind kind = kindOf(listed.view(), records);
     ElectionHealth bare =
-        new ElectionHealth(listed, kind, records, row, Optional.empty(), List.of());
-    Optional<JobSummary> job =
-        row.map(it -> JobSummary.of(it, rowReadAt, bare.leaderless(it, now)))
-            .or(() -> ElectionJobs.summary(bare, now));
-    return new ElectionHealth(listed, kind, records, row, job, bare.judge(job, isRetired, now));
+        new ElectionHealth(listed, kind, records, Optional.empty(), Optional.empty(), List.of());
+    return bare.judge(ElectionJobs.summary(bare, now), isRetired, now);
+  }
+
+  /** Judges it again, as the election of a job in the table. */
+  ElectionHealth withRow(JobInfo info, Instant rowReadAt, Instant now) {
+    return new ElectionHealth(listed, Kind.JOB, records, Optional.of(info), job, problems)
+        .judge(Optional.of(JobSummary.of(info, rowReadAt, leaderless(info, now))), false, now);
   }
 
   private static Kind kindOf(ElectionView view, JobStatus records) {
     String name = view.election().value();
-    if (records.schedule().isPresent() || CronTimes.findUnreadable(view).isPresent()) {
+    if (records.schedule().isPresent() || CronTimes.findUnreadable(view, records).isPresent()) {
       return Kind.JOB;
     }
     Optional<Kind> sharded =
@@ -162,7 +161,7 @@ public record ElectionHealth(
     return lockGroup().map(LockNames::entryName).orElse(name());
   }
 
-  private List<Problem> judge(Optional<JobSummary> summary, boolean isRetired, Instant now) {
+  private ElectionHealth judge(Optional<JobSummary> summary, boolean isRetired, Instant now) {
     Conditions conditions = view().conditions();
     // Only a later promotion clears a failed one, and an idle job has none until its next run.
     boolean needsLeader = row.filter(it -> it.overdue().isZero()).isEmpty();
@@ -197,7 +196,8 @@ public record ElectionHealth(
               case PAUSED -> conditions.paused() || row.filter(JobInfo::paused).isPresent();
               case NO_STANDBY -> kind == Kind.SERVICE && leader().isPresent() && standbys() == 0;
             };
-    return Stream.of(Problem.values()).filter(applies).toList();
+    List<Problem> found = Stream.of(Problem.values()).filter(applies).toList();
+    return new ElectionHealth(listed, kind, records, row, summary, found);
   }
 
   /** Whether an application waits for this lock, which a command may hold. */
@@ -215,7 +215,7 @@ public record ElectionHealth(
 
   /** The schedule, if this process cannot read it and so cannot tell when a run is due. */
   public Optional<String> unreadableSchedule() {
-    return row.isPresent() ? row.get().unreadableSchedule() : CronTimes.findUnreadable(view());
+    return row.map(JobInfo::unreadableSchedule).orElseGet(() -> CronTimes.findUnreadable(view(), records));
   }
 
   private static boolean isRetrying(JobInfo job) {

@@ -4,6 +4,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.periodic.JobStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,13 +22,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Joins the elections with the job table and with the shard counts, which no single election knows.
+ * The elections of one read, judged with the shard counts and the job table, which no single
+ * election knows. Creating it parses their records. Adding the table does not, so each request can
+ * add the latest one.
  *
+ * @param elections in the order of the listing, followed by any that were expected and are missing
  * @param at when the read of the elections started
- * @param jobsAt when the jobs were read
  */
-public record HealthReport(
-    List<Elections.Listed> elections, Instant at, List<JobInfo> jobs, Instant jobsAt) {
+public record HealthReport(List<ElectionHealth> elections, Instant at) {
+  public static final HealthReport EMPTY = new HealthReport(List.of(), Instant.EPOCH);
   public static final String JOB_PREFIX = "job/";
 
   private static final int MAX_JOB_NAME = 100;
@@ -37,47 +40,26 @@ public record HealthReport(
   private static final Pattern COUNT =
       Pattern.compile("^shards=([0-9]{1,5}) |#[0-9a-f]{8}-([0-9]{1,5})$");
 
+  /** Judges the elections as they were listed. */
+  public static HealthReport of(List<Elections.Listed> listing, Instant at) {
+    return EMPTY.next(listing, at, name -> false);
+  }
+
   /**
-   * Creates a report.
+   * Judges a later read, and parses only the elections that have changed since this one.
    *
-   * @param table the job table, if it was read
+   * @param isExpected selects the shards that are added as vacant if they never had a candidate
    */
-  public static HealthReport of(
-      List<Elections.Listed> elections, Instant at, Optional<TimedRead<JobInfo>> table) {
-    return new HealthReport(
-        elections,
-        at,
-        table.map(TimedRead::values).orElse(List.of()),
-        table.map(TimedRead::at).orElse(at));
-  }
-
-  /** The elections as they were listed. */
-  public List<ElectionHealth> judge() {
-    return judge(name -> false);
-  }
-
-  /**
-   * The elections in order of name, with a vacant one for each job and shard that has never had a
-   * candidate, if its name starts with {@code prefix}.
-   */
-  public List<ElectionHealth> judgeExpected(String prefix) {
-    return judge(name -> name.startsWith(prefix)).stream()
-        .sorted(Comparator.comparing(ElectionHealth::name))
-        .toList();
-  }
-
-  private List<ElectionHealth> judge(Predicate<String> addsMissing) {
-    Map<String, JobInfo> rows = new HashMap<>();
-    jobs.forEach(it -> rows.put(electionOf(it), it));
-    Map<String, Integer> counts = shardCounts();
+  public HealthReport next(
+      List<Elections.Listed> listing, Instant readAt, Predicate<String> isExpected) {
+    Map<ElectionView, JobStatus> parsed = new HashMap<>();
+    elections.forEach(it -> parsed.put(it.view(), it.records()));
+    Map<String, Integer> counts = shardCounts(listing);
     Map<String, Elections.Listed> all = new LinkedHashMap<>();
-    elections.forEach(it -> all.put(it.view().election().value(), it));
-    Stream<String> shards =
-        counts.entrySet().stream()
-            .flatMap(
-                it -> IntStream.range(0, it.getValue()).mapToObj(n -> it.getKey() + "/shard/" + n));
-    Stream.concat(rows.keySet().stream(), shards)
-        .filter(addsMissing)
+    listing.forEach(it -> all.put(it.view().election().value(), it));
+    counts.entrySet().stream()
+        .flatMap(it -> IntStream.range(0, it.getValue()).mapToObj(n -> it.getKey() + "/shard/" + n))
+        .filter(isExpected)
         .forEach(name -> all.computeIfAbsent(name, HealthReport::vacant));
     List<ElectionHealth> judged = new ArrayList<>();
     all.forEach(
@@ -86,16 +68,46 @@ public record HealthReport(
               ShardName.parse(name)
                   .filter(it -> it.number() >= counts.getOrDefault(it.group(), Integer.MAX_VALUE))
                   .isPresent();
-          Optional<JobInfo> row = Optional.ofNullable(rows.get(name));
-          judged.add(ElectionHealth.of(listed, row, isRetired, at, jobsAt));
+          JobStatus records = parsed.computeIfAbsent(listed.view(), CronTimes::statusOf);
+          judged.add(ElectionHealth.of(listed, records, isRetired, readAt));
         });
-    return judged;
+    return new HealthReport(List.copyOf(judged), readAt);
+  }
+
+  /**
+   * The elections in order of name, with the job table if it was read. A job that has never had a
+   * candidate gets a vacant election, if the name of that starts with {@code prefix}.
+   */
+  public List<ElectionHealth> withTable(Optional<TimedRead<JobInfo>> table, String prefix) {
+    List<JobInfo> jobs = table.map(TimedRead::values).orElse(List.of());
+    return withJobs(jobs, table.map(TimedRead::at).orElse(at), it -> it.startsWith(prefix)).stream()
+        .sorted(Comparator.comparing(ElectionHealth::name))
+        .toList();
+  }
+
+  /**
+   * The elections, with the jobs that were read at {@code jobsAt}.
+   *
+   * @param isExpected selects the jobs' elections that are added as vacant if they are missing
+   */
+  public List<ElectionHealth> withJobs(
+      List<JobInfo> jobs, Instant jobsAt, Predicate<String> isExpected) {
+    Map<String, ElectionHealth> all = new LinkedHashMap<>();
+    elections.forEach(it -> all.put(it.name(), it));
+    for (JobInfo job : jobs) {
+      String name = electionOf(job);
+      if (isExpected.test(name)) {
+        all.computeIfAbsent(name, it -> ElectionHealth.of(vacant(it), JobStatus.NONE, false, at));
+      }
+      all.computeIfPresent(name, (key, it) -> it.withRow(job, jobsAt, at));
+    }
+    return List.copyOf(all.values());
   }
 
   /** By group: the count of the member that joined last. */
-  private Map<String, Integer> shardCounts() {
+  private static Map<String, Integer> shardCounts(List<Elections.Listed> listing) {
     Map<String, Joined> newest = new HashMap<>();
-    for (Elections.Listed listed : elections) {
+    for (Elections.Listed listed : listing) {
       ElectionView view = listed.view();
       ShardName.parse(view.election().value())
           // Longer names are not those of Shards, and their shards' names could be invalid.

@@ -38,7 +38,7 @@ public record RecentError(String text, Instant at) {
                         .map(Conditions.FailedPromotion::detail));
     return Stream.of(
             current.map(it -> new RecentError(it, now)).stream(),
-            election.view().history().stream().flatMap(it -> of(it).stream()),
+            election.view().history().stream().flatMap(it -> of(it).stream()).limit(1),
             election.row().flatMap(JobInfo::lastRun).flatMap(RecentError::of).stream())
         .flatMap(it -> it)
         .filter(it -> !it.text().isBlank() && !it.at().isBefore(since))

@@ -5,6 +5,9 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
+import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.spi.Secrets;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +18,8 @@ import java.util.concurrent.CompletionException;
 /**
  * The latest state of a coordinator's elections. It only reads, and never presents an outdated
  * state as current.
+ *
+ * <p>It keeps only the last complete read, already parsed, so a request pays for no schedule.
  *
  * <p>Threads: one thread calls {@link #refresh}; any may call {@link #overview}, which never
  * blocks.
@@ -33,15 +38,9 @@ public final class ElectionMonitor {
   /**
    * The elections, or why they are not known.
    *
-   * @param elections in order of name; none if there is a problem
-   * @param readAt when the last complete read started
+   * @param report of the last complete read, which is outdated if there is a problem
    */
-  public record Overview(
-      List<Elections.Listed> elections, Optional<String> problem, Optional<Instant> readAt) {
-    public Overview {
-      elections = List.copyOf(elections);
-    }
-  }
+  public record Overview(Optional<HealthReport> report, Optional<String> problem) {}
 
   private record Refreshed(Overview overview, long atNanos) {}
 
@@ -49,10 +48,7 @@ public final class ElectionMonitor {
   private final String prefix;
   private final Duration maxAge;
   private volatile Refreshed latest =
-      new Refreshed(
-          new Overview(
-              List.of(), Optional.of("the elections have not been read yet"), Optional.empty()),
-          0);
+      new Refreshed(new Overview(Optional.empty(), Optional.of("the elections have not been read yet")), 0);
 
   /**
    * @param maxAge after which a state is outdated, because the next refresh has not finished
@@ -71,7 +67,7 @@ public final class ElectionMonitor {
     }
   }
 
-  /** Reads all elections; blocks until that has succeeded or failed. */
+  /** Reads and judges all elections; blocks until that has succeeded or failed. */
   public Overview refresh() {
     Instant start = Instant.now();
     Overview overview;
@@ -80,8 +76,11 @@ public final class ElectionMonitor {
           readAll(coordinator, prefix, Freshness.LINEARIZABLE).stream()
               .flatMap(it -> it.value().elections().stream())
               .toList();
-      overview = new Overview(all, Optional.empty(), Optional.of(start));
-    } catch (CompletionException e) {
+      HealthReport last = latest.overview().report().orElse(HealthReport.EMPTY);
+      HealthReport report = last.next(all, start, name -> name.startsWith(prefix));
+      overview = new Overview(Optional.of(report), Optional.empty());
+    } catch (CompletionException | DateTimeException | ArithmeticException e) {
+      // A record with a time that is out of range must not end the exporter.
       overview = unknown(String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
     }
     latest = new Refreshed(overview, System.nanoTime());
@@ -123,6 +122,6 @@ public final class ElectionMonitor {
   }
 
   private Overview unknown(String problem) {
-    return new Overview(List.of(), Optional.of(problem), latest.overview().readAt());
+    return new Overview(latest.overview().report(), Optional.of(Secrets.mask(problem)));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.monitor.exporter.ElectionMetrics;
 import dev.incumbent.monitor.format.HealthOutput;
+import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.monitor.read.JobMonitor;
 import dev.incumbent.periodic.JobRecord;
@@ -40,8 +41,8 @@ class FailureDisplayTest {
   void datesAServicesFailureByTheEndOfItsLeadership() {
     Listing service = failed(JobStatus.NONE);
     var overview =
-        new ElectionMonitor.Overview(
-            List.of(service.listed()), Optional.empty(), Optional.of(Listing.NOW));
+        new ElectionMonitor.Overview(Optional.of(HealthReport.of(
+            List.of(service.listed()), Listing.NOW)), Optional.empty());
 
     assertThat(HealthOutput.line(service.health())).contains("last failure 2026-03-01T12:00:00Z");
     assertThat(HealthOutput.full(service.health())).contains("last failure  2026-03-01T12:00:00Z");

@@ -76,8 +76,8 @@ class JobRulesTest {
 
   private static List<Concern> concerns(JobInfo job, Listing election, Instant electionReadAt) {
     HealthReport report =
-        new HealthReport(List.of(election.listed()), electionReadAt, List.of(job), Listing.NOW);
-    return new ElectionConcerns(report.judge().get(0), Optional.of(SOURCE), Listing.NOW).concerns();
+        HealthReport.of(List.of(election.listed()), electionReadAt);
+    return new ElectionConcerns(report.withJobs(List.of(job), Listing.NOW, name -> false).get(0), Optional.of(SOURCE), Listing.NOW).concerns();
   }
 
   private static List<Kind> kinds(JobInfo job, Listing election) {

@@ -134,8 +134,7 @@ final class Listing {
   }
 
   static List<ElectionHealth> judge(List<Listing> listings) {
-    return HealthReport.of(listings.stream().map(Listing::listed).toList(), NOW, Optional.empty())
-        .judgeExpected("");
+    return HealthReport.EMPTY.next(listings.stream().map(Listing::listed).toList(), NOW, name -> true).withTable(Optional.empty(), "");
   }
 
   static List<Concern> explain(ElectionHealth election) {

@@ -13,6 +13,7 @@ import dev.incumbent.monitor.format.LockOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionHealth.Kind;
 import dev.incumbent.monitor.health.ElectionHealth.Problem;
+import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.monitor.read.JobMonitor.JobOverview;
@@ -167,10 +168,8 @@ class LockRulesTest {
   @Test
   void exportsAGroupAsAHandfulOfSeries() {
     var overview =
-        new ElectionMonitor.Overview(
-            group().stream().map(Listing::listed).toList(),
-            Optional.empty(),
-            Optional.of(Listing.NOW));
+        new ElectionMonitor.Overview(Optional.of(HealthReport.of(
+            group().stream().map(Listing::listed).toList(), Listing.NOW)), Optional.empty());
 
     String text = ElectionMetrics.of(overview, JobOverview.NONE, "").toString();
 
