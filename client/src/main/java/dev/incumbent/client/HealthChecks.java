@@ -2,6 +2,7 @@ package dev.incumbent.client;
 
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.election.HealthCheck;
+import dev.incumbent.spi.Secrets;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -42,7 +43,7 @@ final class HealthChecks {
       return Optional.empty();
     } catch (Throwable t) {
       String message = t.getMessage();
-      return Optional.of(message == null || message.isBlank() ? t.toString() : message);
+      return Optional.of(Secrets.mask(message == null || message.isBlank() ? t.toString() : message));
     } finally {
       slow.end(running);
     }

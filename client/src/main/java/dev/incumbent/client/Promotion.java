@@ -5,6 +5,7 @@ import dev.incumbent.core.session.PromotionProtocol;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.spi.Secrets;
 import dev.incumbent.spi.internal.LinkageErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -74,7 +75,7 @@ final class Promotion implements PromotionProtocol.Cases<Boolean> {
       protocol.refused(e.failure());
     } catch (Throwable t) {
       LOG.log(Level.WARNING, what + " threw an exception", t);
-      protocol.unanswered(LinkageErrors.explain(t).orElseGet(t::toString));
+      protocol.unanswered(Secrets.mask(LinkageErrors.explain(t).orElseGet(t::toString)));
     } finally {
       candidacy.slow().end(running);
     }
@@ -84,7 +85,7 @@ final class Promotion implements PromotionProtocol.Cases<Boolean> {
   @Override
   public Boolean fence(PromotionProtocol.FencePredecessor step) {
     try {
-      Optional<String> why = candidacy.fencingThread().run(step.action(), step.target());
+      Optional<String> why = candidacy.fencingThread().run(step.action(), step.target()).map(Secrets::mask);
       why.ifPresent(it -> LOG.log(Level.WARNING, step + " of " + leadership + ": " + it));
       why.ifPresentOrElse(it -> protocol.notFenced(step, it), protocol::fenced);
       return true;

@@ -2,6 +2,7 @@ package dev.incumbent.client.store;
 
 import dev.incumbent.core.records.StoreAction;
 import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.spi.Secrets;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.threads.internal.Daemon;
@@ -62,14 +63,14 @@ final class BorrowedLocks {
         store.close();
       }
     } catch (IllegalArgumentException e) {
-      owner.unavailable(String.valueOf(e.getMessage()));
+      owner.unavailable(Secrets.mask(String.valueOf(e.getMessage())));
     } catch (RuntimeException | OutOfMemoryError e) {
       long nextMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
       var unused =
           calls.schedule(() -> open(opener, nextMillis), retryMillis, TimeUnit.MILLISECONDS);
       LOG.log(
           retryMillis == FIRST_RETRY_MILLIS && !lender.isDone() ? Level.WARNING : Level.DEBUG,
-          "Fast failover is off until its database is reachable: " + e.getMessage());
+          Secrets.mask("Fast failover is off until its database is reachable: " + e.getMessage()));
     }
   }
 

@@ -4,6 +4,7 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.spi.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -64,9 +65,9 @@ final class EndReasonRules {
     }
   }
 
-  /** Sets the human-readable detail, unless one is already set. */
+  /** Sets the human-readable detail, unless one is already set. A truncated secret might not be recognized, so it is masked first. */
   void detail(String why) {
-    detail = detail.isEmpty() ? EndDetail.of(why) : detail;
+    detail = detail.isEmpty() ? EndDetail.of(Secrets.mask(why)) : detail;
   }
 
   /** The human-readable detail; may be empty. */

@@ -124,7 +124,7 @@ public final class ServiceErrors {
     String detail = JobRecord.strip(past.detail());
     int at = detail.indexOf(PREFIX);
     boolean isError = at == 0 || (at > 0 && JobRecord.runOf(past).isPresent());
-    return isError ? Optional.of(detail.substring(at + PREFIX.length())) : Optional.empty();
+    return Optional.ofNullable(isError ? Secrets.mask(detail.substring(at + PREFIX.length())) : null);
   }
 
   /** One line without passwords. */

@@ -8,6 +8,7 @@ import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobArguments;
+import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -170,7 +171,7 @@ public class ClusterJobsEndpoint {
     run.retryAt().ifPresent(it -> json.put("retryAt", it.toString()));
     json.put("runner", run.runner());
     json.put("token", run.token());
-    json.put("detail", run.detail());
+    json.put("detail", Secrets.mask(run.detail()));
     return json;
   }
 }

@@ -85,7 +85,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
           concern(
               problem,
               "A run has failed, and is being retried"
-                  + error(election.job().flatMap(JobSummary::lastResult).orElseThrow()),
+                  + error(election.job().flatMap(JobSummary::lastResult).orElseThrow().error()),
               jobs("See its attempts", "history"));
       case SLOW -> slow();
       case LONG_HOLD -> longHold(election.leader().orElseThrow());
@@ -120,9 +120,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
     Conditions.FailedPromotion failed = conditions.failedPromotion().orElseThrow();
     return concern(
         Problem.BLOCKED,
-        "The promotion of %s failed%s"
-            .formatted(
-                failed.candidate(), failed.detail().isEmpty() ? "." : ": " + failed.detail()),
+        "The promotion of " + failed.candidate() + " failed" + error(failed.detail()),
         // Only a predecessor that did not end cleanly leaves a fence to retire.
         conditions.inherited().equals(Conditions.Inherited.NOTHING)
             ? command("Fix the error, then check", "show", "")
@@ -195,8 +193,8 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
             run -> {
               String subject = "The latest run" + (run.host().isEmpty() ? "" : " on " + run.host());
               return switch (run.result()) {
-                case "failed" -> subject + " failed" + error(run);
-                case "unknown" -> subject + " has an unknown outcome" + error(run);
+                case "failed" -> subject + " failed" + error(run.error());
+                case "unknown" -> subject + " has an unknown outcome" + error(run.error());
                 case "timed-out" -> subject + " timed out.";
                 case "cut-short" -> subject + " was cut short.";
                 case "missed" -> "The latest scheduled run was missed.";
@@ -206,9 +204,9 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         .orElse(earlier);
   }
 
-  /** The end of a sentence about the run. */
-  private static String error(JobSummary.Outcome run) {
-    return run.error().isEmpty() ? "." : ": " + shorten(run.error());
+  /** The end of a sentence about a failure. */
+  private static String error(String text) {
+    return text.isEmpty() ? "." : ": " + shorten(text);
   }
 
   /** Reorders a job's Java exception, whose wrapper can fill the room without stating the cause. */

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.incumbent.election.Conditions;
+import dev.incumbent.spi.Secrets;
 import java.util.List;
 
 /** Formats an election's conditions and operator actions as JSON. */
@@ -38,7 +39,7 @@ final class ConditionsJson {
     JsonObject object = new JsonObject();
     object.addProperty("candidate", failed.candidate().value());
     object.addProperty("token", failed.token().value());
-    object.addProperty("detail", failed.detail());
+    object.addProperty("detail", Secrets.mask(failed.detail()));
     object.addProperty("atMillis", failed.atMillis());
     return object;
   }

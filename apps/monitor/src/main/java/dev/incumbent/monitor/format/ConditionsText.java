@@ -3,6 +3,7 @@ package dev.incumbent.monitor.format;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.spi.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,7 +41,7 @@ public final class ConditionsText {
         .formatted(
             failed.candidate(),
             failed.token(),
-            failed.detail().isEmpty() ? "" : ": " + failed.detail());
+            failed.detail().isEmpty() ? "" : ": " + Secrets.mask(failed.detail()));
   }
 
   static void appendTo(StringBuilder text, ElectionView view) {

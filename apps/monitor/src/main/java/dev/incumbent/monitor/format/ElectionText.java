@@ -7,6 +7,7 @@ import dev.incumbent.election.Elections;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobRecord;
+import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -98,7 +99,7 @@ public final class ElectionText {
     text.append("  ").append(time(past.grantedAtMillis()));
     text.append(" to ").append(time(past.endedAtMillis()));
     text.append("  ").append(Output.word(past.reason()));
-    String detail = JobRecord.strip(past.detail());
+    String detail = Secrets.mask(JobRecord.strip(past.detail()));
     text.append(detail.isEmpty() ? "" : ": " + detail);
     JobRecord.runOf(past).ifPresent(run -> text.append("  (").append(run.outcome()).append(')'));
   }

@@ -11,6 +11,7 @@ import dev.incumbent.jobs.RunState;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.JobStatus;
+import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -37,7 +38,7 @@ public final class JobTableOutput {
   public static String line(RunRecord run) {
     String head = run.number() + "  " + JobStatus.text(run.scheduledFor()) + "  " + state(run);
     String label = run.state() == RunState.SUCCEEDED ? "; earlier error: " : "; ";
-    String detail = run.detail().isEmpty() ? "" : label + printable(run.detail());
+    String detail = run.detail().isEmpty() ? "" : label + printable(Secrets.mask(run.detail()));
     if (run.attempts() == 0) {
       return head + detail;
     }
@@ -111,7 +112,7 @@ public final class JobTableOutput {
     object.addProperty("retryAtMillis", run.retryAt().map(Instant::toEpochMilli).orElse(null));
     object.addProperty("runner", run.runner());
     object.addProperty("token", run.token());
-    object.addProperty("detail", run.detail());
+    object.addProperty("detail", Secrets.mask(run.detail()));
     return object;
   }
 }

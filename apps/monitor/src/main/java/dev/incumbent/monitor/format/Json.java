@@ -18,6 +18,7 @@ import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.session.NodeView;
+import dev.incumbent.spi.Secrets;
 import java.time.Instant;
 import java.util.OptionalLong;
 
@@ -115,7 +116,7 @@ public final class Json {
     object.addProperty("reason", Output.word(past.reason()));
     object.addProperty("grantedAtMillis", past.grantedAtMillis());
     object.addProperty("endedAtMillis", past.endedAtMillis());
-    object.addProperty("detail", JobRecord.strip(past.detail()));
+    object.addProperty("detail", Secrets.mask(JobRecord.strip(past.detail())));
     object.add("run", JobRecord.runOf(past).map(JobOutput::json).orElse(null));
     return object;
   }

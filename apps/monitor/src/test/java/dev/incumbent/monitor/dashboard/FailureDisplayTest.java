@@ -2,7 +2,9 @@ package dev.incumbent.monitor.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.election.Conditions;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Read;
 import dev.incumbent.monitor.exporter.ElectionMetrics;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.health.HealthReport;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,5 +75,21 @@ class FailureDisplayTest {
       strings = {ROOT, "exit code 3", "ConnectException: refused; in RuntimeException: " + ROOT})
   void keepsAnErrorThatStartsWithItsCause(String error) {
     assertThat(ElectionConcerns.shorten(error)).isEqualTo(error);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db/shop?password=Sesame", "app:Sesame@db/shop", "app:Sesame…", "db/shop?password='Sesame…"})
+  void masksAPasswordThatAnEarlierVersionStored(String url) {
+    String error = "no driver for postgres://" + url;
+    var failed = new Conditions.FailedPromotion(Listing.TOKEN, Listing.ANNA, error, 0);
+    Listing listing = new Listing("orders").conditions(false, false, null, failed)
+            .ended(EndReason.RESIGNED, Duration.ZERO, "error: " + error + " [job bad=1,1,,FAILED, tries=1,1]")
+            .ended(EndReason.PROMOTION_FAILED, Duration.ZERO, error)
+            .ended(EndReason.UNHEALTHY, Duration.ZERO, error);
+    Read<String> read = new Read<>("", 0, true, OptionalLong.empty());
+
+    assertThat(List.of(HealthOutput.line(listing.health()), HealthOutput.full(listing.health()),
+                HealthOutput.json(listing.health(), read).toString(), listing.concerns().toString()))
+        .allSatisfy(it -> assertThat(it).contains("no driver", "***").doesNotContain("Sesame"));
   }
 }

@@ -15,11 +15,22 @@ final class JobTableOutputTest {
     assertThat(line(RunState.FAILED)).endsWith("; declined");
   }
 
+  @Test
+  void masksAPasswordThatAnEarlierVersionStored() {
+    RunRecord run = run(RunState.FAILED, "password=Sesame");
+
+    assertThat(JobTableOutput.line(run)).endsWith("password=***");
+    assertThat(JobTableOutput.json(run).get("detail").getAsString()).isEqualTo("password=***");
+  }
+
   private static String line(RunState state) {
+    return JobTableOutput.line(run(state, "declined"));
+  }
+
+  private static RunRecord run(RunState state, String detail) {
     Instant at = Instant.EPOCH;
     Optional<Instant> none = Optional.empty();
-    return JobTableOutput.line(
-        new RunRecord(
-            "pay", 1, at, none, state, 2, 1, at, Optional.of(at), none, "a", 7, "declined"));
+    return         new RunRecord(
+            "pay", 1, at, none, state, 2, 1, at, Optional.of(at), none, "a", 7, detail);
   }
 }
