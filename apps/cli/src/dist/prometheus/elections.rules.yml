@@ -102,7 +102,8 @@ groups:
           error: *error
           description: >-
             Start a replica. If replicas are running, their logs give the cause. This is only the coordinator's view: a
-            leader that survives outages may be cut off and still work.
+            leader that survives outages may be cut off and still work. Give a one-off `incumbent run` the option
+            `--wait`, which marks its election as a lock.
       - alert: IncumbentElectionNoStandby
         expr: last:incumbent_election_problem{problem="no-standby"}
         for: 10m

@@ -298,7 +298,8 @@ tests:
               error: ''
               description: >-
                 Start a replica. If replicas are running, their logs give the cause. This is only the coordinator's
-                view: a leader that survives outages may be cut off and still work.
+                view: a leader that survives outages may be cut off and still work. Give a one-off `incumbent run` the
+                option `--wait`, which marks its election as a lock.
       - {eval_time: 8m, alertname: IncumbentElectionNoLeader}
       - {eval_time: 8m, alertname: IncumbentReplicaDown}
       - eval_time: 8m

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * What an election knows about its job. Advisory: it compares the wall clocks of different hosts.
  *
- * <p>If a host dies during a run, a store shows the holder as probably dead until the next caller
+ * <p>If a host dies during a run, a store shows the holder as dead or cut off until the next caller
  * takes over. If the first run's host dies and no other calls, the built-in cluster has no schedule
  * and reports a missing leader. A cluster with a history length of 0 keeps only the time of the
  * last success.

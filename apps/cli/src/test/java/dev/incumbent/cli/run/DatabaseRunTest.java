@@ -201,7 +201,7 @@ final class DatabaseRunTest {
   void l1_showsADeadHolderAsOverdueAndReplacesItDespiteAShortWait() throws Exception {
     crashTheOnlyCandidate();
     Await.until(() -> command("list").out().contains("lease overdue: held by a with token 1"));
-    assertThat(command("show", "job").out()).contains(" s ago (probably dead)");
+    assertThat(command("show", "job").out()).contains(" s ago (dead or cut off)");
     assertThat(command("list", "--json").out())
         .contains("\"overdue\":true")
         .containsPattern("\"renewalAgeMillis\":[0-9]{4,}");

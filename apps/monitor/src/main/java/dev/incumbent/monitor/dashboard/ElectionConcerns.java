@@ -79,7 +79,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
           concern(
               problem,
               election.lastError().orElseThrow(),
-              command("Read the leader's log. To find the leader", "show", ""));
+              show("Read the leader's log. To find the leader"));
       case FLAPPING -> flapping();
       case RETRYING ->
           concern(
@@ -122,22 +122,34 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         Problem.BLOCKED,
         "The promotion of " + failed.candidate() + " failed" + error(failed.detail()),
         // Only a predecessor that did not end cleanly leaves a fence to retire.
-        conditions.inherited().equals(Conditions.Inherited.NOTHING)
-            ? command("Fix the error, then check", "show", "")
+        !hasPredecessor()
+            ? show("Fix the error, then check")
             : new Remedy(
                 "Fix the error. Only if a predecessor's fence no longer exists",
                 command("", "fence retire", "").command() + " <fence>"));
   }
 
-  /** Work that has just failed is still in use, so no deletion is offered. */
+  /**
+   * A leader that is cut off may still write, and a deletion would let the next one lead without
+   * fencing it. None is offered for work that has just failed either, because it is still in use.
+   */
   private Concern noLeader() {
-    return recentError().isPresent()
-        ? concern(Problem.NO_LEADER, vacancy(), command("Fix the error, then check", "show", ""))
-        : concern(
-            Problem.NO_LEADER,
-            vacancy(),
-            run("Start the service, or for a command", "-- <command>"),
-            command("If it is no longer used", "delete-election", ""));
+    if (recentError().isPresent()) {
+      return concern(Problem.NO_LEADER, vacancy(), show("Fix the error, then check"));
+    }
+    if (election.view().holder().isPresent() || hasPredecessor()) {
+      return concern(Problem.NO_LEADER, vacancy(), show("Start or reconnect a replica, then check"));
+    }
+    return concern(
+        Problem.NO_LEADER,
+        vacancy(),
+        run("Start the service, or for a command", "-- <command>"),
+        run("If it is a one-off command, run it as a lock next time", "--wait 1h -- <command>"),
+        command("If it is no longer used", "delete-election", ""));
+  }
+
+  private boolean hasPredecessor() {
+    return !election.view().conditions().inherited().equals(Conditions.Inherited.NOTHING);
   }
 
   private Concern unreadable() {
@@ -145,18 +157,17 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         Problem.UNREADABLE,
         "The schedule %s cannot be read here, so no missing run is noticed."
             .formatted(shorten(election.unreadableSchedule().orElseThrow())),
-        command("Update this host's JDK and Incumbent, then check", "show", ""));
+        show("Update this host's JDK and Incumbent, then check"));
   }
 
   private String vacancy() {
-    return election
-        .view()
-        .holder()
-        .map(it -> it.candidate() + " has stopped renewing its lease, and is probably dead.")
-        .orElse(
-            election.standbys() == 0
-                ? "No candidate is campaigning."
-                : "No waiting candidate has taken over.");
+    Optional<ElectionView.Holder> holder = election.view().holder();
+    if (holder.isPresent()) {
+      return holder.get().candidate() + " has stopped renewing its lease, and is dead or cut off.";
+    }
+    boolean isEmpty = election.standbys() == 0;
+    return (isEmpty ? "No candidate is campaigning." : "No waiting candidate has taken over.")
+        + (hasPredecessor() ? " A former leader may be dead or cut off." : "");
   }
 
   private Concern overdue(JobSummary job) {
@@ -237,7 +248,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
           Problem.FLAPPING,
           "The leadership has ended unexpectedly " + often + ".",
           recentError().isPresent()
-              ? command("Fix the error. For the hosts and the times", "show", "")
+              ? show("Fix the error. For the hosts and the times")
               : new Remedy(
                   "Check on each candidate's host whether the TTL is too short",
                   "incumbent doctor --ttl <ttl>"));
@@ -248,7 +259,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         Problem.FLAPPING,
         "The leader has failed %s, most recently with %s."
             .formatted(often, code.isPresent() ? "exit code " + code.getAsInt() : error),
-        command("Read the service's log. For the hosts and the times", "show", ""));
+        show("Read the service's log. For the hosts and the times"));
   }
 
   private Concern slow() {
@@ -269,7 +280,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         Problem.LONG_HOLD,
         "%s has held %s for so long that other callers may time out."
             .formatted(holder.candidate(), lock),
-        command("Take a thread dump of the holder. For its process", "show", ""),
+        show("Take a thread dump of the holder. For its process"),
         command(
             "If it is stuck, free the lock. Its code keeps running",
             "revoke",
@@ -290,9 +301,11 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
 
   private Remedy runAgain() {
     if (election.row().isEmpty()) {
-      return run(
-          "Fix the cause, then run it now with its usual options",
-          "--force <options> -- <command>");
+      String advice = "Fix the cause, and check that its scheduler is up. To run a command now, add its usual ";
+      // --cron would keep running, and rejects --force.
+      return election.records().schedule().flatMap(JobSchedule::cron).isPresent()
+          ? run(advice + "fences", "-- <command>")
+          : run(advice + "options", "--force <options> -- <command>");
     }
     JobInfo job = election.row().get();
     boolean mayHaveRun = job.lastRun().filter(it -> it.state() == RunState.UNKNOWN).isPresent();
@@ -325,12 +338,16 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         : command(advice, "run", rest);
   }
 
+  private Remedy show(String advice) {
+    return command(advice, "show", "");
+  }
+
   private Remedy command(String advice, String verb, String options) {
     return Remedy.of(advice, verb, election.name(), options);
   }
 
   private Concern concern(Problem problem, String detail, Remedy... remedies) {
-    return new Concern(
-        Concern.Kind.valueOf(problem.name()), election.name(), detail, List.of(remedies));
+    List<Remedy> distinct = Stream.of(remedies).distinct().toList();
+    return new Concern(Concern.Kind.valueOf(problem.name()), election.name(), detail, distinct);
   }
 }

@@ -124,7 +124,7 @@ public final class ElectionText {
             : age.toMinutes() > 1
                 ? age.toMinutes() + " min"
                 : age.toSeconds() > 1 ? age.toSeconds() + " s" : age.toMillis() + " ms";
-    return "last renewal " + text + " ago" + (listed.isOverdue() ? " (probably dead)" : "");
+    return "last renewal " + text + " ago" + (listed.isOverdue() ? " (dead or cut off)" : "");
   }
 
   /** One event. */

@@ -50,6 +50,14 @@ class AttentionRulesTest {
   }
 
   @Test
+  void offersNoDeletionWhileAHolderMayOnlyBeCutOff() {
+    Concern concern = new Listing("orders").led(5_001).concerns().get(0);
+
+    assertThat(concern.detail()).endsWith("is dead or cut off.");
+    assertThat(concern.remedies()).extracting(Concern.Remedy::command).containsExactly("incumbent show orders");
+  }
+
+  @Test
   void aShardNeedsNoStandbyAndJobsAndMemberSlotsMayBeVacant() {
     assertThat(kinds(new Listing("mail/shard/3").led(100))).isEmpty();
     assertThat(kinds(new Listing("mail/shard/3"))).containsExactly(Kind.NO_OWNER);
