@@ -155,8 +155,8 @@ public interface Elections {
     }
 
     /**
-     * Returns whether the leader's last renewal is older than its TTL, which means that it is
-     * dead or cut off.
+     * Returns whether the leader's last renewal is older than its TTL, which means that it is dead
+     * or cut off.
      */
     public boolean isOverdue() {
       return view.holder().filter(it -> renewalAgeMillis.orElse(0) > it.ttlMillis()).isPresent();

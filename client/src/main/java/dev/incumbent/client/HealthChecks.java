@@ -43,7 +43,8 @@ final class HealthChecks {
       return Optional.empty();
     } catch (Throwable t) {
       String message = t.getMessage();
-      return Optional.of(Secrets.mask(message == null || message.isBlank() ? t.toString() : message));
+      return Optional.of(
+          Secrets.mask(message == null || message.isBlank() ? t.toString() : message));
     } finally {
       slow.end(running);
     }

@@ -85,7 +85,8 @@ final class Promotion implements PromotionProtocol.Cases<Boolean> {
   @Override
   public Boolean fence(PromotionProtocol.FencePredecessor step) {
     try {
-      Optional<String> why = candidacy.fencingThread().run(step.action(), step.target()).map(Secrets::mask);
+      Optional<String> why =
+          candidacy.fencingThread().run(step.action(), step.target()).map(Secrets::mask);
       why.ifPresent(it -> LOG.log(Level.WARNING, step + " of " + leadership + ": " + it));
       why.ifPresentOrElse(it -> protocol.notFenced(step, it), protocol::fenced);
       return true;

@@ -65,7 +65,10 @@ final class EndReasonRules {
     }
   }
 
-  /** Sets the human-readable detail, unless one is already set. A truncated secret might not be recognized, so it is masked first. */
+  /**
+   * Sets the human-readable detail, unless one is already set. A truncated secret might not be
+   * recognized, so it is masked first.
+   */
   void detail(String why) {
     detail = detail.isEmpty() ? EndDetail.of(Secrets.mask(why)) : detail;
   }

@@ -124,7 +124,8 @@ public final class ServiceErrors {
     String detail = JobRecord.strip(past.detail());
     int at = detail.indexOf(PREFIX);
     boolean isError = at == 0 || (at > 0 && JobRecord.runOf(past).isPresent());
-    return Optional.ofNullable(isError ? Secrets.mask(detail.substring(at + PREFIX.length())) : null);
+    return Optional.ofNullable(
+        isError ? Secrets.mask(detail.substring(at + PREFIX.length())) : null);
   }
 
   /** One line without passwords. */

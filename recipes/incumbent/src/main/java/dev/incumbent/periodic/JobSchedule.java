@@ -113,7 +113,8 @@ public record JobSchedule(
   /** Whether a caller at {@code now} is still in the period of a run requested at {@code began}. */
   public boolean isSamePeriod(Instant began, Instant now) {
     // What a host recorded while its clock was far ahead must not block a cron job until then.
-    boolean isAhead = cron.isPresent() && began.isAfter(now) && began.isAfter(nextStart(now).plus(MAX_EARLY));
+    boolean isAhead =
+        cron.isPresent() && began.isAfter(now) && began.isAfter(nextStart(now).plus(MAX_EARLY));
     return !isAhead && now.isBefore(dueAt(began));
   }
 

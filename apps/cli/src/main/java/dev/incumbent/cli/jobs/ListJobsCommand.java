@@ -52,7 +52,11 @@ public final class ListJobsCommand implements Runnable {
     Instant now = Instant.now();
     List<Elections.Listed> elections = elections(source.isEmpty());
     List<ElectionHealth> all = HealthReport.of(elections, now).withJobs(rows, now, name -> true);
-    List<ElectionHealth> jobs = all.stream().filter(it -> it.job().isPresent()).sorted(comparing(ElectionHealth::name)).toList();
+    List<ElectionHealth> jobs =
+        all.stream()
+            .filter(it -> it.job().isPresent())
+            .sorted(comparing(ElectionHealth::name))
+            .toList();
     if (jobs.isEmpty() && noTable.isPresent()) {
       throw noTable.get();
     }

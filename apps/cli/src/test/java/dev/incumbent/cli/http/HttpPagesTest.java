@@ -89,11 +89,13 @@ final class HttpPagesTest {
     try (serving) {
       // The client gives up, because the first server of a JVM decides the time limit of all.
       try (Socket socket = new Socket(at.host(), at.port())) {
-      socket.setSoLinger(true, 0);
-      socket.getOutputStream().write("GET /slow HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-      Await.until(() -> slow.getNumberOfDependents() > 0);
-      long startNanos = System.nanoTime();
-      Await.until(() -> System.nanoTime() - startNanos > 1_000_000_000);
+        socket.setSoLinger(true, 0);
+        socket
+            .getOutputStream()
+            .write("GET /slow HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        Await.until(() -> slow.getNumberOfDependents() > 0);
+        long startNanos = System.nanoTime();
+        Await.until(() -> System.nanoTime() - startNanos > 1_000_000_000);
       }
       slow.complete(HttpPage.verdict(true, "too late"));
 

@@ -125,7 +125,8 @@ class GrafanaDashboardTest {
             .map(it -> new Elections.Listed(it, 1_000))
             .toList();
     return ElectionMetrics.of(
-            new ElectionMonitor.Overview(Optional.of(HealthReport.of(elections, now)), Optional.empty()),
+            new ElectionMonitor.Overview(
+                Optional.of(HealthReport.of(elections, now)), Optional.empty()),
             JobMonitor.JobOverview.NONE,
             "")
         .toString();

@@ -101,7 +101,9 @@ class DashboardAdviceTest {
     await("No leader");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
-    var surroundings = new Surroundings(InputStream.nullInputStream(), stream, stream, Map.of("INCUMBENT_COORDINATOR", uri));
+    var surroundings =
+        new Surroundings(
+            InputStream.nullInputStream(), stream, stream, Map.of("INCUMBENT_COORDINATOR", uri));
     String[] words = take("observe").split(" ", -1);
     Thread observer = new Thread(() -> Main.execute(surroundings, words));
     observer.start();
@@ -153,7 +155,11 @@ class DashboardAdviceTest {
   @Test
   void aFailedClaimIsShownWithoutItsPassword() {
     useDatabase();
-    Fence broken = fence(() -> { throw new IllegalStateException("no driver for postgres://db?password=Sesame"); });
+    Fence broken =
+        fence(
+            () -> {
+              throw new IllegalStateException("no driver for postgres://db?password=Sesame");
+            });
     campaign("orders", it -> it.fencedBy(broken));
     for (String title : List.of("Blocked", "Flapping")) {
       assertThat(await(title) + follow("show")).contains("password=***").doesNotContain("Sesame");
@@ -204,10 +210,13 @@ class DashboardAdviceTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "cron=1,UTC,@yearly | --cron @yearly --zone UTC",
         "every=86400000 at=02:00,UTC | --at 02:00 --zone UTC --max-attempts 1",
-        "every=86400000 | --every 1d"})
+        "every=86400000 | --every 1d"
+      })
   void aFailedOrOverdueCommandIsRunAgain(String schedule, String options) {
     useDatabase();
     placeholders.put("<options>", options);
@@ -216,7 +225,10 @@ class DashboardAdviceTest {
     follow("run late");
     awaitNo("Overdue");
 
-    end("broken", "[job %s bad=%s,5,1,FAILED, tries=1,%2$s]".formatted(schedule, Instant.now().toEpochMilli()));
+    end(
+        "broken",
+        "[job %s bad=%s,5,1,FAILED, tries=1,%2$s]"
+            .formatted(schedule, Instant.now().toEpochMilli()));
     await("Failed");
     follow("run broken");
     awaitNo("Failed");
@@ -234,7 +246,8 @@ class DashboardAdviceTest {
     follow("revoke");
     leadership(waiter);
 
-    offered.add(parse(ui.awaitData("group?name=orders/lock/*", "findKey")).get("findKey").getAsString());
+    offered.add(
+        parse(ui.awaitData("group?name=orders/lock/*", "findKey")).get("findKey").getAsString());
     placeholders.put("<key>", "42");
     follow("show");
   }
@@ -266,7 +279,9 @@ class DashboardAdviceTest {
     JobsApplication application = open(new JobsApplication(uri, uri));
     application.jobs.schedule(
         JobDefinition.onRequest("mail").maxAttempts(2).backoff(Duration.ofMinutes(10)),
-        run -> { throw new IllegalStateException("no broker"); });
+        run -> {
+          throw new IllegalStateException("no broker");
+        });
     application.jobs.runNow("mail");
     await("Retrying");
     assertThat(follow("jobs history")).contains("no broker");
@@ -285,7 +300,8 @@ class DashboardAdviceTest {
       application.jobs.runNow("export");
       Await.until(() -> application.jobs.history("export", 20).size() == runs);
     }
-    application.execute("UPDATE incumbent_job SET started_at = started_at - 3600000 WHERE run = 20");
+    application.execute(
+        "UPDATE incumbent_job SET started_at = started_at - 3600000 WHERE run = 20");
     await("Slow");
     follow("jobs history");
     follow("jobs cancel");
@@ -314,7 +330,11 @@ class DashboardAdviceTest {
   void aClusterWithoutAQuorumIsRestartedOrRestored() throws Exception {
     List<Node> nodes = useCluster();
     run("run orders -- true");
-    Await.until(() -> CommandLineRun.at("incumbent://" + address(0), "list", "--stale").out().contains("orders"));
+    Await.until(
+        () ->
+            CommandLineRun.at("incumbent://" + address(0), "list", "--stale")
+                .out()
+                .contains("orders"));
     nodes.get(1).close();
     nodes.get(2).close();
     await("No quorum");
@@ -338,13 +358,20 @@ class DashboardAdviceTest {
 
   /** These need a full disk or another network, so a real node's report is altered. */
   @ParameterizedTest
-  @CsvSource({"disk.nearly.full, Disk nearly full, status", "tls.required, Security, status", "none, Security, certs init"})
+  @CsvSource({
+    "disk.nearly.full, Disk nearly full, status",
+    "tls.required, Security, status",
+    "none, Security, certs init"
+  })
   void aNodesWarningIsFollowed(String counter, String title, String command) throws Exception {
     useNode();
-    Coordinator altered = (Coordinator) Proxy.newProxyInstance(
+    Coordinator altered =
+        (Coordinator)
+            Proxy.newProxyInstance(
                 Coordinator.class.getClassLoader(),
                 new Class<?>[] {Coordinator.class},
-                (proxy, method, arguments) -> method.getName().equals("nodes")
+                (proxy, method, arguments) ->
+                    method.getName().equals("nodes")
                         ? List.of(insecure(client.nodes().get(0).view().orElseThrow(), counter))
                         : method.invoke(client, arguments));
     Output output = new Output(System.out, System.err, false, true);
@@ -361,8 +388,23 @@ class DashboardAdviceTest {
     if (counter.startsWith("tls")) {
       counters.put("tls.expiry.epoch.seconds", Instant.now().getEpochSecond() + 3_600);
     }
-    NodeView view = new NodeView(it.cluster(), it.node(), it.address(), it.role(), it.ready(), it.quorum(), it.term(), it.leader(),
-            it.lastApplied(), it.lastCommitted(), it.snapshotIndex(), it.ageMillis(), true, it.voters(), counters);
+    NodeView view =
+        new NodeView(
+            it.cluster(),
+            it.node(),
+            it.address(),
+            it.role(),
+            it.ready(),
+            it.quorum(),
+            it.term(),
+            it.leader(),
+            it.lastApplied(),
+            it.lastCommitted(),
+            it.snapshotIndex(),
+            it.ageMillis(),
+            true,
+            it.voters(),
+            counters);
     return new NodeReport(it.address(), Optional.of(view), Optional.empty());
   }
 
@@ -383,7 +425,8 @@ class DashboardAdviceTest {
   }
 
   private void awaitNo(String title) {
-    Await.until(() -> "no " + title + " in " + attention.get(), () -> concerns(title).findAny().isEmpty());
+    Await.until(
+        () -> "no " + title + " in " + attention.get(), () -> concerns(title).findAny().isEmpty());
   }
 
   private Stream<JsonObject> concerns(String title) {
@@ -414,7 +457,8 @@ class DashboardAdviceTest {
 
   private String run(String line) {
     Map<String, String> environment = Map.of("INCUMBENT_COORDINATOR", uri);
-    CommandLineRun run = CommandLineRun.with(environment, "", ("--timeout 60s " + line).split(" ", -1));
+    CommandLineRun run =
+        CommandLineRun.with(environment, "", ("--timeout 60s " + line).split(" ", -1));
     assertThat(run.exitCode()).as("%s: %s", line, run).isZero();
     return run.out();
   }
@@ -443,13 +487,20 @@ class DashboardAdviceTest {
   }
 
   private void watch() {
-    client = open(Coordinators.connect(uri, ClientConfig.of("test").withTtl(Duration.ofSeconds(20))));
+    client =
+        open(Coordinators.connect(uri, ClientConfig.of("test").withTtl(Duration.ofSeconds(20))));
     ui = open(new RunningUi(uri, "200ms", "5s"));
     attention = () -> ui.awaitData("attention", "nodeConcerns");
   }
 
   private Node member(int index, String data) {
-    return open(Node.start(config(index, data).peers(address(0), address(1), address(2)).bootstrap(true).join(true).build()));
+    return open(
+        Node.start(
+            config(index, data)
+                .peers(address(0), address(1), address(2))
+                .bootstrap(true)
+                .join(true)
+                .build()));
   }
 
   private NodeConfig.Builder config(int index, String data) {
@@ -471,7 +522,8 @@ class DashboardAdviceTest {
     return campaign(election, "anna", options);
   }
 
-  private Candidacy campaign(String election, String candidate, UnaryOperator<CampaignConfig.Builder> options) {
+  private Candidacy campaign(
+      String election, String candidate, UnaryOperator<CampaignConfig.Builder> options) {
     var config = CampaignConfig.of(new ElectionName(election), new CandidateName(candidate));
     return client.campaign(options.apply(config).build(), it -> it.stopSignal().await());
   }

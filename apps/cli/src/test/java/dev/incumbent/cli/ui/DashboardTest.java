@@ -79,7 +79,10 @@ class DashboardTest {
 
   private static long ageMillis(Map<String, HttpPage.Route> pages) {
     return JsonParser.parseString(pages.get("/data/attention").render(Map.of()).text())
-        .getAsJsonObject().getAsJsonObject("status").get("ageMillis").getAsLong();
+        .getAsJsonObject()
+        .getAsJsonObject("status")
+        .get("ageMillis")
+        .getAsLong();
   }
 
   @Test
@@ -87,9 +90,11 @@ class DashboardTest {
     Semaphore reads = new Semaphore(0);
     try (Incumbent application = Incumbent.connect("jdbc:sqlite:" + directory.resolve("e.db"))) {
       application.lead("orders", it -> {}).finished().toCompletableFuture().join();
-      Coordinator hanging = beforeEachRead(application.coordinator(), reads::acquireUninterruptibly);
+      Coordinator hanging =
+          beforeEachRead(application.coordinator(), reads::acquireUninterruptibly);
       ElectionMonitor monitor = new ElectionMonitor(hanging, "", Duration.ofSeconds(1));
-      Supplier<HttpPage> page = ElectionMetrics.pages(monitor, Optional.empty(), "").get("/metrics");
+      Supplier<HttpPage> page =
+          ElectionMetrics.pages(monitor, Optional.empty(), "").get("/metrics");
       Await.until(
           () -> {
             reads.release();

@@ -1,7 +1,6 @@
 package dev.incumbent.gameday.check;
 
 import dev.incumbent.gameday.config.GameDayRefusedException;
-import dev.incumbent.spi.Secrets;
 import java.util.function.Supplier;
 
 /** A precondition, whether it holds, and what the check found. */
@@ -11,7 +10,7 @@ public record Precondition(String name, boolean ok, String detail) {
     try {
       return new Precondition(name, true, check.get());
     } catch (GameDayRefusedException e) {
-      return new Precondition(name, false, Secrets.mask(String.valueOf(e.getMessage())));
+      return new Precondition(name, false, String.valueOf(e.getMessage()));
     }
   }
 }

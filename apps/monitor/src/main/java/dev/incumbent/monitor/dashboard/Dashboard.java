@@ -129,8 +129,7 @@ public final class Dashboard implements AutoCloseable {
     long startNanos = System.nanoTime();
     ElectionMonitor.Overview read = monitor.refresh();
     if (read.problem().isEmpty()) {
-      elections =
-          read.report().map(it -> new TimedRead<>(it.elections(), it.at(), startNanos));
+      elections = read.report().map(it -> new TimedRead<>(it.elections(), it.at(), startNanos));
       return Optional.empty();
     }
     return monitor.overview().problem().map(this::redact);

@@ -138,7 +138,8 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
       return concern(Problem.NO_LEADER, vacancy(), show("Fix the error, then check"));
     }
     if (election.view().holder().isPresent() || hasPredecessor()) {
-      return concern(Problem.NO_LEADER, vacancy(), show("Start or reconnect a replica, then check"));
+      return concern(
+          Problem.NO_LEADER, vacancy(), show("Start or reconnect a replica, then check"));
     }
     return concern(
         Problem.NO_LEADER,
@@ -301,7 +302,8 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
 
   private Remedy runAgain() {
     if (election.row().isEmpty()) {
-      String advice = "Fix the cause, and check that its scheduler is up. To run a command now, add its usual ";
+      String advice =
+          "Fix the cause, and check that its scheduler is up. To run a command now, add its usual ";
       // --cron would keep running, and rejects --force.
       return election.records().schedule().flatMap(JobSchedule::cron).isPresent()
           ? run(advice + "fences", "-- <command>")

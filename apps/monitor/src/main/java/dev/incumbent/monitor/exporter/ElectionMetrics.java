@@ -74,11 +74,11 @@ public final class ElectionMetrics {
                     "incumbent_exporter_last_read_timestamp_seconds",
                     "When the last successful read started.",
                     read.at().toEpochMilli() / MILLIS_PER_SECOND));
-    HealthReport report = overview.report().filter(it -> overview.problem().isEmpty()).orElse(HealthReport.EMPTY);
+    HealthReport report =
+        overview.report().filter(it -> overview.problem().isEmpty()).orElse(HealthReport.EMPTY);
     Optional<TimedRead<JobInfo>> table =
         jobs.read().filter(it -> jobs.problem().isEmpty() && overview.problem().isEmpty());
-    List<ElectionHealth> elections =
-        report.withTable(table, prefix);
+    List<ElectionHealth> elections = report.withTable(table, prefix);
     boolean isMissing =
         table.isEmpty() && elections.stream().anyMatch(ElectionHealth::hasUnknownRuns);
     text.gauge(

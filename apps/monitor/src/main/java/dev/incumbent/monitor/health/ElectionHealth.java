@@ -215,7 +215,8 @@ public record ElectionHealth(
 
   /** The schedule, if this process cannot read it and so cannot tell when a run is due. */
   public Optional<String> unreadableSchedule() {
-    return row.map(JobInfo::unreadableSchedule).orElseGet(() -> CronTimes.findUnreadable(view(), records));
+    return row.map(JobInfo::unreadableSchedule)
+        .orElseGet(() -> CronTimes.findUnreadable(view(), records));
   }
 
   private static boolean isRetrying(JobInfo job) {

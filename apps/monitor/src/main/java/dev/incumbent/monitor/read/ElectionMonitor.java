@@ -48,7 +48,8 @@ public final class ElectionMonitor {
   private final String prefix;
   private final Duration maxAge;
   private volatile Refreshed latest =
-      new Refreshed(new Overview(Optional.empty(), Optional.of("the elections have not been read yet")), 0);
+      new Refreshed(
+          new Overview(Optional.empty(), Optional.of("the elections have not been read yet")), 0);
 
   /**
    * @param maxAge after which a state is outdated, because the next refresh has not finished

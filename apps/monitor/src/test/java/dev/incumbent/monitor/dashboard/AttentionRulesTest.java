@@ -54,7 +54,9 @@ class AttentionRulesTest {
     Concern concern = new Listing("orders").led(5_001).concerns().get(0);
 
     assertThat(concern.detail()).endsWith("is dead or cut off.");
-    assertThat(concern.remedies()).extracting(Concern.Remedy::command).containsExactly("incumbent show orders");
+    assertThat(concern.remedies())
+        .extracting(Concern.Remedy::command)
+        .containsExactly("incumbent show orders");
   }
 
   @Test

@@ -44,8 +44,8 @@ class FailureDisplayTest {
   void datesAServicesFailureByTheEndOfItsLeadership() {
     Listing service = failed(JobStatus.NONE);
     var overview =
-        new ElectionMonitor.Overview(Optional.of(HealthReport.of(
-            List.of(service.listed()), Listing.NOW)), Optional.empty());
+        new ElectionMonitor.Overview(
+            Optional.of(HealthReport.of(List.of(service.listed()), Listing.NOW)), Optional.empty());
 
     assertThat(HealthOutput.line(service.health())).contains("last failure 2026-03-01T12:00:00Z");
     assertThat(HealthOutput.full(service.health())).contains("last failure  2026-03-01T12:00:00Z");
@@ -78,18 +78,33 @@ class FailureDisplayTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"db/shop?password=Sesame", "app:Sesame@db/shop", "app:Sesame…", "db/shop?password='Sesame…"})
+  @ValueSource(
+      strings = {
+        "db/shop?password=Sesame",
+        "app:Sesame@db/shop",
+        "app:Sesame…",
+        "db/shop?password='Sesame…"
+      })
   void masksAPasswordThatAnEarlierVersionStored(String url) {
     String error = "no driver for postgres://" + url;
     var failed = new Conditions.FailedPromotion(Listing.TOKEN, Listing.ANNA, error, 0);
-    Listing listing = new Listing("orders").conditions(false, false, null, failed)
-            .ended(EndReason.RESIGNED, Duration.ZERO, "error: " + error + " [job bad=1,1,,FAILED, tries=1,1]")
+    Listing listing =
+        new Listing("orders")
+            .conditions(false, false, null, failed)
+            .ended(
+                EndReason.RESIGNED,
+                Duration.ZERO,
+                "error: " + error + " [job bad=1,1,,FAILED, tries=1,1]")
             .ended(EndReason.PROMOTION_FAILED, Duration.ZERO, error)
             .ended(EndReason.UNHEALTHY, Duration.ZERO, error);
     Read<String> read = new Read<>("", 0, true, OptionalLong.empty());
 
-    assertThat(List.of(HealthOutput.line(listing.health()), HealthOutput.full(listing.health()),
-                HealthOutput.json(listing.health(), read).toString(), listing.concerns().toString()))
+    assertThat(
+            List.of(
+                HealthOutput.line(listing.health()),
+                HealthOutput.full(listing.health()),
+                HealthOutput.json(listing.health(), read).toString(),
+                listing.concerns().toString()))
         .allSatisfy(it -> assertThat(it).contains("no driver", "***").doesNotContain("Sesame"));
   }
 }

@@ -75,9 +75,12 @@ class JobRulesTest {
   }
 
   private static List<Concern> concerns(JobInfo job, Listing election, Instant electionReadAt) {
-    HealthReport report =
-        HealthReport.of(List.of(election.listed()), electionReadAt);
-    return new ElectionConcerns(report.withJobs(List.of(job), Listing.NOW, name -> false).get(0), Optional.of(SOURCE), Listing.NOW).concerns();
+    HealthReport report = HealthReport.of(List.of(election.listed()), electionReadAt);
+    return new ElectionConcerns(
+            report.withJobs(List.of(job), Listing.NOW, name -> false).get(0),
+            Optional.of(SOURCE),
+            Listing.NOW)
+        .concerns();
   }
 
   private static List<Kind> kinds(JobInfo job, Listing election) {

@@ -134,7 +134,9 @@ final class Listing {
   }
 
   static List<ElectionHealth> judge(List<Listing> listings) {
-    return HealthReport.EMPTY.next(listings.stream().map(Listing::listed).toList(), NOW, name -> true).withTable(Optional.empty(), "");
+    return HealthReport.EMPTY
+        .next(listings.stream().map(Listing::listed).toList(), NOW, name -> true)
+        .withTable(Optional.empty(), "");
   }
 
   static List<Concern> explain(ElectionHealth election) {

@@ -168,8 +168,10 @@ class LockRulesTest {
   @Test
   void exportsAGroupAsAHandfulOfSeries() {
     var overview =
-        new ElectionMonitor.Overview(Optional.of(HealthReport.of(
-            group().stream().map(Listing::listed).toList(), Listing.NOW)), Optional.empty());
+        new ElectionMonitor.Overview(
+            Optional.of(
+                HealthReport.of(group().stream().map(Listing::listed).toList(), Listing.NOW)),
+            Optional.empty());
 
     String text = ElectionMetrics.of(overview, JobOverview.NONE, "").toString();
 

@@ -54,7 +54,13 @@ class ScheduleParsingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {NIGHTLY + " dst=1", NIGHTLY + " late=5", "cron=2,UTC,30_4_*_*_*", "cron=1,UTC,0_5_*_*_*"})
+  @ValueSource(
+      strings = {
+        NIGHTLY + " dst=1",
+        NIGHTLY + " late=5",
+        "cron=2,UTC,30_4_*_*_*",
+        "cron=1,UTC,0_5_*_*_*"
+      })
   void usesTheNewestScheduleOfAHistory(String newer) {
     assertThat(withRuns(job(newer), NIGHTLY).health().records().schedule())
         .isEqualTo(job(newer).health().records().schedule())

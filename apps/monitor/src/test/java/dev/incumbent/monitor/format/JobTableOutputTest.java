@@ -30,7 +30,7 @@ final class JobTableOutputTest {
   private static RunRecord run(RunState state, String detail) {
     Instant at = Instant.EPOCH;
     Optional<Instant> none = Optional.empty();
-    return         new RunRecord(
-            "pay", 1, at, none, state, 2, 1, at, Optional.of(at), none, "a", 7, detail);
+    return new RunRecord(
+        "pay", 1, at, none, state, 2, 1, at, Optional.of(at), none, "a", 7, detail);
   }
 }
