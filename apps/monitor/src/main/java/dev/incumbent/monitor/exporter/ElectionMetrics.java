@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The exporter's metrics; {@code docs/reference/metrics.md} lists them.
@@ -127,23 +128,19 @@ public final class ElectionMetrics {
   }
 
   private void addJudgement(String kind, String group, List<ElectionHealth.Problem> problems) {
-    text.gauge(
-        "incumbent_election_info",
+    gauge(
+        "election_info",
         "Always 1. The labels state what the election is for.",
         1,
-        "election",
-        election,
         "kind",
         kind,
         "group",
         group);
     for (ElectionHealth.Problem problem : problems) {
-      text.gauge(
-          "incumbent_election_problem",
+      gauge(
+          "election_problem",
           "1 for each current problem of the election; absent otherwise.",
           1,
-          "election",
-          election,
           "kind",
           kind,
           "group",
@@ -154,12 +151,10 @@ public final class ElectionMetrics {
   }
 
   private void addError(String group, RecentError error) {
-    text.gauge(
-        "incumbent_election_error",
+    gauge(
+        "election_error",
         "1 for the recent error of an election that has a problem.",
         1,
-        "election",
-        election,
         "group",
         group,
         "cause",
@@ -171,12 +166,10 @@ public final class ElectionMetrics {
     it.leader()
         .ifPresent(
             leader ->
-                text.gauge(
-                    "incumbent_election_leader_token",
+                gauge(
+                    "election_leader_token",
                     "The fencing token of the leader.",
-                    leader.token().value(),
-                    "election",
-                    election,
+                    (double) leader.token().value(),
                     "candidate",
                     leader.candidate().value()));
     gauge("election_standbys", "Candidates that are waiting.", it.standbys());
@@ -262,7 +255,8 @@ public final class ElectionMetrics {
     millis.ifPresent(it -> gauge(name, help, it / MILLIS_PER_SECOND));
   }
 
-  private void gauge(String name, String help, double value) {
-    text.gauge("incumbent_" + name, help, value, "election", election);
+  private void gauge(String name, String help, double value, String... more) {
+    Stream<String> labels = Stream.concat(Stream.of("election", election), Stream.of(more));
+    text.gauge("incumbent_" + name, help, value, labels.toArray(String[]::new));
   }
 }
