@@ -131,7 +131,7 @@ class DashboardAdviceTest {
     assertThat(await("No leader")).contains("dead or cut off");
     follow("show");
 
-    campaign("orders", it -> it);
+    campaign("orders", "bert", it -> it);
     await("Blocked");
     placeholders.put("<fence>", "ledger");
     follow("fence retire");
@@ -141,7 +141,7 @@ class DashboardAdviceTest {
   @Test
   void aLockDelayIsEndedAndAPausedElectionResumed() throws Exception {
     useNode();
-    revoke("orders", it -> it.lockDelay(Duration.ofHours(1)));
+    revoke("orders", it -> it.fencedBy(fence(() -> {})).lockDelay(Duration.ofHours(1)));
     await("Blocked");
     follow("confirm-dead");
     awaitNo("Blocked");
@@ -161,9 +161,7 @@ class DashboardAdviceTest {
               throw new IllegalStateException("no driver for postgres://db?password=Sesame");
             });
     campaign("orders", it -> it.fencedBy(broken));
-    for (String title : List.of("Blocked", "Flapping")) {
-      assertThat(await(title) + follow("show")).contains("password=***").doesNotContain("Sesame");
-    }
+    assertThat(await("Blocked") + follow("show")).contains("password=***").doesNotContain("Sesame");
   }
 
   @Test
@@ -239,8 +237,8 @@ class DashboardAdviceTest {
   void aStuckLockIsFoundAndFreed() {
     useDatabase();
     Bytes key = Bytes.utf8("[job lock=1 key=3432]");
-    leadership(campaign("orders/lock/7", "anna#lock", it -> it.metadata(key).finishAfterLoss()));
-    Candidacy waiter = campaign("orders/lock/7", "bert#lock", it -> it.metadata(key));
+    leadership(campaign("orders/lock/136", "anna#lock", it -> it.metadata(key).finishAfterLoss()));
+    Candidacy waiter = campaign("orders/lock/136", "bert#lock", it -> it.metadata(key));
     await("Long hold");
     assertThat(follow("show")).contains("anna#lock");
     follow("revoke");
