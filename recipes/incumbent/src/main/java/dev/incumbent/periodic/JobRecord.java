@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -54,7 +54,6 @@ public final class JobRecord {
   private static final int MAX_HOST_BYTES = 64;
   private static final String UNKNOWN_HOST = "?";
   private static final String LOCK = "[job lock=1";
-  private static final CronReader NO_CRON = fields -> Optional.empty();
   private static final Pattern RECORD = Pattern.compile("(?:^| )\\[job ([^\\[\\]]*)\\]$");
 
   /** Reads the cron expression of a record. */
@@ -112,13 +111,18 @@ public final class JobRecord {
    * from the end reason and from the last completed run.
    */
   public static JobStatus statusOf(ElectionView view) {
-    return statusOf(view, CronParser.NONE);
+    return statusOf(view, CronParser.NONE, JobStatus.NONE);
   }
 
-  /** Reads the status from an election, including a cron schedule. */
-  public static JobStatus statusOf(ElectionView view, CronParser parser) {
+  /**
+   * Reads the status from an election, including a cron schedule.
+   *
+   * @param earlier a status from the same parser, whose schedule is not parsed again
+   */
+  public static JobStatus statusOf(ElectionView view, CronParser parser, JobStatus earlier) {
     // Every record repeats the schedule, which takes far longer to parse than the rest.
-    Map<List<String>, Optional<JobSchedule>> parsed = new HashMap<>();
+    Map<String, Optional<JobSchedule>> parsed = new HashMap<>();
+    earlier.schedule().ifPresent(it -> parsed.put(fields(it), Optional.of(it)));
     CronReader once = it -> parsed.computeIfAbsent(cronKey(it), key -> cron(it, parser));
     JobStatus status = fold(view, once);
     // A service never succeeds: its failure is over when it runs again.
@@ -200,7 +204,8 @@ public final class JobRecord {
   /** The last run of that leadership, if it recorded one. */
   public static Optional<PeriodicRun> runOf(ElectionView.Past past) {
     String own = "\0";
-    return parse(past.detail(), own, past.grantedAtMillis(), Optional.empty(), NO_CRON)
+    return parse(
+            past.detail(), own, past.grantedAtMillis(), Optional.empty(), it -> Optional.empty())
         .flatMap(it -> it.isFailed() ? it.lastFailure() : it.lastSuccess())
         .filter(run -> run.host().equals(own))
         .map(
@@ -215,7 +220,7 @@ public final class JobRecord {
 
   /** The status that a leadership recorded at its end. */
   public static Optional<JobStatus> read(ElectionView.Past past) {
-    return read(past, NO_CRON);
+    return read(past, it -> Optional.empty());
   }
 
   private static Optional<JobStatus> read(ElectionView.Past past, CronReader parser) {
@@ -337,8 +342,11 @@ public final class JobRecord {
     return Optional.ofNullable(fields.get(name));
   }
 
-  private static List<String> cronKey(Map<String, String[]> fields) {
-    return Stream.of("cron", "dst", "late").map(fields::get).map(Arrays::toString).toList();
+  /** The fields of a cron schedule, as {@link #fields} writes them. */
+  private static String cronKey(Map<String, String[]> fields) {
+    return Stream.of("cron", "dst", "late")
+        .map(key -> field(fields, key).map(it -> " " + key + "=" + String.join(",", it)).orElse(""))
+        .collect(Collectors.joining());
   }
 
   private static Optional<JobSchedule> cron(Map<String, String[]> fields, CronParser parser) {

@@ -1,7 +1,5 @@
 package dev.incumbent.cli.jobs;
 
-import static java.util.Comparator.comparing;
-
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Elections;
@@ -11,6 +9,7 @@ import dev.incumbent.jobs.JobStore;
 import dev.incumbent.monitor.format.JobTableOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.monitor.health.TimedRead;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.monitor.read.JobSource;
 import dev.incumbent.output.Output;
@@ -51,12 +50,9 @@ public final class ListJobsCommand implements Runnable {
     }
     Instant now = Instant.now();
     List<Elections.Listed> elections = elections(source.isEmpty());
-    List<ElectionHealth> all = HealthReport.of(elections, now).withJobs(rows, now, name -> true);
-    List<ElectionHealth> jobs =
-        all.stream()
-            .filter(it -> it.job().isPresent())
-            .sorted(comparing(ElectionHealth::name))
-            .toList();
+    TimedRead<JobInfo> table = new TimedRead<>(rows, now, System.nanoTime());
+    List<ElectionHealth> all = HealthReport.of(elections, now).withTable(Optional.of(table), "");
+    List<ElectionHealth> jobs = all.stream().filter(it -> it.job().isPresent()).toList();
     if (jobs.isEmpty() && noTable.isPresent()) {
       throw noTable.get();
     }

@@ -220,9 +220,9 @@ class DashboardBrowserTest {
   void aJobThatIsStillDueHasNoNextRunInThePast() {
     CommandLineRun.at(node.uri(), "run", "report", "--every", "1h", "--", "false");
     page.navigate(ui.url() + "#election?name=report");
-    assertThat(main()).containsText("Runs every 1h. Due since ");
+    assertThat(main()).containsText("Schedule: every 1h. Due since ");
     CommandLineRun.at(node.uri(), "run", "report", "--force", "--every", "1h", "--", "true");
-    assertThat(main()).containsText("Runs every 1h. Next due: ");
+    assertThat(main()).containsText("Schedule: every 1h. Next due: ");
     assertThat(page.locator(".concern")).hasCount(0);
     assertThat(main()).not().containsText("No candidate is campaigning");
   }

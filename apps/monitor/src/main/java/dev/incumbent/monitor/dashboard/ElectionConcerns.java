@@ -302,12 +302,12 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
 
   private Remedy runAgain() {
     if (election.row().isEmpty()) {
-      String advice =
-          "Fix the cause, and check that its scheduler is up. To run a command now, add its usual ";
       // --cron would keep running, and rejects --force.
       return election.records().schedule().flatMap(JobSchedule::cron).isPresent()
-          ? run(advice + "fences", "-- <command>")
-          : run(advice + "options", "--force <options> -- <command>");
+          ? run("Fix the cause. To run it now, with any --fence but without --cron", "-- <command>")
+          : run(
+              "Fix the cause. To run a command now, with its usual options",
+              "--force <options> -- <command>");
     }
     JobInfo job = election.row().get();
     boolean mayHaveRun = job.lastRun().filter(it -> it.state() == RunState.UNKNOWN).isPresent();

@@ -67,14 +67,12 @@ public final class ElectionMetrics {
         "incumbent_exporter_coordinator_up",
         "1 if the elections could be read. While it is 0, no election is reported.",
         overview.problem().isEmpty() ? 1 : 0);
-    overview
-        .report()
-        .ifPresent(
-            read ->
-                text.gauge(
-                    "incumbent_exporter_last_read_timestamp_seconds",
-                    "When the last successful read started.",
-                    read.at().toEpochMilli() / MILLIS_PER_SECOND));
+    if (overview.report().isPresent()) {
+      text.gauge(
+          "incumbent_exporter_last_read_timestamp_seconds",
+          "When the last successful read started.",
+          overview.report().get().at().toEpochMilli() / MILLIS_PER_SECOND);
+    }
     HealthReport report =
         overview.report().filter(it -> overview.problem().isEmpty()).orElse(HealthReport.EMPTY);
     Optional<TimedRead<JobInfo>> table =
@@ -128,25 +126,11 @@ public final class ElectionMetrics {
   }
 
   private void addJudgement(String kind, String group, List<ElectionHealth.Problem> problems) {
-    gauge(
-        "election_info",
-        "Always 1. The labels state what the election is for.",
-        1,
-        "kind",
-        kind,
-        "group",
-        group);
-    for (ElectionHealth.Problem problem : problems) {
-      gauge(
-          "election_problem",
-          "1 for each current problem of the election; absent otherwise.",
-          1,
-          "kind",
-          kind,
-          "group",
-          group,
-          "problem",
-          Output.word(problem));
+    String info = "Always 1. The labels state what the election is for.";
+    gauge("election_info", info, 1, "kind", kind, "group", group);
+    String help = "1 for each current problem of the election; absent otherwise.";
+    for (ElectionHealth.Problem it : problems) {
+      gauge("election_problem", help, 1, "kind", kind, "group", group, "problem", Output.word(it));
     }
   }
 

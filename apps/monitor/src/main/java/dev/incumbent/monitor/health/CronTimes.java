@@ -28,7 +28,7 @@ public record CronTimes(CronSchedule schedule, Instant start) implements JobSche
 
   /** The status of an election's job, whichever kind of schedule it has. */
   public static JobStatus statusOf(ElectionView view) {
-    return JobRecord.statusOf(view, CronTimes::parse);
+    return JobRecord.statusOf(view, CronTimes::parse, JobStatus.NONE);
   }
 
   /** The newest recorded schedule with a time zone, if its zone or expression is unknown here. */
@@ -52,7 +52,7 @@ public record CronTimes(CronSchedule schedule, Instant start) implements JobSche
     }
   }
 
-  private static Optional<JobSchedule.Cron> parse(
+  static Optional<JobSchedule.Cron> parse(
       String expression, ZoneId zone, boolean adjustedForDst, Instant start) {
     try {
       CronSchedule schedule = CronSchedule.parseStored(expression, zone);

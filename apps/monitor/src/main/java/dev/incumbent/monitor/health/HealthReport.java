@@ -4,6 +4,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The elections of one read, judged with the shard counts and the job table, which no single
@@ -46,14 +48,14 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
   }
 
   /**
-   * Judges a later read, and parses only the elections that have changed since this one.
+   * Judges a later read, and parses only the elections and schedules that have changed since this
+   * one.
    *
    * @param isExpected selects the shards that are added as vacant if they never had a candidate
    */
   public HealthReport next(
       List<Elections.Listed> listing, Instant readAt, Predicate<String> isExpected) {
-    Map<ElectionView, JobStatus> parsed = new HashMap<>();
-    elections.forEach(it -> parsed.put(it.view(), it.records()));
+    Map<String, ElectionHealth> earlier = byName();
     Map<String, Integer> counts = shardCounts(listing);
     Map<String, Elections.Listed> all = new LinkedHashMap<>();
     listing.forEach(it -> all.put(it.view().election().value(), it));
@@ -68,7 +70,7 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
               ShardName.parse(name)
                   .filter(it -> it.number() >= counts.getOrDefault(it.group(), Integer.MAX_VALUE))
                   .isPresent();
-          JobStatus records = parsed.computeIfAbsent(listed.view(), CronTimes::statusOf);
+          JobStatus records = parse(listed.view(), earlier.get(name));
           judged.add(ElectionHealth.of(listed, records, isRetired, readAt));
         });
     return new HealthReport(List.copyOf(judged), readAt);
@@ -92,8 +94,7 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
    */
   public List<ElectionHealth> withJobs(
       List<JobInfo> jobs, Instant jobsAt, Predicate<String> isExpected) {
-    Map<String, ElectionHealth> all = new LinkedHashMap<>();
-    elections.forEach(it -> all.put(it.name(), it));
+    Map<String, ElectionHealth> all = byName();
     for (JobInfo job : jobs) {
       String name = electionOf(job);
       if (isExpected.test(name)) {
@@ -102,6 +103,18 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
       all.computeIfPresent(name, (key, it) -> it.withRow(job, jobsAt, at));
     }
     return List.copyOf(all.values());
+  }
+
+  private Map<String, ElectionHealth> byName() {
+    Map<String, ElectionHealth> all = new LinkedHashMap<>();
+    elections.forEach(it -> all.put(it.name(), it));
+    return all;
+  }
+
+  private static JobStatus parse(ElectionView view, @Nullable ElectionHealth earlier) {
+    JobStatus known = earlier == null ? JobStatus.NONE : earlier.records();
+    boolean isUnchanged = earlier != null && earlier.view().equals(view);
+    return isUnchanged ? known : JobRecord.statusOf(view, CronTimes::parse, known);
   }
 
   /** By group: the count of the member that joined last. */

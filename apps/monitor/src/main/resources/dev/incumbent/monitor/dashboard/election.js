@@ -104,7 +104,7 @@ function jobHistory(row, {history, lastSuccess, lastFailure, dueAtMillis}, now) 
     .sort((a, b) => b.startedAtMillis - a.startedAtMillis);
   const due = dueAtMillis > now ? 'Next due: ' : 'Due since ';
   return card('Job history',
-    [`Runs ${row.job.schedule}. `, dueAtMillis !== null && [due, time(dueAtMillis), '. '],
+    ['Schedule: ', h('code', row.job.schedule), '. ', dueAtMillis !== null && [due, time(dueAtMillis), '. '],
       'These are the runs that the election’s history still records.'],
     runs.length === 0 ? h('p.muted', 'No run has ended yet.') : table(
       ['Started', 'Result', 'Host', 'Duration', 'Exit code'],

@@ -47,7 +47,8 @@ class ScheduleParsingTest {
             (expression, zone, adjusted, start) -> {
               parsed.add(expression);
               return Optional.of(new CronTimes(CronSchedule.parse(expression, zone), start));
-            });
+            },
+            JobStatus.NONE);
 
     assertThat(parsed).containsExactly("30 4 * * *");
     assertThat(status.dueAt()).contains(Instant.parse("2026-03-02T04:30:00Z"));
@@ -76,6 +77,23 @@ class ScheduleParsingTest {
     assertThat(first.elections().get(0).problems()).isEmpty();
     assertThat(served.problems()).containsExactly(ElectionHealth.Problem.OVERDUE);
     assertThat(served.records()).isSameAs(first.elections().get(0).records());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {NIGHTLY, "cron=1,Europe/Berlin,0_2,14_*_*_MON-FRI dst=1 late=5"})
+  void doesNotParseTheScheduleAgainAfterARun(String schedule) {
+    HealthReport first = next(HealthReport.EMPTY, job(schedule), Listing.NOW);
+    Listing failed =
+        new Listing("backup")
+            .ended(
+                EndReason.RESIGNED,
+                Duration.ZERO,
+                "[job " + schedule + " bad=9,1,1,FAILED, tries=1,9]");
+    JobStatus later = next(first, failed, Listing.NOW).elections().get(0).records();
+
+    assertThat(later.isFailed()).isTrue();
+    assertThat(later.schedule())
+        .containsSame(first.elections().get(0).records().schedule().orElseThrow());
   }
 
   @Test
