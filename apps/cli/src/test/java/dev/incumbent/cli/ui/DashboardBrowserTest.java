@@ -221,6 +221,7 @@ class DashboardBrowserTest {
     CommandLineRun.at(node.uri(), "run", "report", "--every", "1h", "--", "false");
     page.navigate(ui.url() + "#election?name=report");
     assertThat(main()).containsText("Schedule: every 1h. Due since ");
+    assertThat(page.locator(".tabs [aria-current]")).hasText("Jobs");
     CommandLineRun.at(node.uri(), "run", "report", "--force", "--every", "1h", "--", "true");
     assertThat(main()).containsText("Schedule: every 1h. Next due: ");
     assertThat(page.locator(".concern")).hasCount(0);

@@ -53,7 +53,7 @@ async function refresh() {
     status = data.status;
     receivedAt = Date.now();
   }
-  renderFrame(current);
+  renderFrame(current, data?.row?.kind);
   renderView(current, data);
 }
 
@@ -79,12 +79,13 @@ function renderView({view, parameters}, data) {
   shownAddress = address;
 }
 
-function renderFrame({view, parameters}) {
+function renderFrame({view, parameters}, kind) {
   const lost = serverLost || status?.state === 'lost';
   const age = status?.ageMillis == null ? null : status.ageMillis + Date.now() - receivedAt;
   const concerns = status?.counts.concerns ?? 0;
+  const currentTab = kind === 'job' ? 'jobs' : ['election', 'group'].includes(view) ? 'elections' : view;
   const tab = (name, label, ...more) =>
-    h('a', {href: link(name), 'aria-current': name.startsWith(view === 'group' ? 'election' : view) && 'page'}, label, more);
+    h('a', {href: link(name), 'aria-current': name === currentTab && 'page'}, label, more);
   const [tone, state] = lost ? ['bad', 'Disconnected'] : status?.state === 'live' ? ['good', 'Live'] : ['idle', 'Reading'];
   patch(byId('header'), h('div.bar',
     h('a.brand', {href: link('attention')}, h('img', {src: 'icon.svg', alt: '', width: 26, height: 26}), 'Incumbent'),
