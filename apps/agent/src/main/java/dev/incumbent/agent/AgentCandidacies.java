@@ -67,9 +67,8 @@ final class AgentCandidacies {
             throw new ApiException(
                 409,
                 "conflict",
-                "database '"
-                    + other
-                    + "' has a job of this name, which would share its election; rename one");
+                "database '%s' has a job of this name, which would share its election; rename one"
+                    .formatted(other));
           }
         });
     return jobsByDatabase.computeIfAbsent(

@@ -1,6 +1,6 @@
 package dev.incumbent.agent;
 
-import com.google.gson.JsonArray;
+import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
@@ -30,6 +30,7 @@ import java.util.function.Consumer;
  * <p>Thread-safe: its monitor guards {@link #remote} and the subclass's state. No method blocks.
  */
 abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
+  private static final Gson GSON = new Gson();
   private static final int MAX_POLLS = 4;
   private static final int LOOKUPS_PER_TIMEOUT = 4;
   private static final String SLOW =
@@ -112,17 +113,11 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   private static JsonObject json(SqlFence.Check check, List<String> completion) {
     JsonObject json = new JsonObject();
     json.addProperty("dialect", check.dialect());
-    json.add("fence", array(check.statements()));
-    json.add("complete", array(completion));
-    json.add("abort", array(check.abort()));
-    json.add("abortPrepared", array(check.abortPrepared()));
+    json.add("fence", GSON.toJsonTree(check.statements()));
+    json.add("complete", GSON.toJsonTree(completion));
+    json.add("abort", GSON.toJsonTree(check.abort()));
+    json.add("abortPrepared", GSON.toJsonTree(check.abortPrepared()));
     return json;
-  }
-
-  private static JsonArray array(List<String> statements) {
-    JsonArray array = new JsonArray();
-    statements.forEach(array::add);
-    return array;
   }
 
   /** Acts on a change of state, and returns the state. */

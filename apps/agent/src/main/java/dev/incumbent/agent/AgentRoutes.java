@@ -66,19 +66,10 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
 
   private CompletionStage<HttpPage> poll(ApiRequest request) {
     ApiRequest.Body query = request.query("while", "waitMillis");
-    Optional<State> known = query.text("while").map(AgentRoutes::state);
+    Optional<State> known =
+        query.choice("while", List.of(State.STANDBY, State.ELECTED, State.LEADING, State.STOPPING));
     long waitNanos = waitNanos(query);
     return candidacies.get(request.parameter()).poll(known, waitNanos).thenApply(AgentRoutes::ok);
-  }
-
-  private static State state(String word) {
-    return Stream.of(State.STANDBY, State.ELECTED, State.LEADING, State.STOPPING)
-        .filter(it -> Output.word(it).equals(word))
-        .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "while is invalid: expected standby, elected, leading or stopping"));
   }
 
   private static long waitNanos(ApiRequest.Body query) {

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
+import dev.incumbent.output.Output;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -111,6 +112,13 @@ final class ApiRequest {
                   && it.getAsLong() <= max;
       return primitive(name, "an integer from " + min + " to " + max, isValid)
           .map(JsonElement::getAsLong);
+    }
+
+    /** One of these constants, spelt as in replies. */
+    <E extends Enum<E>> Optional<E> choice(String name, List<E> allowed) {
+      List<String> words = allowed.stream().map(Output::word).toList();
+      return primitive(name, "one of " + words, it -> words.contains(it.getAsString()))
+          .map(it -> allowed.get(words.indexOf(it.getAsString())));
     }
 
     List<String> texts(String name) {

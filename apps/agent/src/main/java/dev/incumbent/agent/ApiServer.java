@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -134,11 +133,9 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
+  /** Takes the failure of a composed stage, which is always a {@code CompletionException}. */
   private static ApiException errorOf(Throwable thrown) {
-    Throwable cause =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
+    Throwable cause = Objects.requireNonNullElse(thrown.getCause(), thrown);
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof ApiException error) {
       return error;

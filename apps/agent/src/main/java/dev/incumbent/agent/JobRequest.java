@@ -6,6 +6,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -71,7 +72,8 @@ record JobRequest(
             body.text("cron"),
             body.text("zone"),
             body.flag("adjustForDst"),
-            policy(body.text("onUnknownOutcome").orElse("run-again")),
+            body.choice("onUnknownOutcome", List.of(UnknownOutcome.values()))
+                .orElse(UnknownOutcome.RUN_AGAIN),
             body.number("catchUp", 1, MAX_COUNT).map(Long::intValue),
             body.number("maxAttempts", 1, MAX_COUNT).map(Long::intValue),
             body.number("backoffMillis", 1, MAX_MILLIS).map(Duration::ofMillis),
@@ -79,16 +81,6 @@ record JobRequest(
             body.number("skipAfterMillis", 1_000, MAX_MILLIS).map(Duration::ofMillis));
     JobDefinition unused = job.definition();
     return CampaignRequest.ofWorker(body, job);
-  }
-
-  private static UnknownOutcome policy(String word) {
-    return switch (word) {
-      case "run-again" -> UnknownOutcome.RUN_AGAIN;
-      case "skip" -> UnknownOutcome.SKIP;
-      default ->
-          throw new IllegalArgumentException(
-              "onUnknownOutcome is invalid: expected run-again or skip");
-    };
   }
 
   JobDefinition definition() {

@@ -23,7 +23,6 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
   private final AgentFences named;
   private final Supplier<AgentFences.Opened> opener;
   private final CampaignConfig.Builder campaign;
-  private CampaignConfig config;
   private Optional<AgentFences.Opened> fences = Optional.empty();
   private @Nullable Candidacy candidacy;
   private @Nullable String rejection;
@@ -33,7 +32,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
     this.named = named;
     opener = named.opener(request.fences(), request.election());
     campaign = request.campaign(candidate);
-    config = campaign.build();
+    CampaignConfig unused = campaign.build(); // Rejects an invalid request in its own call.
   }
 
   @Override
@@ -61,7 +60,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
   private synchronized AgentFences.Opened use(AgentFences.Opened opened) {
     fences = Optional.of(opened);
     opened.applyTo(campaign);
-    config = campaign.revocation(request().revocation()).build();
+    campaign.revocation(request().revocation());
     return opened;
   }
 
@@ -78,7 +77,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
       return;
     }
     try {
-      candidacy = agent.coordinator().campaign(config, this);
+      candidacy = agent.coordinator().campaign(campaign.build(), this);
       var unused =
           candidacy
               .finished()
