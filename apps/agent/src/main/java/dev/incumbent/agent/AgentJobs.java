@@ -35,12 +35,16 @@ final class AgentJobs {
   private static final long SHUTDOWN_MILLIS = 3_000;
   private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** A busy process needs several turns of its event loop to register again. */
+  private static final long MISS_KEPT_MINUTES = 2;
+
   private final AgentContext agent;
   private final AgentFences.Database database;
   private final ScheduledExecutorService thread =
       Daemon.readyTimer(it -> Daemon.thread("incumbent-agent-jobs", it));
   private final List<JobWorker> workers = new CopyOnWriteArrayList<>();
   private final Map<String, JobRequest> scheduled = new ConcurrentHashMap<>();
+  private final List<CampaignRequest> missed = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isQueued = new AtomicBoolean();
   private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_NANOS);
   private volatile Optional<String> problem = Optional.empty();
@@ -98,6 +102,19 @@ final class AgentJobs {
   void remove(JobWorker worker) {
     workers.remove(worker);
     reconcileIn(0);
+  }
+
+  /** Remembers for a while that this worker did not fetch an offer. */
+  void addMiss(CampaignRequest worker) {
+    missed.add(worker);
+    var unused =
+        agent.timer().schedule(() -> missed.remove(worker), MISS_KEPT_MINUTES, TimeUnit.MINUTES);
+  }
+
+  /** A registration does not identify its process, so the worker's name and job stand for it. */
+  boolean hasMissed(CampaignRequest worker) {
+    return missed.stream()
+        .anyMatch(it -> it.name().equals(worker.name()) && it.job().equals(worker.job()));
   }
 
   List<JobWorker> workersOf(JobRequest job) {

@@ -25,18 +25,25 @@ final class JobWorker extends AgentCandidacy {
   record Offer(
       JobWorker worker, CompletableFuture<Boolean> fetched, CompletableFuture<WorkResult> work) {}
 
+  private static final String MISSED =
+      "a worker of the job '%s' did not fetch a run within 1 s, because its process was blocked or had exited. It gets longer once it has registered again. To avoid the delay, move long computations to another thread or process";
+
   private final AgentJobs jobs;
   private JsonObject run = new JsonObject();
   private long assignedNanos;
   private volatile Optional<String> advice = Optional.empty();
 
-  /** Until the first attempt, so that they reach the application's log. */
-  private volatile Optional<String> scheduleProblems;
+  /** Until the first attempt, so that it reaches the application's log. */
+  private volatile Optional<String> warning;
 
   JobWorker(AgentContext agent, CampaignRequest request, AgentJobs jobs) {
     super(agent, request);
     this.jobs = jobs;
-    scheduleProblems = request.job().orElseThrow().findScheduleProblems(Instant.now());
+    warning = request.job().orElseThrow().findScheduleProblems(Instant.now());
+    if (jobs.hasMissed(request)) {
+      remote.assumeBusy();
+      warning = Optional.of(MISSED.formatted(job().name()));
+    }
   }
 
   JobRequest job() {
@@ -51,7 +58,11 @@ final class JobWorker extends AgentCandidacy {
   }
 
   @Override
-  void lost() {
+  synchronized void lost() {
+    if (remote.findReason().equals(Optional.of(Reason.NOT_FETCHED))) {
+      jobs.addMiss(request());
+      agent.output().warn(MISSED.formatted(job().name()));
+    }
     jobs.remove(this);
   }
 
@@ -62,7 +73,7 @@ final class JobWorker extends AgentCandidacy {
 
   @Override
   Optional<String> findWarning() {
-    return scheduleProblems;
+    return warning;
   }
 
   @Override
@@ -91,7 +102,7 @@ final class JobWorker extends AgentCandidacy {
   synchronized void assign(JobRun attempt, List<String> completion) {
     assignedNanos = System.nanoTime();
     advice = Optional.empty();
-    scheduleProblems = Optional.empty();
+    warning = Optional.empty();
     run = new JsonObject();
     run.addProperty("job", attempt.job());
     run.addProperty("scheduledFor", attempt.scheduledFor().toString());
@@ -115,14 +126,9 @@ final class JobWorker extends AgentCandidacy {
           "The worker %s lost its lease of %s s, because it sent no heartbeat. Either its process has exited, or it was blocked, as by synchronous code on the event loop or a call that holds the GIL."
               .formatted(candidate, Math.round(agent.ttlNanos(remote.timeoutNanos()) / 1e9)));
     }
-    return remote
-        .findReason()
-        .filter(Reason.LEASE_LOST::equals)
-        .map(
-            it ->
-                "The agent of "
-                    + candidate
-                    + " lost its lease, probably because it or the coordinator stalled.");
+    String loss = "The agent of %s lost its lease, probably because it or the coordinator stalled.";
+    Optional<Reason> reason = remote.findReason();
+    return reason.filter(Reason.LEASE_LOST::equals).map(it -> loss.formatted(candidate));
   }
 
   /** Adds what the agent knows about the cause of an error. It waits for the database. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 final class RemoteCandidacy {
-  /** How long an announced grant waits for the application's next call. */
+  /** How long an announced grant waits for the application's next call, unless it is busy. */
   static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   enum State {
@@ -78,6 +78,7 @@ final class RemoteCandidacy {
   private CompletableFuture<Boolean> fetched = CompletableFuture.completedFuture(false);
   private long announcedNanos;
   private boolean isWithheld;
+  private boolean isBusy;
   private @Nullable Reason stopping;
   private @Nullable Reason end;
 
@@ -118,6 +119,11 @@ final class RemoteCandidacy {
     return fetched;
   }
 
+  /** Lets announced grants wait for the heartbeat timeout, until one is fetched promptly. */
+  void assumeBusy() {
+    isBusy = true;
+  }
+
   void reveal() {
     isWithheld = false;
   }
@@ -130,7 +136,9 @@ final class RemoteCandidacy {
       gapNanos = held == null ? gapNanos : heartbeatNanos - validCallNanos;
       validCallNanos = heartbeatNanos;
     }
-    fetched.complete(true);
+    if (fetched.complete(true) && heartbeatNanos - announcedNanos < FETCH_NANOS) {
+      isBusy = false;
+    }
     return heartbeatNanos;
   }
 
@@ -284,7 +292,7 @@ final class RemoteCandidacy {
     if (clock.nanos() - heartbeatNanos >= (held == null ? minTimeoutNanos : timeoutNanos())) {
       end(Reason.NO_HEARTBEAT);
     }
-    if (!fetched.isDone() && clock.nanos() - announcedNanos >= FETCH_NANOS) {
+    if (!isBusy && !fetched.isDone() && clock.nanos() - announcedNanos >= FETCH_NANOS) {
       end(Reason.NOT_FETCHED);
     }
     if (isShuttingDown && held == null) {

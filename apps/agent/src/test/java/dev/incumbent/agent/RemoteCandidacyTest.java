@@ -263,6 +263,40 @@ class RemoteCandidacyTest {
   }
 
   @Test
+  void waitsForABusyWorkerUntilItFetchesPromptly() {
+    long second = RemoteCandidacy.FETCH_NANOS;
+    remote = new RemoteCandidacy(() -> now, 5 * second);
+    remote.assumeBusy();
+
+    assertThat(fetchesAfter(1, 5 * second - 1)).isTrue();
+    assertThat(fetchesAfter(2, second)).isTrue();
+    assertThat(fetchesAfter(3, second - 1)).isTrue();
+    assertThat(fetchesAfter(4, second)).isFalse();
+    assertLost(Reason.NOT_FETCHED);
+  }
+
+  private boolean fetchesAfter(long token, long nanos) {
+    Grant grant = new Grant(token);
+    CompletableFuture<Boolean> fetched = remote.announce();
+    now += nanos;
+    grant.deadline += nanos;
+    remote.heartbeat();
+    remote.confirm(token, WorkResult.NONE);
+    assertThat(grant.released).isDone();
+    assertThat(grant.isGivenUp).isFalse();
+    return fetched.join();
+  }
+
+  @Test
+  void releasesABusyWorkersGrantAfterTheHeartbeatTimeout() {
+    remote = new RemoteCandidacy(() -> now, 5 * RemoteCandidacy.FETCH_NANOS);
+    remote.assumeBusy();
+
+    assertThat(fetchesAfter(1, 5 * RemoteCandidacy.FETCH_NANOS)).isFalse();
+    assertLost(Reason.NO_HEARTBEAT);
+  }
+
+  @Test
   void aResultNeverCountsForALaterLeadership() {
     WorkResult returned = new WorkResult(true, false, Optional.empty());
     Grant first = lead(1);
