@@ -83,6 +83,13 @@ public final class AgentCommand implements Callable<Integer> {
               + "are not affected.")
   private boolean secondary;
 
+  @Option(
+      names = "--application",
+      paramLabel = "NAME",
+      description =
+          "The application's name, the same on all its agents. Logs a warning if an application with another name schedules one of its jobs. Default: no name, and no warning.")
+  private String application = "";
+
   private final GlobalOptions options;
 
   public AgentCommand(GlobalOptions options) {
@@ -95,7 +102,12 @@ public final class AgentCommand implements Callable<Integer> {
     Ranges.require("--max-concurrent-runs", maxConcurrentRuns, 1, MAX_CONCURRENT_RUNS);
     NamedFences named =
         NamedFences.parse(
-            fences, options, it -> it.maxConcurrentRuns(maxConcurrentRuns).secondary(secondary));
+            fences,
+            options,
+            it ->
+                it.maxConcurrentRuns(maxConcurrentRuns)
+                    .secondary(secondary)
+                    .application(application));
     LeaseTimings timings =
         LeaseTimings.ofTtl(
             Objects.requireNonNullElseGet(
