@@ -36,7 +36,7 @@ record AgentContext(
   static AgentContext of(
       Coordinator coordinator, LeaseTimings timings, Duration grace, Output output) {
     AgentRejections rejections = new AgentRejections();
-    var unused = coordinator.reportProblems(rejections::problems);
+    var unused = coordinator.reportProblems(() -> rejections.problems(coordinator.health()));
     return new AgentContext(
         coordinator,
         timings,

@@ -22,7 +22,10 @@ public interface AgentFences {
   /** Opens the jobs in that fence's database, without connecting. */
   Database openJobs(String name, Coordinator coordinator);
 
-  /** Whether {@link Opened#requireUsable} failed only because a store is unavailable. */
+  /**
+   * Whether {@link Opened#requireUsable} failed only because a store is unavailable, or refuses a
+   * login that has worked before.
+   */
   boolean isOutage(Exception e);
 
   /** The fences of one campaign, in the order of their names. */

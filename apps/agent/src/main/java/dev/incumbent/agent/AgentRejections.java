@@ -1,5 +1,6 @@
 package dev.incumbent.agent;
 
+import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.WorkProblem;
 import java.util.List;
 import java.util.Optional;
@@ -19,13 +20,21 @@ final class AgentRejections {
   /** Returns whether this differs from the problem that is being reported. */
   synchronized boolean add(String name, String cause) {
     WorkProblem problem = new WorkProblem(WorkProblem.Kind.CANNOT_START, name, cause);
-    boolean isNew = !problems().contains(problem);
+    boolean isNew = !findRecent().equals(Optional.of(problem));
     latest = Optional.of(problem);
     latestNanos = System.nanoTime();
     return isNew;
   }
 
-  synchronized List<WorkProblem> problems() {
-    return latest.filter(it -> System.nanoTime() - latestNanos < KEPT_NANOS).stream().toList();
+  /** Without a recent rejection, reports a standby that cannot lead, as after a failed check. */
+  synchronized List<WorkProblem> problems(CoordinatorHealth health) {
+    boolean hasObstacle = health.state() == CoordinatorHealth.State.AVAILABLE && !health.canLead();
+    return hasObstacle && findRecent().isEmpty()
+        ? List.of(new WorkProblem(WorkProblem.Kind.CANNOT_START, "agent", health.why()))
+        : findRecent().stream().toList();
+  }
+
+  private Optional<WorkProblem> findRecent() {
+    return latest.filter(it -> System.nanoTime() - latestNanos < KEPT_NANOS);
   }
 }

@@ -14,17 +14,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The fences of {@code --fence}, by name. Immutable.
+ * The fences of {@code --fence}, by name. Thread-safe.
  *
  * @param jobs configures the jobs in their databases
+ * @param proven the URIs that have worked in this process
  */
 record NamedFences(
-    Map<String, String> uris, GlobalOptions options, UnaryOperator<Jobs.Builder> jobs)
+    Map<String, String> uris,
+    GlobalOptions options,
+    UnaryOperator<Jobs.Builder> jobs,
+    Set<String> proven)
     implements AgentFences {
   /** Opens each fence once, which checks its URI without contacting its store. */
   static NamedFences parse(
@@ -39,14 +45,14 @@ record NamedFences(
       }
       RunFences.open(List.of(pair[1]), new ElectionName("agent"), options).close();
     }
-    return new NamedFences(uris, options, jobs);
+    return new NamedFences(uris, options, jobs, ConcurrentHashMap.newKeySet());
   }
 
   @Override
   public Supplier<Opened> opener(List<String> names, ElectionName election) {
     List<String> chosen = names.stream().map(this::uri).toList();
     Duration patience = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
-    return () -> RunFences.open(chosen, election, options, patience);
+    return () -> RunFences.open(chosen, election, options, patience, proven);
   }
 
   @Override

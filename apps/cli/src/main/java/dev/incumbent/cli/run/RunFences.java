@@ -16,11 +16,15 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.ManagedFence;
+import dev.incumbent.fencing.internal.ForwardingFence;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -42,6 +46,7 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
   private final ElectionName election;
   private final GlobalOptions options;
   private final Duration patience;
+  private final Set<String> proven;
   private final List<TrackedFence> fences = new ArrayList<>();
   private volatile Optional<Streak> streak = Optional.empty();
 
@@ -51,7 +56,9 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
   /** The claims that have failed since the election last had a working leader. */
   private record Streak(long startNanos, Failure last, boolean isFinal) {}
 
-  private RunFences(ElectionName election, GlobalOptions options, Duration patience) {
+  private RunFences(
+      ElectionName election, GlobalOptions options, Duration patience, Set<String> proven) {
+    this.proven = proven;
     this.options = options;
     this.election = election;
     this.patience = patience;
@@ -59,18 +66,26 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
 
   /** Opens the fences without contacting their stores. */
   public static RunFences open(List<String> uris, ElectionName election, GlobalOptions options) {
-    return open(uris, election, options, options.givenTimeout().orElse(DEFAULT_PATIENCE));
+    Duration patience = options.givenTimeout().orElse(DEFAULT_PATIENCE);
+    return open(uris, election, options, patience, ConcurrentHashMap.newKeySet());
   }
 
-  /** The same, with the time for which {@link #requireUsable} tries a store. */
+  /**
+   * Opens the fences of one of a process's many campaigns.
+   *
+   * @param patience how long {@link #requireUsable} tries a store
+   * @param proven the URIs that have passed a check or a claim, in a thread-safe set that the
+   *     campaigns share. Their login is no mistake, so its refusal counts as an outage
+   */
   public static RunFences open(
-      List<String> uris, ElectionName election, GlobalOptions options, Duration patience) {
-    RunFences all = new RunFences(election, options, patience);
+      List<String> uris,
+      ElectionName election,
+      GlobalOptions options,
+      Duration patience,
+      Set<String> proven) {
+    RunFences all = new RunFences(election, options, patience, proven);
     try {
-      for (String uri : uris) {
-        FenceLocation location = FenceLocation.of(uri).forElection(election.composed().value());
-        all.add(location, location.open(options));
-      }
+      uris.forEach(all::add);
     } catch (RuntimeException e) {
       all.close();
       throw e;
@@ -78,8 +93,8 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
     return all;
   }
 
-  private void add(FenceLocation location, ManagedFence opened) {
-    TrackedFence fence = new TrackedFence(location, opened);
+  private void add(String uri) {
+    TrackedFence fence = new TrackedFence(uri);
     boolean isDuplicate = has(fence.name());
     fences.add(fence);
     if (isDuplicate) {
@@ -145,6 +160,7 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
                     + " 'incumbent fence move'")
                 .formatted(fence.opened.scope(), owner));
       }
+      proven.add(fence.uri);
     }
   }
 
@@ -159,7 +175,9 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
             FailureCode.UNAVAILABLE,
             fence.opened::findState);
       } catch (IncumbentException e) {
-        if (e.code() == FailureCode.REJECTED || (!waits && isOutOfPatience(startNanos))) {
+        if (RefusedLogin.isCauseOf(e.failure()) && proven.contains(fence.uri)) {
+          throw notRun(Failure.of(FailureCode.UNAVAILABLE, e.failure().message()));
+        } else if (e.code() == FailureCode.REJECTED || (!waits && isOutOfPatience(startNanos))) {
           throw notRun(e.failure());
         } else if (waits && waited.toMinutes() > warnedMinute) {
           warnedMinute = waited.toMinutes();
@@ -247,14 +265,21 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
     fences.forEach(it -> it.opened.close());
   }
 
-  /** Records failed claims, and keeps the URI's secrets out of the election's history. */
-  private final class TrackedFence implements Fence {
+  /** Records failed claims, and keeps the URI's secrets out of logs and the election's history. */
+  private final class TrackedFence implements ForwardingFence {
+    private final String uri;
     private final FenceLocation location;
     private final ManagedFence opened;
 
-    TrackedFence(FenceLocation location, ManagedFence opened) {
-      this.location = location;
-      this.opened = opened;
+    TrackedFence(String uri) {
+      this.uri = uri;
+      location = FenceLocation.of(uri).forElection(election.composed().value());
+      opened = location.open(options);
+    }
+
+    @Override
+    public Fence fence() {
+      return opened;
     }
 
     @Override
@@ -266,6 +291,7 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
     public void claim(Claim claim) throws InterruptedException {
       try {
         opened.claim(claim);
+        proven.add(uri);
       } catch (RuntimeException e) {
         Failure failure =
             location.redact(
@@ -277,9 +303,18 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
       }
     }
 
+    /** A failed check is only reported. It does not end {@code run}, as failed claims do. */
     @Override
-    public void release(GrantId grant) {
-      opened.release(grant);
+    public void rehearse() throws InterruptedException {
+      try {
+        opened.rehearse();
+        proven.add(uri);
+      } catch (InterruptedException e) {
+        throw e;
+      } catch (Exception e) {
+        String message = String.valueOf(e.getMessage());
+        throw location.redact(Failure.of(FailureCode.UNAVAILABLE, message)).toException();
+      }
     }
   }
 }

@@ -44,7 +44,7 @@ public record AgentProcess(ChildProcess child, int port, Path log) {
     return "http://127.0.0.1:" + port;
   }
 
-  String output() throws IOException {
+  public String output() throws IOException {
     return Files.readString(log);
   }
 
@@ -84,7 +84,7 @@ public record AgentProcess(ChildProcess child, int port, Path log) {
     return last[0];
   }
 
-  String metrics() {
+  public String metrics() {
     return send("GET", "/metrics", "").join().body();
   }
 

@@ -10,6 +10,7 @@ import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -358,6 +359,38 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     assertThat(command("show", "ship"))
         .containsPattern("last error.*OSError: no")
         .doesNotContain("Sesame");
+  }
+
+  @Test
+  void onlyARefusedLoginOfAFenceThatHasWorkedIsAnOutage() throws Exception {
+    update("CREATE DATABASE rotated");
+    update("CREATE ROLE rotated");
+    String other = url.replace("/postgres?", "/rotated?");
+    command("fence", "create", "--url", other, "--scope", "login", "--election", "login");
+    AgentProcess own = start("--ttl=60s", "--fence=own=" + other.replace("=postgres", "=rotated"));
+    String campaign = "{'election':'login','fences':['own']}";
+    assertRejected(own, campaign, "not permitted to log in");
+
+    try (Connection admin = DriverManager.getConnection(other)) {
+      execute(admin, "ALTER ROLE rotated LOGIN; GRANT ALL ON incumbent_fence TO rotated");
+      own.await(own.campaign(campaign), "leading");
+      assertRejected(own, campaign.replace("login", "unknown"), "does not exist");
+      execute(admin, "REVOKE ALL ON incumbent_fence FROM rotated");
+      assertRejected(own, campaign, "permission denied for table");
+    }
+
+    // This has the same SQL state as the missing privilege.
+    update("REVOKE CONNECT ON DATABASE rotated FROM PUBLIC");
+    String standby = own.campaign(campaign);
+    Await.until(() -> own.get(standby).toString().contains("permission denied for database"));
+    assertThat(own.get(standby).get("state").getAsString()).isEqualTo("standby");
+    own.child().signal("KILL");
+  }
+
+  private static void assertRejected(AgentProcess at, String campaign, String cause) {
+    JsonObject reply = at.await(at.campaign(campaign), "lost");
+    assertThat(reply.get("reason").getAsString()).isEqualTo("rejected");
+    assertThat(reply.get("problem").getAsString()).contains(cause);
   }
 
   @Test

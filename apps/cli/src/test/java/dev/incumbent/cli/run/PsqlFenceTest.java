@@ -100,6 +100,31 @@ final class PsqlFenceTest {
     }
   }
 
+  @Test
+  void aStandbyReportsThatItCannotClaimAndKeepsWaiting() throws Exception {
+    execute("REVOKE UPDATE ON incumbent_fence FROM claimer");
+    Path end = directory.resolve("end");
+    String script = "echo STARTED; until [ -e %s ]; do sleep 0.1; done".formatted(end);
+    runs.start("--fence " + url("postgres"), script).awaitSaid("STARTED");
+    RunProcess standby = runs.start("--fence " + url("claimer"), script);
+    standby.awaitSaid("permission denied");
+
+    // A server's or a driver's message can repeat a part of the URL.
+    execute(
+        """
+        CREATE FUNCTION leak() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'leaked %s'; END $$;
+        CREATE TRIGGER leak BEFORE UPDATE ON incumbent_fence EXECUTE FUNCTION leak();
+        GRANT UPDATE ON incumbent_fence TO claimer
+        """
+            .formatted(PASSWORD));
+    standby.awaitSaid("leaked");
+    assertThat(standby.text()).doesNotContain(PASSWORD, "STARTED");
+
+    execute("DROP FUNCTION leak CASCADE");
+    Files.createFile(end);
+    standby.awaitSaid("STARTED");
+  }
+
   private RunProcess psql(Map<String, String> leader) throws IOException {
     Matcher block = Pattern.compile("(?s)```sh\n(psql .*?)```").matcher(Files.readString(GUIDE));
     assertThat(block.find()).isTrue();

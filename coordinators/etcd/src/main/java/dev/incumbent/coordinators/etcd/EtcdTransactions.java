@@ -5,6 +5,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceSettings;
 import io.etcd.jetcd.Client;
@@ -130,8 +131,7 @@ public final class EtcdTransactions implements AutoCloseable {
     }
     IncumbentException error = classify.apply(failure);
     throw error instanceof StoreDeniedException
-        ? new RejectedException(
-            Failure.of(FailureCode.REJECTED, error.failure().message()), failure)
+        ? new RejectedException(RefusedLogin.rejection(error.failure().message(), true), failure)
         : error;
   }
 

@@ -5,6 +5,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +47,8 @@ final class KafkaErrors {
   static IncumbentException notApplied(String what, Throwable thrown) {
     String message = what + ": " + describe(thrown);
     if (isDenied(thrown)) {
-      return Failure.of(FailureCode.REJECTED, message + " (check the login and its ACLs)")
+      boolean isLogin = has(thrown, AuthenticationException.class);
+      return RefusedLogin.rejection(message + " (check the login and its ACLs)", isLogin)
           .toException();
     }
     if (has(thrown, InvalidConfigurationException.class)

@@ -3,8 +3,10 @@ package dev.incumbent.fence.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.fencing.ManagedFence;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import dev.incumbent.kit.fence.TestClaims;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
@@ -108,5 +110,8 @@ final class KafkaAccessTest {
           .hasMessageNotContaining("hidden")
           .hasNoCause();
     }
+    KafkaFence<String, String> wrong = scope.open(scope.broker.loginPort, login("password=\"x\";"));
+    assertThatThrownBy(wrong::findState)
+        .matches(it -> RefusedLogin.isCauseOf(((IncumbentException) it).failure()));
   }
 }

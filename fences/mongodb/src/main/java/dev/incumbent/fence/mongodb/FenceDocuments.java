@@ -16,6 +16,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.mongodb.ErrorCategory;
 import com.mongodb.MongoClientException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoSecurityException;
 import com.mongodb.MongoWriteException;
 import com.mongodb.ReadConcern;
 import com.mongodb.client.ClientSession;
@@ -32,6 +33,7 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
@@ -288,7 +290,8 @@ final class FenceDocuments {
   IncumbentException notApplied(String verb, MongoException e) {
     String message = "%s cannot be %s: %s".formatted(where(), verb, describe(e));
     return findDenial(e).isPresent()
-        ? new RejectedException(Failure.of(FailureCode.REJECTED, message), e)
+        ? new RejectedException(
+            RefusedLogin.rejection(message, e instanceof MongoSecurityException), e)
         : new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), e);
   }
 

@@ -12,9 +12,11 @@ import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.client.MongoClients;
 import dev.incumbent.coordinators.mongodb.MongoServer;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import java.io.IOException;
 import java.time.Duration;
@@ -119,6 +121,10 @@ class MongoFenceAccessTest {
   void reportsAWrongPassword() throws Exception {
     String url = MongoServer.shared().url().replace(MongoServer.PASSWORD, "mistyped");
     assertRejectsEverything(url, "the login was rejected");
+    try (MongoScope scope = new MongoScope(url, database)) {
+      assertThatThrownBy(() -> scope.open().rehearse())
+          .matches(it -> RefusedLogin.isCauseOf(((IncumbentException) it).failure()));
+    }
   }
 
   @Test

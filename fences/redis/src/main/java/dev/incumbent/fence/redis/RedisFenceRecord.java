@@ -11,6 +11,7 @@ import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -146,7 +147,7 @@ final class RedisFenceRecord {
   }
 
   private static RejectedException asRejection(StoreDeniedException e) {
-    return new RejectedException(Failure.of(FailureCode.REJECTED, e.failure().message()));
+    return new RejectedException(RefusedLogin.rejection(e.failure().message(), true));
   }
 
   Optional<FenceState> findState(List<?> reply) {

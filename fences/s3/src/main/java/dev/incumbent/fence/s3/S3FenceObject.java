@@ -13,6 +13,7 @@ import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -213,7 +214,7 @@ final class S3FenceObject {
     try {
       return request.get();
     } catch (StoreDeniedException e) {
-      throw new RejectedException(Failure.of(FailureCode.REJECTED, e.failure().message()));
+      throw new RejectedException(RefusedLogin.rejection(e.failure().message(), true));
     }
   }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -165,7 +166,9 @@ final class FenceRequests {
             ? "Raise the quota"
             : "Check the user, the password and the node's ACL";
     String message = "ZooKeeper denied access to fence scope '%s' (%s). %s";
-    return Failure.of(FailureCode.REJECTED, message.formatted(scope, code, remedy)).toException();
+    // With digest authentication, a wrong password shows only as NOAUTH.
+    boolean isLogin = code == Code.AUTHFAILED || code == Code.NOAUTH;
+    return RefusedLogin.rejection(message.formatted(scope, code, remedy), isLogin).toException();
   }
 
   private IncumbentException unavailable(String why) {

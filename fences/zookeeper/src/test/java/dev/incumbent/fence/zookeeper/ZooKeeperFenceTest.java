@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.incumbent.coordinators.zookeeper.ZooKeeperServer;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.fencing.internal.RefusedLogin;
 import dev.incumbent.kit.fence.TestClaims;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
@@ -160,7 +162,9 @@ final class ZooKeeperFenceTest extends CompareAndSetFenceChecks {
         ZooKeeperScope.open(
             "zookeeper://app@127.0.0.1:" + server.port() + scope.path,
             Map.of("INCUMBENT_ZOOKEEPER_PASSWORD_FILE", file.toString()))) {
-      assertThatThrownBy(rotated::findState).hasMessageContaining("denied access");
+      assertThatThrownBy(rotated::findState)
+          .hasMessageContaining("denied access")
+          .matches(it -> RefusedLogin.isCauseOf(((IncumbentException) it).failure()));
       Files.writeString(file, "new");
       Await.until(() -> catchThrowable(rotated::findState) == null);
     }
