@@ -56,13 +56,24 @@ func work(ctx context.Context, run *incumbent.Run) error {
 	return ctx.Err()
 }
 
+func serve(ctx context.Context, _ *incumbent.Leadership) error {
+	log.Print("serving")
+	<-ctx.Done()
+	return nil
+}
+
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	timeout, _ := time.ParseDuration(os.Args[3] + "s")
 	job := incumbent.Job{Job: os.Args[1], Transactional: os.Args[2] == "idle", Timeout: timeout}
 	client := incumbent.Client{ShutdownTimeout: 2 * time.Minute}
-	if err := client.Schedule(ctx, job, work); err != nil {
+	if os.Args[2] == "serve" {
+		campaign := incumbent.Campaign{Election: job.Job, Fences: []string{"db"}}
+		if err := client.Serve(ctx, campaign, serve); err != nil {
+			log.Fatal(err)
+		}
+	} else if err := client.Schedule(ctx, job, work); err != nil {
 		log.Fatal(err)
 	}
 }

@@ -2,14 +2,14 @@
 import { execSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { Agent } from "incumbent";
+import { Agent, type Run } from "incumbent";
 import pg from "pg";
 
 const [job, behaviour, timeout] = process.argv.slice(2);
 const agent = new Agent({ shutdownTimeoutMillis: 120_000 });
 const options = { job, transactional: behaviour === "idle", timeoutMillis: Number(timeout) * 1000 };
 
-agent.job(options, async (run) => {
+async function work(run: Run): Promise<void> {
   console.error("started");
   if (behaviour === "block") {
     execSync("sleep 6");
@@ -30,6 +30,15 @@ agent.job(options, async (run) => {
   } else {
     while (!existsSync(`${job}.end`)) await setTimeout(50, undefined, { signal: run.signal });
   }
-});
+}
+
+if (behaviour === "serve") {
+  agent.service({ election: job, fences: ["db"] }, async (leadership) => {
+    console.error("serving");
+    await leadership.sleep(3_600_000);
+  });
+} else {
+  agent.job(options, work);
+}
 
 await agent.run();

@@ -6,13 +6,12 @@ import sys
 from pathlib import Path
 
 import psycopg
-from incumbent import Agent, Run
+from incumbent import Agent, Leadership, Run
 
 job, behaviour, timeout = sys.argv[1:]
 agent = Agent(shutdown_timeout=120)
 
 
-@agent.job(job, transactional=behaviour == "idle", timeout=int(timeout))
 async def work(run: Run) -> None:
     print("started", file=sys.stderr, flush=True)
     if behaviour == "block":
@@ -28,5 +27,15 @@ async def work(run: Run) -> None:
         while not Path(job + ".end").exists():
             await asyncio.sleep(0.05)
 
+
+def serve(leadership: Leadership) -> None:
+    print("serving", file=sys.stderr, flush=True)
+    leadership.should_stop(3600)
+
+
+if behaviour == "serve":
+    agent.service(job, fences=["db"])(serve)
+else:
+    agent.job(job, transactional=behaviour == "idle", timeout=int(timeout))(work)
 
 agent.run()

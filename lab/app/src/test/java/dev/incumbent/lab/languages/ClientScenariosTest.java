@@ -8,6 +8,7 @@ import dev.incumbent.cli.agent.AgentProcess;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +49,7 @@ class ClientScenariosTest {
 
   private static final String TOKEN = "the-token-of-the-agent";
   private static final Map<String, List<String>> COMMANDS = new ConcurrentHashMap<>();
-  private static final List<Site> SITES = new CopyOnWriteArrayList<>();
+  private static final List<PostgresServer> DATABASES = new CopyOnWriteArrayList<>();
   private static final AtomicInteger STARTS = new AtomicInteger();
 
   @TempDir static Path directory;
@@ -82,8 +82,8 @@ class ClientScenariosTest {
   @AfterAll
   static void stop() throws Exception {
     children.close();
-    for (Site site : SITES) {
-      site.postgres.stop();
+    for (PostgresServer postgres : DATABASES) {
+      postgres.stop();
     }
   }
 
@@ -180,29 +180,155 @@ class ClientScenariosTest {
     }
   }
 
+  @Test
+  void applicationsThatShareAJobAreReportedByBothAgents() throws Exception {
+    Site shop = new Site(defaults.postgres, "", "agent", "--application=shop");
+    Site blog = new Site(defaults.postgres, "", "agent", "--application=blog");
+    shop.start("shared", "wait");
+    for (App app : blog.start("shared", "wait")) {
+      String warning = "Job '%s' of application '%s' is also scheduled by application '%s'";
+      shop.awaitLog(warning.formatted(app.job, "shop", "blog"));
+      blog.awaitLog(warning.formatted(app.job, "blog", "shop"));
+    }
+  }
+
+  @Test
+  void aServiceOutlivesRefusedLogins() throws Exception {
+    Site site = new Site("5s");
+    List<App> apps = site.lead("login");
+    site.sql("ALTER USER agent NOLOGIN");
+    site.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'agent'");
+    Await.until(() -> site.agent.metrics().contains("{state=\"standby\"} 3"));
+    apps.forEach(it -> it.awaitLog("not permitted to log in"));
+
+    site.sql("ALTER USER agent LOGIN");
+    for (App app : apps) {
+      Await.until(app::log, () -> app.output().matches("(?s).*to log in.*serving\n.*"));
+    }
+  }
+
+  @Test
+  void aStandbyThatCannotClaimIsReportedOnBothSides() throws Exception {
+    Site site = new Site("60s");
+    site.lead("standby");
+    site.sql("CREATE USER reader; GRANT SELECT ON incumbent_fence TO reader");
+    Site reader = new Site(site.postgres, "60s", "reader");
+    reader.start("standby", "serve").forEach(it -> it.awaitLog("permission denied"));
+    reader.awaitLog("permission denied");
+    assertThat(reader.agent.metrics()).contains("incumbent_work_problem{");
+
+    site.sql("GRANT UPDATE ON incumbent_fence TO reader");
+    Await.until(() -> !reader.agent.metrics().contains("incumbent_work_problem{"));
+  }
+
+  /** A proxy delays their calls, because a computation does not block them in every language. */
+  @Test
+  void oneOfTwoBusyWorkersStartsTheRun() throws Exception {
+    Site site = new Site("20s");
+    try (TcpProxy proxy = new TcpProxy(site.agent.port())) {
+      site.agentUrl = "http://127.0.0.1:" + proxy.port();
+      List<App> apps = site.start("busy", "wait");
+      site.start("busy", "wait");
+      Await.until(() -> site.agent.metrics().contains("{state=\"standby\"} 6"));
+      proxy.delayBy(Duration.ofMillis(700));
+      apps.forEach(App::request);
+      for (App app : apps) {
+        app.finish();
+        assertThat(app.awaitResult(1)).startsWith("succeeded 1");
+        site.awaitLog("'" + app.job + "' did not fetch a run");
+      }
+    }
+  }
+
+  /** The healthy workers start after the offer, which they could otherwise take themselves. */
+  @Test
+  void aDeadWorkerLeavesItsRunToAnotherAgent() throws Exception {
+    Site site = new Site("60s");
+    Site other = new Site(site.postgres, "60s", "agent");
+    List<App> dead = site.start("dead", "wait");
+    Await.until(() -> site.agent.metrics().contains("{state=\"standby\"} 3"));
+    dead.forEach(it -> it.process.crash());
+    dead.forEach(App::request);
+    Await.until(() -> site.agent.metrics().contains("{state=\"standby\"} 0"));
+
+    for (App app : other.start("dead", "wait")) {
+      app.finish();
+      assertThat(app.awaitResult(1)).startsWith("succeeded 1");
+      site.awaitLog("'" + app.job + "' did not fetch a run within 1 s");
+    }
+  }
+
   /** A database and its agent. The libraries log in as another user than the agent does. */
   private static final class Site {
-    final PostgresServer postgres = PostgresServer.begin();
-    final String url = postgres.url().replace("user=postgres", "user=agent");
+    final PostgresServer postgres;
+    final String url;
     final String ttl;
     final AgentProcess agent;
 
+    /** Where new applications find the agent. */
+    String agentUrl;
+
     /** An empty TTL selects the defaults. */
     Site(String ttl) throws Exception {
+      this(newDatabase(), ttl, "agent");
+    }
+
+    Site(PostgresServer postgres, String ttl, String fenceUser, String... more) {
+      this.postgres = postgres;
       this.ttl = ttl;
-      SITES.add(this);
+      url = postgres.url().replace("user=postgres", "user=agent");
+      List<String> options = new ArrayList<>(List.of(more));
+      options.add("--coordinator=" + url);
+      options.add("--fence=db=" + url.replace("user=agent", "user=" + fenceUser));
+      options.add("--token-file=" + directory.resolve("token"));
+      if (!ttl.isEmpty()) {
+        options.add("--ttl=" + ttl);
+      }
+      agent = AgentProcess.start(children, Ports.free(), options.toArray(String[]::new));
+      agentUrl = agent.url();
+    }
+
+    private static PostgresServer newDatabase() throws Exception {
+      PostgresServer postgres = PostgresServer.begin();
+      DATABASES.add(postgres);
       sql(
+          postgres,
           "CREATE USER agent; CREATE USER shop; GRANT CREATE ON SCHEMA public TO agent; ALTER"
               + " DEFAULT PRIVILEGES FOR USER agent GRANT SELECT, INSERT, UPDATE ON TABLES TO shop");
-      String[] options =
-          Stream.of(
-                  "--coordinator=" + url,
-                  "--fence=db=" + url,
-                  "--token-file=" + directory.resolve("token"),
-                  "--ttl=" + ttl)
-              .filter(it -> !it.endsWith("="))
-              .toArray(String[]::new);
-      agent = AgentProcess.start(children, Ports.free(), options);
+      return postgres;
+    }
+
+    /** Starts an application with each library. */
+    List<App> start(String scenario, String behaviour) {
+      return LIBRARIES.stream()
+          .map(it -> new App(this, it, scenario, behaviour, 600, TOKEN))
+          .toList();
+    }
+
+    /** Starts a fenced service with each library, and returns when all lead. */
+    List<App> lead(String scenario) {
+      for (String language : LIBRARIES) {
+        String name = scenario + "-" + language;
+        CommandLineRun run =
+            CommandLineRun.at(
+                url,
+                "fence",
+                "create",
+                "--url=" + url,
+                "--scope=" + name,
+                "--election=" + name,
+                "--timeout=60s");
+        assertThat(run.exitCode()).as(run.err()).isZero();
+      }
+      List<App> apps = start(scenario, "serve");
+      apps.forEach(it -> it.awaitLog("serving\n"));
+      return apps;
+    }
+
+    void awaitLog(String text) {
+      Await.until(
+          () -> "'" + text + "' in " + contentOf(agent.log().toFile()),
+          () -> agent.output().contains(text));
     }
 
     /** Starts an application in each language, and returns when each has started a run. */
@@ -216,6 +342,10 @@ class ClientScenariosTest {
 
     /** Returns the first value of the result, if there is one. */
     String sql(String text) throws SQLException {
+      return sql(postgres, text);
+    }
+
+    private static String sql(PostgresServer postgres, String text) throws SQLException {
       try (Connection connection = DriverManager.getConnection(postgres.url());
           Statement sql = connection.createStatement()) {
         ResultSet rows = sql.execute(text) ? sql.getResultSet() : null;
@@ -224,7 +354,7 @@ class ClientScenariosTest {
     }
   }
 
-  /** A process with one job, which runs on request. */
+  /** A process with one job, which runs on request, or with one service. */
   private static final class App {
     final Site site;
     final String language;
@@ -239,7 +369,7 @@ class ClientScenariosTest {
           new ArrayList<>(List.of("env", "-C", directory.resolve(language).toString()));
       command.addAll(List.of("PGHOST=127.0.0.1", "PGPORT=" + site.postgres.port(), "PGUSER=shop"));
       command.addAll(List.of("PGSSLMODE=disable", "PGDATABASE=postgres", "JDBC_URL=" + site.url));
-      command.add("INCUMBENT_AGENT=" + site.agent.url());
+      command.add("INCUMBENT_AGENT=" + site.agentUrl);
       command.add("INCUMBENT_AGENT_TOKEN=" + token);
       command.add("TTL=" + site.ttl);
       command.addAll(COMMANDS.get(language));
