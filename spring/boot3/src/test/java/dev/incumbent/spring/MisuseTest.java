@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
@@ -14,9 +15,11 @@ import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.micrometer.LeadershipAccessor;
 import dev.incumbent.spring.PropagationTest.Work;
 import dev.incumbent.spring.PropagationTest.Writer;
+import dev.incumbent.spring.internal.Misuses;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import io.micrometer.context.ContextRegistry;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -170,6 +173,21 @@ class MisuseTest {
       assertThat(misuses(a, "many")).hasSize(100);
       assertThat(log.text()).containsOnlyOnce("cause <99>").doesNotContain("cause <100>");
     }
+  }
+
+  @Test
+  void doesNotMaskTheCauseOfARepeatedReportAgain() {
+    Misuses misuses = new Misuses();
+    misuses.reportOncePer("relay", "job", "first");
+    String cause = "password=secret ".repeat(10_000);
+    var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    misuses.reportOncePer("relay", "job", cause);
+
+    // Masking would copy the text.
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(cause.length());
+    assertThat(misuses.problems()).extracting(it -> it.cause()).containsExactly("first");
   }
 
   @Test

@@ -2,11 +2,10 @@ package dev.incumbent.spring.internal;
 
 import dev.incumbent.election.WorkProblem;
 import java.lang.System.Logger.Level;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Receives every finding about one application's code and configuration. Its harm decides the
@@ -27,7 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Misuses {
   private static final int MAX_MISUSES = 100;
 
-  private final Map<Object, WorkProblem> problems = new LinkedHashMap<>();
+  private final List<WorkProblem> problems = new CopyOnWriteArrayList<>();
+  private final Set<Object> reported = ConcurrentHashMap.newKeySet();
   private final Set<Object> warnings = ConcurrentHashMap.newKeySet();
   private volatile Runnable onNewProblem = () -> {};
 
@@ -43,14 +43,13 @@ public final class Misuses {
 
   /** Reports only the first cause for this subject, for a finding whose text varies. */
   public void reportOncePer(Object subject, String name, String cause) {
-    WorkProblem misuse = new WorkProblem(WorkProblem.Kind.MISUSE, name, cause);
-    synchronized (this) {
-      if (problems.size() == MAX_MISUSES || problems.putIfAbsent(subject, misuse) != null) {
-        return;
-      }
+    // Every call of a method can repeat its finding. Masking a cause is slow, and add() can lock.
+    if (!reported.contains(subject) && problems.size() < MAX_MISUSES && reported.add(subject)) {
+      WorkProblem misuse = new WorkProblem(WorkProblem.Kind.MISUSE, name, cause);
+      problems.add(misuse);
+      System.getLogger("dev.incumbent.spring.LeaderOnly").log(Level.WARNING, misuse.cause());
+      onNewProblem.run();
     }
-    System.getLogger("dev.incumbent.spring.LeaderOnly").log(Level.WARNING, misuse.cause());
-    onNewProblem.run();
   }
 
   /** Logs a warning once, and raises no alert. */
@@ -80,7 +79,8 @@ public final class Misuses {
     }
   }
 
-  public synchronized List<WorkProblem> problems() {
-    return List.copyOf(problems.values());
+  public List<WorkProblem> problems() {
+    // Concurrent reports can pass the limit together.
+    return problems.stream().limit(MAX_MISUSES).toList();
   }
 }
