@@ -1,6 +1,7 @@
 package dev.incumbent.cli;
 
 import dev.incumbent.spi.CoordinatorUri;
+import dev.incumbent.spi.internal.JdbcUrls;
 import java.io.File;
 
 /** Keeps a command that only inspects a SQLite database from creating it. */
@@ -21,7 +22,7 @@ public final class DatabaseFile {
    * @throws IllegalArgumentException if the file does not exist
    */
   public static void requireExisting(String url) {
-    String text = CoordinatorUri.of(url).text();
+    String text = JdbcUrls.forDriver(CoordinatorUri.of(url));
     if (!text.startsWith(SQLITE)) {
       return;
     }

@@ -46,14 +46,6 @@ final class H2Url {
     }
   }
 
-  /** Restores the spaces of a path with a drive letter, because the driver decodes nothing. */
-  static String forDriver(String url) {
-    String place = label(url);
-    return place.matches(".*[:/][A-Za-z]:/.*")
-        ? place.replace("%20", " ") + url.substring(place.length())
-        : url;
-  }
-
   /** If the URL names a server, opens and closes a socket to check that it is listening. */
   static void reach(String url, int timeoutMillis) throws SQLException {
     Matcher server = SERVER.matcher(url);

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.spi.internal.JdbcHosts;
+import dev.incumbent.spi.internal.JdbcUrls;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -79,7 +80,7 @@ public class DriverDataSource implements DataSource {
     }
     Optional<String> inUrl = login.flatMap(CoordinatorUri.UserInfo::password);
     return new DriverDataSource(
-        uri.withoutUserInfo(),
+        JdbcUrls.forDriver(uri),
         user.or(() -> login.map(CoordinatorUri.UserInfo::user)).orElse(""),
         inUrl.isPresent() ? () -> inUrl : Secrets.reloading(PASSWORD, environment));
   }
@@ -107,7 +108,8 @@ public class DriverDataSource implements DataSource {
     if (!as.isEmpty()) {
       properties.setProperty("user", as);
     }
-    if (!as.isEmpty() || !with.isEmpty()) {
+    // Even an empty password keeps PostgreSQL's driver from reading .pgpass.
+    if (!with.isEmpty()) {
       properties.setProperty("password", with);
     }
     if (url.startsWith("jdbc:postgresql:")) {
