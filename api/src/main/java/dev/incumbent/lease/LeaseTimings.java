@@ -89,21 +89,10 @@ public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, doub
   public void requireGrace(Duration grace) {
     long left = validNanos(ttl, margin, clockRateBound) - grace.toNanos();
     if (grace.isNegative() || left < 2 * renewal.toNanos()) {
+      String formula = formula(ttl, margin, clockRateBound);
       throw new IllegalArgumentException(
-          "grace "
-              + text(grace)
-              + " leaves no room for renewals: ttl "
-              + text(ttl)
-              + " × (1 − "
-              + clockRateBound
-              + ") − margin "
-              + text(margin)
-              + " − grace "
-              + text(grace)
-              + " = "
-              + millis(left)
-              + " must be at least 2 × renewal "
-              + text(renewal));
+          "grace %s leaves no room for renewals: %s − grace %s = %s must be at least 2 × renewal %s"
+              .formatted(text(grace), formula, text(grace), millis(left), text(renewal)));
     }
   }
 
@@ -117,12 +106,8 @@ public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, doub
       throw new IllegalArgumentException(
           "renewal "
               + text(renewal)
-              + " leaves no room for two more attempts after a lost one: ttl "
-              + text(ttl)
-              + " × (1 − "
-              + rho
-              + ") − margin "
-              + text(margin)
+              + " leaves no room for two more attempts after a lost one: "
+              + formula(ttl, margin, rho)
               + " = "
               + millis(valid)
               + " must be at least 3 × renewal "
@@ -132,6 +117,10 @@ public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, doub
 
   private static long validNanos(Duration ttl, Duration margin, double rho) {
     return (long) Math.floor(ttl.toNanos() * (1 - rho)) - margin.toNanos();
+  }
+
+  private static String formula(Duration ttl, Duration margin, double rho) {
+    return "ttl %s × (1 − %s) − margin %s".formatted(text(ttl), rho, text(margin));
   }
 
   private static void requireRange(String what, Duration value, Duration min, Duration max) {

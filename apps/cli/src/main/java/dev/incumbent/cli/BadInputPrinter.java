@@ -17,17 +17,24 @@ final class BadInputPrinter implements IParameterExceptionHandler {
 
   @Override
   public int handleParseException(ParameterException thrown, String[] args) {
+    CommandLine command = thrown.getCommandLine();
+    String name = command.getCommandSpec().qualifiedName();
+    boolean onlyName = name.equals(("incumbent " + String.join(" ", args)).strip());
+    if (onlyName && !command.getSubcommands().isEmpty()) {
+      command.usage(command.getErr());
+      return ExitCode.BAD_INPUT;
+    }
     boolean json = Arrays.asList(args).contains("--json");
     Output output = options.output(json);
     // Use the top level's arguments: for "bench handover", the exception comes from handover.
-    CommandLine top = thrown.getCommandLine().getCommandSpec().root().commandLine();
+    CommandLine top = command.getCommandSpec().root().commandLine();
     Optional<String> missing = Commands.explainUnmatched(top.getUnmatchedArguments());
     output.failure(BadInput.of(missing.orElse(String.valueOf(thrown.getMessage()))));
     if (!json && missing.isEmpty()) {
       Suggestions.forUnmatched(top)
-          .or(() -> Suggestions.forUnmatched(thrown.getCommandLine()))
-          .ifPresent(name -> output.warn("did you mean '" + name + "'?"));
-      output.warn("see '" + thrown.getCommandLine().getCommandSpec().qualifiedName() + " --help'");
+          .or(() -> Suggestions.forUnmatched(command))
+          .ifPresent(it -> output.warn("did you mean '" + it + "'?"));
+      output.warn("see '" + name + " --help'");
     }
     return ExitCode.BAD_INPUT;
   }

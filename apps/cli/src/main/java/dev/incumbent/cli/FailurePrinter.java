@@ -26,6 +26,11 @@ final class FailurePrinter implements IExecutionExceptionHandler {
   public int handleExecutionException(
       Exception thrown, CommandLine commandLine, ParseResult result) {
     CommandFailedException failed = asCommandFailure(thrown);
+    // These commands contact the nodes without GlobalOptions.connect.
+    boolean member = commandLine.getCommandSpec().qualifiedName().startsWith("incumbent member");
+    if (member && failed.exitCode() == ExitCode.UNREACHABLE && !options.namesCoordinator()) {
+      options.output().aside(GlobalOptions.NO_COORDINATOR);
+    }
     options.output().failure(failed.failure());
     return failed.exitCode();
   }

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,11 +32,18 @@ public final class GlobalOptions {
   /** The default time limit for a call. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
+  /** Gives each call to a store 5 s, which is the most that any candidate allows. */
+  public static final Duration PATIENT_TTL = Duration.ofSeconds(20);
+
   /** The environment variable that names the coordinator. */
   public static final String COORDINATOR_VARIABLE = "INCUMBENT_COORDINATOR";
 
   /** The environment variable that names a client's credential for the built-in cluster. */
   public static final String CREDENTIAL_VARIABLE = "INCUMBENT_CREDENTIAL";
+
+  static final String NO_COORDINATOR =
+      "no coordinator was given, and no local cluster is available. Pass --coordinator URI, set"
+          + " $INCUMBENT_COORDINATOR, or start a local cluster with 'incumbent dev'";
 
   private static final Pattern CREDENTIAL_PARAMETER = Pattern.compile("[?&]credential=([^&#]*)");
 
@@ -84,6 +92,8 @@ public final class GlobalOptions {
       description = "Print only errors and warnings on stderr.")
   private boolean quiet;
 
+  private final AtomicBoolean defaultTried = new AtomicBoolean();
+
   private Surroundings surroundings = Surroundings.ofProcess();
 
   private UnaryOperator<String> redactor = Secrets::mask;
@@ -106,6 +116,11 @@ public final class GlobalOptions {
 
   Output output(boolean asJson) {
     return new Output(surroundings.out(), surroundings.err(), asJson, quiet, redactor);
+  }
+
+  /** The timeout that was given, or the default. */
+  public Duration timeout() {
+    return givenTimeout().orElse(DEFAULT_TIMEOUT);
   }
 
   /** The timeout that was given, if one was. */
@@ -181,11 +196,6 @@ public final class GlobalOptions {
     return URLEncoder.encode(files, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /** The URI of {@code --coordinator}, if that option was given. */
-  public Optional<String> givenCoordinatorUri() {
-    return Optional.ofNullable(coordinator);
-  }
-
   /** Whether the option or the environment names a coordinator. */
   public boolean namesCoordinator() {
     return coordinator != null || surroundings.environment().containsKey(COORDINATOR_VARIABLE);
@@ -218,16 +228,26 @@ public final class GlobalOptions {
 
   /** Connects with the timeout given, or 5 s. */
   public Coordinator connect() {
-    return connect(Optional.of(givenTimeout().orElse(DEFAULT_TIMEOUT)), defaultTimings());
+    return connect(Optional.of(timeout()), timings());
   }
 
   /** Connects with the timeout given, or no bound. */
   public Coordinator connectWithoutBound() {
-    return connect(givenTimeout(), defaultTimings());
+    return connect(givenTimeout(), timings());
   }
 
-  private LeaseTimings defaultTimings() {
-    return LeaseTimings.ofTtl(Coordinators.defaultTtl(coordinatorUri()));
+  /**
+   * The timings of a command that holds no lease. A call to a store may take a quarter of the TTL,
+   * so this TTL divides {@code --timeout} among one attempt at each host and the command's own
+   * work.
+   */
+  public LeaseTimings timings() {
+    long hosts = coordinator().withoutUserInfo().split("[?;]", 2)[0].split(",", -1).length;
+    long wanted = Math.min(4 * timeout().toMillis() / (hosts + 1), PATIENT_TTL.toMillis());
+    long usual = Coordinators.defaultTtl(coordinatorUri()).toMillis();
+    // The built-in cluster has no such limit, and may reject a longer TTL.
+    long millis = isBuiltInCluster() ? usual : Math.max(usual, wanted);
+    return LeaseTimings.ofTtl(Duration.ofMillis(millis));
   }
 
   /** Connects like {@link #connect()}, but creates no database, table or cluster id. */
@@ -235,10 +255,10 @@ public final class GlobalOptions {
     String uri = coordinatorUri();
     DatabaseFile.requireExisting(DatabaseFile.urlOf(uri));
     boolean mayCreate = uri.matches("(?is)\\s*jdbc:h2:(?!.*;IFEXISTS=).*");
-    Optional<Duration> callTimeout = Optional.of(givenTimeout().orElse(DEFAULT_TIMEOUT));
+    Optional<Duration> callTimeout = Optional.of(timeout());
     return connect(
         mayCreate ? uri.strip() + ";IFEXISTS=TRUE" : uri,
-        new ClientConfig(defaultTimings(), ProcessLabel.ofThisProcess(), callTimeout, true, false));
+        new ClientConfig(timings(), ProcessLabel.ofThisProcess(), callTimeout, true, false));
   }
 
   /** Connects with these timings. */
@@ -262,6 +282,20 @@ public final class GlobalOptions {
     if (uri.matches("(?s)jdbc:(sqlite:|h2:(?!tcp:|ssl:|mem:)).*")) {
       ProcessText.requireEncodable("coordinator", coordinator().toString());
     }
-    return Coordinators.connect(address, config);
+    Coordinator connected = Coordinators.connect(address, config);
+    if (!namesCoordinator()) {
+      var unused = connected.observeHealth(this::explainDefault);
+    }
+    return connected;
+  }
+
+  /** Does not wait for the command to fail, because {@code run} and others would keep trying. */
+  void explainDefault(CoordinatorHealth health) {
+    if (!health.why().equals(CoordinatorHealth.NOT_TRIED)
+        && !defaultTried.getAndSet(true)
+        && health.state() == CoordinatorHealth.State.UNREACHABLE
+        && health.problem() != CoordinatorHealth.Problem.DENIED) {
+      output().aside(NO_COORDINATOR);
+    }
   }
 }

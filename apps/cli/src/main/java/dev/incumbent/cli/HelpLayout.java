@@ -8,13 +8,16 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Lays out {@code --help}: the commands by task, an example, and the global options last. */
+/**
+ * Lays out {@code --help}: commands and options by task, an example, and the global options last.
+ */
 final class HelpLayout extends Help {
   /** A heading and its commands' names. A command that is in no group goes into the last one. */
   private record Group(String heading, String names) {}
@@ -28,7 +31,24 @@ final class HelpLayout extends Help {
           new Group("Fence and store data", "fence put get delete schema"),
           new Group(
               "Operate the built-in cluster", "dev server member clients certs backup restore"),
-          new Group("Other commands", "gameday completion"));
+          new Group("Other commands", "gameday completion help version"));
+
+  /**
+   * The options of the commands that have many, as "command: heading: names". Any others follow in
+   * the order of their declaration, so declare the common ones first.
+   */
+  private static final String OPTION_GROUPS =
+      """
+      run: Common options: at every cron wait max-runtime fence as ttl
+      run: Schedules: zone force max-attempts on-unknown overdue-after once adjust-for-dst secondary
+      run: Stopping the command: grace linger on-loss max-tenure lock-delay
+      run: Choosing the leader: priority prefer-after prefer-interval
+      run: Health checks: health health-period health-timeout health-hold
+      server: Common options: config listen data peers bootstrap join check
+      server: Network and security: credential insecure-network bind raft-port http
+      gameday: Common options: election yes html
+      gameday: Objectives: slo-leaderless slo-promotion slo-unavailable
+      """;
 
   /** The arguments of one example, by command. */
   static final Map<String, String> EXAMPLES =
@@ -91,6 +111,7 @@ final class HelpLayout extends Help {
 
   private List<OptionSpec> own(List<OptionSpec> options) {
     return options.stream()
+        .filter(it -> !it.hidden())
         .filter(it -> !isTop() && !it.inherited() && !it.usageHelp() && !it.versionHelp())
         .toList();
   }
@@ -106,7 +127,18 @@ final class HelpLayout extends Help {
 
   @Override
   public String optionList() {
-    return optionListExcludingGroups(own(commandSpec().options())) + optionListGroupSections();
+    List<OptionSpec> rest = new ArrayList<>(own(commandSpec().options()));
+    StringBuilder text = new StringBuilder();
+    for (String line : OPTION_GROUPS.lines().toList()) {
+      String[] group = line.split(": ", 3);
+      if (commandSpec().qualifiedName().equals("incumbent " + group[0])) {
+        var members = Stream.of(group[2].split(" ")).map(commandSpec()::findOption).toList();
+        rest.removeAll(members);
+        text.append("%n%s:%n%s".formatted(group[1], optionListExcludingGroups(members)));
+      }
+    }
+    String heading = text.isEmpty() ? "" : "%nOther options:%n".formatted();
+    return text + heading + optionListExcludingGroups(rest);
   }
 
   @Override

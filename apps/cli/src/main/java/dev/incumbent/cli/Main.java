@@ -4,10 +4,12 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
@@ -21,6 +23,8 @@ import picocli.CommandLine.TypeConversionException;
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     scope = ScopeType.INHERIT,
+    sortOptions = false,
+    sortSynopsis = false,
     usageHelpAutoWidth = true,
     footer = {
       "",
@@ -33,6 +37,23 @@ public final class Main {
 
   Main(Surroundings surroundings) {
     options.surroundings(surroundings);
+  }
+
+  @Command(description = "Prints the help of a command.")
+  void help(@Parameters(paramLabel = "COMMAND", arity = "0..*") @Nullable List<String> names) {
+    CommandLine command = commandLine(options.surroundings());
+    for (String name : names == null ? List.<String>of() : names) {
+      command = command.getSubcommands().get(name);
+      if (command == null) {
+        throw new IllegalArgumentException("unknown command '" + name + "': see 'incumbent help'");
+      }
+    }
+    command.usage(command.getOut());
+  }
+
+  @Command(description = "Prints the version.")
+  void version() {
+    options.surroundings().out().println(new Version().getVersion()[0]);
   }
 
   /** Runs the command line with this process's streams and environment, and exits. */
@@ -50,7 +71,12 @@ public final class Main {
     Surroundings surroundings = Surroundings.ofProcess().with(messages, startNanos);
     String[] arguments = ProcessText.arguments(args);
     LogLine.redactWith(new Redactor(surroundings.environment(), arguments));
-    System.exit(execute(surroundings, arguments));
+    CommandLine top = commandLine(surroundings, Commands.neededFor(arguments), arguments);
+    int code = top.execute(arguments);
+    if (surroundings.out().checkError()) {
+      code = LostResult.report(top.getParseResult(), code, top.<Main>getCommand().options.output());
+    }
+    System.exit(code);
   }
 
   /** Runs the command line; returns the exit code. */

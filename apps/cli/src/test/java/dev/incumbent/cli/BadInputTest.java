@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.incumbent.lease.LeaseTimings;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,7 +201,7 @@ class BadInputTest {
   void refusesAnUnknownOptionAndAnUnknownCommand() {
     assertRefused(CommandLineRun.of("list", "--nope"), "--nope");
     assertRefused(CommandLineRun.of("nope"), "nope");
-    assertRefused(CommandLineRun.of(), "Missing required subcommand");
+    assertRefused(CommandLineRun.of("--quiet"), "Missing required subcommand");
   }
 
   @ParameterizedTest
@@ -328,5 +330,16 @@ class BadInputTest {
             "--",
             "true"),
         "metadata bytes 4097 is out of range: expected 0 to 4096");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PT0.3S, 1", "PT10S, 21", "PT29S, 60", "PT49S, 101"})
+  void namesATtlThatFitsTheGrace(Duration grace, int seconds) {
+    CommandLineRun run =
+        CommandLineRun.at(NOBODY, "run", "e", "--ttl=500ms", "--grace=" + grace, "--", "true");
+
+    assertRefused(run, "use --ttl " + seconds + "s");
+    assertThat(run.err().contains("--max-ttl")).isEqualTo(seconds > 60);
+    LeaseTimings.ofTtl(Duration.ofSeconds(seconds)).requireGrace(grace);
   }
 }

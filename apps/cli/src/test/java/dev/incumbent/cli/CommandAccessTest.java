@@ -69,6 +69,8 @@ class CommandAccessTest {
           "restore",
           "schema",
           "completion",
+          "help",
+          "version",
           "jobs",
           "fence show",
           "fence protect",

@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 class HelpTest {
   @Test
@@ -23,7 +25,7 @@ class HelpTest {
                 .filter(line -> line.matches("  \\S.*"))
                 .limit(3)
                 .map(line -> line.strip().split(" ")[0]))
-        .isSubsetOf("gameday", "completion", "demo");
+        .isSubsetOf("gameday", "completion", "help");
     assertThat(help.substring(0, help.indexOf("Global options"))).doesNotContain("--coordinator");
     assertThat(help).containsOnlyOnce("--coordinator=").containsOnlyOnce("--credential=");
     assertThat(CommandLineRun.of("member", "add", "--help").out())
@@ -85,5 +87,64 @@ class HelpTest {
   void credentialOptionIsRejectedForAStore() {
     assertThat(CommandLineRun.at("jdbc:h2:mem:x", "list", "--credential", "a.pem").err())
         .contains("--credential does not apply");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "help, --help",
+    "help run, run --help",
+    "-q help fence put, fence put --help",
+    "version, --version"
+  })
+  void commandPrintsTheSameAsItsOption(String command, String option) {
+    assertThat(CommandLineRun.of(command.split(" ")))
+        .isEqualTo(CommandLineRun.of(option.split(" ")));
+  }
+
+  @Test
+  void helpRejectsAnUnknownCommand() {
+    CommandLineRun run = CommandLineRun.of("help", "fence", "banana");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run.err()).contains("unknown command 'banana'");
+  }
+
+  @Test
+  void listsTheCommandsOnStderrIfNoneIsGiven() {
+    assertThat(CommandLineRun.of())
+        .isEqualTo(new CommandLineRun(2, "", CommandLineRun.of("--help").out()));
+    assertThat(CommandLineRun.of("fence"))
+        .isEqualTo(new CommandLineRun(2, "", CommandLineRun.of("fence", "--help").out()));
+  }
+
+  @Test
+  void listsEveryOptionOnceAndNoHiddenOne() {
+    Main.commandLine(Surroundings.ofProcess())
+        .getSubcommands()
+        .values()
+        .forEach(HelpTest::assertOptions);
+  }
+
+  private static void assertOptions(CommandLine command) {
+    String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF);
+    for (OptionSpec option : command.getCommandSpec().options()) {
+      if (option.hidden()) {
+        assertThat(help).doesNotContain(option.longestName());
+      } else if (!option.inherited() && !option.usageHelp() && !option.versionHelp()) {
+        String row = " {2,6}(\\S+, )?" + option.longestName() + "([ =,\\[].*)?";
+        assertThat(help.lines().filter(it -> it.matches(row))).as(row).hasSize(1);
+      }
+    }
+    command.getSubcommands().values().forEach(HelpTest::assertOptions);
+  }
+
+  @Test
+  void runListsItsCommonOptionsFirstAndDoesNotWrapItsExitCodes() {
+    String help = CommandLineRun.of("run", "--help").out();
+
+    assertThat(help)
+        .containsSubsequence("Common options:", "--cron=", "Schedules:", "--adjust-for-dst ");
+    String codes = help.substring(help.indexOf("    0  "), help.indexOf("  127  "));
+    assertThat(codes.lines()).allMatch(line -> line.startsWith("  "));
   }
 }

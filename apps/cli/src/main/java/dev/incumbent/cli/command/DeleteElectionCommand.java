@@ -9,7 +9,6 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
-import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -84,6 +83,6 @@ public final class DeleteElectionCommand implements Runnable {
             .orElse(0L);
     return options.connect(
         Optional.of(options.givenTimeout().orElse(LONGEST_WATCH.plusMillis(delayMillis))),
-        LeaseTimings.defaults());
+        options.timings());
   }
 }

@@ -62,7 +62,7 @@ public final class FencePutCommand implements Callable<Integer> {
   @Option(
       names = {"--url", "--fence"},
       paramLabel = "URI",
-      description = "The fence. Default: $" + FenceLocation.VARIABLE + ".")
+      description = "A file:, s3: or redis: fence. Default: $" + FenceLocation.VARIABLE + ".")
   private @Nullable String url;
 
   @Option(
@@ -109,7 +109,7 @@ public final class FencePutCommand implements Callable<Integer> {
     if (fence.isEmpty()) {
       throw CommandFailedException.badInput(
           "--url is missing: pass the fence's URI. It is optional only under an 'incumbent run'"
-              + " that has exactly one --fence for files, with no secret in its URI");
+              + " that has exactly one file:, s3: or redis: --fence, with no secret in its URI");
     }
     TokenSpace space = new TokenSpace(id, given.election());
     return new ContentWrite(

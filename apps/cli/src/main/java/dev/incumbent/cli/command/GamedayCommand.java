@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "gameday",
+    abbreviateSynopsis = true,
     description = {
       "Injects a fault into a running election, rolls it back, and reports the outcome.",
       "The report shows who led when, and whether each guarantee held. Without --yes, "

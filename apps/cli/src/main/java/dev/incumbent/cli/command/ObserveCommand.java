@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
       "Events are printed in order and without gaps. If any were missed, a 'resync' "
           + "line shows the current state."
     },
-    footer = "Runs until it is stopped by a signal. With --timeout, exits with 0 after that time.")
+    footer =
+        "Ends at a signal. Exits with 0 after --timeout, or when a line finds its pipe closed.")
 public final class ObserveCommand implements Runnable {
   private static final long POLL_MILLIS = 200;
 
@@ -56,7 +57,7 @@ public final class ObserveCommand implements Runnable {
         long startNanos = System.nanoTime();
         long limitMillis = options.givenTimeout().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         for (long left = limitMillis;
-            left > 0;
+            left > 0 && !options.surroundings().out().checkError();
             left = limitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)) {
           Thread.sleep(Math.min(left, POLL_MILLIS));
           options.requireAccepted(coordinator);

@@ -40,57 +40,31 @@ public final class ScheduleOptions {
       names = "--every",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = {
-        "Run at most once per period D across all hosts.",
-        "Skip the command and exit with 0 if a successful run started less than nine "
-            + "tenths of D ago or, with --at, in the current period."
-      })
+      description = "Run at most once per period D across all hosts.")
   private @Nullable Duration every;
 
   @Option(
       names = "--on-unknown",
       paramLabel = "run|skip",
-      description = {
-        "With a schedule, what to do if the last run's outcome is unknown, for example because"
-            + " its host died: run again (default), or skip the period.",
-        "Even with skip, a 'run' that survives a lost lease or its tenure repeats its own "
-            + "command, and the successor runs after a hand-over or a failed health check."
-      })
+      description =
+          "Whether to repeat a scheduled run whose outcome is unknown, as when its host died. "
+              + "Default: run. Even with skip, a 'run' that survives a lost lease or its tenure "
+              + "repeats its own command, and the successor runs after a hand-over or a failed "
+              + "health check.")
   private OnUnknown onUnknown = OnUnknown.RUN;
 
   @Option(
       names = "--at",
       paramLabel = "HH:MM[:SS]",
-      description = {
-        "Start each period at this time of day, so that a late or manual run does not "
-            + "shift the schedule. Implies --every 1d unless --every is given.",
-        "The period must divide a day. A caller that is early by up to a tenth of the "
-            + "period, and at most 5 minutes, counts for the coming period.",
-        "If daylight saving time skips the time, the period starts at the change; if it "
-            + "repeats it, at the first occurrence. Periods that divide an hour keep their pace."
-      })
+      description = "Run once a day, or once per --every, in periods that start at this time.")
   private @Nullable String at;
 
   @Option(
       names = "--cron",
       paramLabel = "EXPRESSION",
-      description = {
-        "Keep running, and start the command on one host at each instant of this cron expression: "
-            + "[second] minute hour day month weekday. H, as in 'H H(0-5) * * *', picks a value by "
-            + "the election's name.",
-        "The instant is in $INCUMBENT_SCHEDULED_FOR. Missed instants cause one run.",
-        "That run is for the newest one. Instants before the job's first start are ignored, as "
-            + "are those before a change of the expression, unless a run was already due. H "
-            + "implies --adjust-for-dst.",
-        "A failed run does not end 'run'. Each host tries an instant once, and a new process "
-            + "skips an instant that had failed before it started, with a warning. With "
-            + "--max-attempts N, hosts retry until N runs have failed or the next instant comes, "
-            + "after a backoff that grows from 1 s to 1 min.",
-        "Without --timeout, it waits for a coordinator that is down, full or read-only. It also "
-            + "waits for a fence's store that is down, and opens its HTTP port after that. A mistake "
-            + "such as a wrong password still ends it at the start. Once it is running, it retries "
-            + "every failed claim. After passing on INT, TERM or HUP, it exits with 128+n."
-      })
+      description =
+          "Keep running, and start the command on one host at each instant of this cron "
+              + "expression.")
   private @Nullable String cron;
 
   @Option(

@@ -119,7 +119,7 @@ public final class ShowCommand implements Runnable {
 
   /** While another library's elector holds the lock there is no record to show. */
   private CommandFailedException notFound(ElectionName name) {
-    Duration timeout = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
+    Duration timeout = options.timeout();
     return Coordinators.foreignHolder(options.coordinatorUri(), name, timeout)
         .map(it -> CommandFailures.heldByAnotherElector(name, it))
         .orElseGet(() -> CommandFailures.noSuchElection(name));

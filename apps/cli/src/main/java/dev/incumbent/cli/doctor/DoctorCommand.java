@@ -1,5 +1,7 @@
 package dev.incumbent.cli.doctor;
 
+import static dev.incumbent.cli.GlobalOptions.PATIENT_TTL;
+
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
@@ -42,9 +44,6 @@ import picocli.CommandLine.Option;
     footer = "Exits with 1 if a check fails. Warnings do not change the exit code.")
 public final class DoctorCommand implements Callable<Integer> {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-
-  /** Gives a store's calls their longest timeout, so that a slow link is measured, not cut off. */
-  private static final Duration PATIENT_TTL = Duration.ofSeconds(20);
 
   /** For the checks that make many calls, such as the races on S3. */
   private static final Duration GRACE = Duration.ofMinutes(1);
@@ -127,6 +126,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private void check(TimingChecks timing, Consumer<Finding> findings) throws InterruptedException {
     Duration timeout = timeout();
     boolean cluster = options.isBuiltInCluster();
+    // A slow link to a store must be measured, not cut off.
     LeaseTimings timings = cluster ? timing.timings() : LeaseTimings.ofTtl(PATIENT_TTL);
     try (Coordinator coordinator = options.connect(Optional.of(timeout), timings)) {
       HostSampler sampler = HostSampler.start();

@@ -48,7 +48,7 @@ public record ContentWrite(FenceLocation location, WriterIdentity writer, String
         location.forElection(writer.space().election().value()).open(options)) {
       if (!(fence instanceof ContentFence store)) {
         throw CommandFailedException.badInput(
-            "fence '%s' does not hold files: use a file: or s3: fence".formatted(location));
+            "fence '%s' does not hold files: use a file:, s3: or redis: fence".formatted(location));
       }
       JsonObject object =
           location.call(

@@ -160,8 +160,7 @@ public final class FenceLocation {
     Map<String, String> own = new TreeMap<>(options);
     own.remove(NAME);
     return Fences.open(
-        uri.text(),
-        new FenceSettings(own, global.surroundings().environment(), FenceOptions.timeout(global)));
+        uri.text(), new FenceSettings(own, global.surroundings().environment(), global.timeout()));
   }
 
   /** Removes the URI's secrets from a failure. */

@@ -1,8 +1,6 @@
 package dev.incumbent.cli.fence;
 
-import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.spi.FenceSettings;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -33,10 +31,6 @@ final class FenceOptions {
       paramLabel = "NAME",
       description = "The schema of the fence's table. Default: the connection's current schema.")
   private @Nullable String schema;
-
-  static Duration timeout(GlobalOptions global) {
-    return global.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
-  }
 
   FenceLocation location() {
     FenceLocation location = FenceLocation.of(url);

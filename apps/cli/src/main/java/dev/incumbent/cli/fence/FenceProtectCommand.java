@@ -187,8 +187,7 @@ public final class FenceProtectCommand implements Callable<Integer> {
 
   private Optional<FenceState> findState(FenceLocation location, String scope) throws Exception {
     try (ManagedFence fence = location.withDefault(FenceSettings.SCOPE, scope).open(options)) {
-      return location.callWithin(
-          FenceOptions.timeout(options), FailureCode.UNAVAILABLE, fence::findState);
+      return location.callWithin(options.timeout(), FailureCode.UNAVAILABLE, fence::findState);
     }
   }
 

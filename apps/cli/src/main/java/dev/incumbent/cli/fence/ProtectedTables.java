@@ -47,7 +47,7 @@ public final class ProtectedTables {
     requirePostgres(location);
     this.location = location;
     this.database = location.database(options);
-    this.timeout = FenceOptions.timeout(options);
+    this.timeout = options.timeout();
   }
 
   static void requirePostgres(FenceLocation location) {

@@ -229,7 +229,10 @@ public final class LeaderCommandRunner {
   }
 
   void onSignal(ForwardedSignal signal) {
-    if (!job.forward(signal)) {
+    boolean waiting = !job.forward(signal);
+    if (waiting && signal == ForwardedSignal.HUP && Signals.ignoresHangup(config)) {
+      output.note(Signals.HANGUP_IGNORED);
+    } else if (waiting) {
       end.complete(signal.exitCode());
     }
   }

@@ -34,13 +34,25 @@ public record RunConfig(
     RunFences fences) {
   public RunConfig {
     command = List.copyOf(command);
-    timings.requireGrace(grace);
+    requireGrace(timings, grace);
     if (linger.compareTo(Duration.ofHours(1)) > 0) {
       throw new IllegalArgumentException(
           "--linger '" + JobSchedule.text(linger) + "' is out of range: allowed 0 to 1h");
     }
     if (maxRuntime.filter(Duration::isZero).isPresent()) {
       throw new IllegalArgumentException("--max-runtime '0' is out of range: allowed 1ms to 365d");
+    }
+  }
+
+  private static void requireGrace(LeaseTimings timings, Duration grace) {
+    try {
+      timings.requireGrace(grace);
+    } catch (IllegalArgumentException e) {
+      // From a TTL of 1 s, the default timings leave 490 ms of each second for the grace period.
+      long seconds = grace.toMillis() / 490 + 1;
+      String limit = seconds > 60 ? ". Over 60s needs the built-in cluster and its --max-ttl" : "";
+      String ttl = seconds > 3_600 ? "" : ", or use --ttl " + seconds + "s" + limit;
+      throw new IllegalArgumentException(e.getMessage() + ". Shorten --grace" + ttl, e);
     }
   }
 

@@ -1,6 +1,8 @@
 package dev.incumbent.cli.run;
 
 import dev.incumbent.cli.supervisor.ForwardedSignal;
+import dev.incumbent.cli.supervisor.ProcessGroup;
+import dev.incumbent.output.Output;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
@@ -12,7 +14,27 @@ import java.util.function.Consumer;
  * called by reflection. The receiver runs on the JVM's signal thread and must not block.
  */
 public final class Signals {
+  static final String HANGUP_IGNORED = "ignored SIGHUP: the command is not running on this host";
+
+  /** Read before any handler is installed, because a terminal that hangs up is gone. */
+  private static final boolean AT_TERMINAL = ProcessGroup.hasTerminal();
+
   private Signals() {}
+
+  /**
+   * Whether a waiting {@code run} ignores SIGHUP, which a reload sends to the service on every
+   * host. At a terminal, it means that the user has left.
+   */
+  static boolean ignoresHangup(RunConfig config) {
+    return !AT_TERMINAL && !config.isScheduled();
+  }
+
+  /** Covers the wait for a service's fences, which precedes {@link #install(Consumer)}. */
+  public static void ignoreEarlyHangup(RunConfig config, Output output) {
+    if (ignoresHangup(config)) {
+      install(ForwardedSignal.HUP, signal -> output.note(HANGUP_IGNORED));
+    }
+  }
 
   /**
    * Sends INT, TERM and HUP to {@code receiver}. A signal that was ignored at startup ({@code

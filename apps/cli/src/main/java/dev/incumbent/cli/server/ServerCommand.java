@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
 /** {@code server}: runs one node until it is stopped. */
 @Command(
     name = "server",
+    abbreviateSynopsis = true,
     description = {
       "Runs one node of the built-in cluster, which is formed with 1, 3, 5 or 7 nodes.",
       "Prints one line on stdout when it is ready. On SIGTERM it hands over Raft "

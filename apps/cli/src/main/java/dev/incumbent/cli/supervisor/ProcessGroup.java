@@ -24,14 +24,20 @@ import java.util.stream.Stream;
  * @param id the group's id, which is its leader's process id
  * @param startTime when the leader started, in kernel clock ticks; detects reuse of the id
  */
-record ProcessGroup(long id, long startTime) {
+public record ProcessGroup(long id, long startTime) {
   private static final Duration BOUND = Duration.ofSeconds(5);
   private static final Duration FALLBACK_DELAY = Duration.ofMillis(50);
 
   /** Fields of {@code /proc/PID/stat}, counted from the one after the name. */
   private static final int GROUP_FIELD = 2;
 
+  private static final int TERMINAL_FIELD = 4;
   private static final int START_TIME_FIELD = 19;
+
+  /** Whether this process has a controlling terminal, wherever its standard streams lead. */
+  public static boolean hasTerminal() {
+    return stat(ProcessHandle.current().pid(), TERMINAL_FIELD).orElse(-1) != 0;
+  }
 
   /** Parses pairs of an id and a start time. */
   static List<ProcessGroup> parse(List<String> words) {

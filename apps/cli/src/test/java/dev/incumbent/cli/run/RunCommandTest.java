@@ -219,7 +219,7 @@ class RunCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"TERM, 143", "INT, 130", "HUP, 129"})
+  @CsvSource({"TERM, 143", "INT, 130"})
   void endsByASignalWhileItWaits(String signal, int code) throws Exception {
     String election = election();
     ChildProcess leader = run(election, "--as", "anna", "--", "sleep", "600");

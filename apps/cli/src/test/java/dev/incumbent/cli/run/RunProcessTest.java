@@ -8,6 +8,9 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.output.ShellWords;
+import dev.incumbent.testing.DefaultSignals;
+import dev.incumbent.testing.ProcessSignals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -279,5 +282,49 @@ class RunProcessTest {
 
   private void awaitRun(long token) {
     RunProcess.awaitIn(directory.resolve("runs"), token + "\n");
+  }
+
+  @Test
+  void waitingServiceIgnoresAHangupAndLaterLeads() throws Exception {
+    try (RunProcess leader = job("a", UNTIL_TERM);
+        RunProcess standby = standby("--as=b", "setsid", "sh", "-c")) {
+      standby.signal("HUP");
+      standby.awaitSaid("ignored SIGHUP");
+      leader.signal("TERM");
+      assertThat(standby.exitCode()).as(standby.text()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--wait=1h, setsid sh -c",
+    "--every=1d, setsid sh -c",
+    "--as=b, script /dev/null -qec"
+  })
+  void hangupEndsTheWaitOfAJobOrAtATerminal(String option, String shell) throws Exception {
+    try (RunProcess leader = job("a", UNTIL_TERM);
+        RunProcess standby = standby(option, shell.split(" "))) {
+      ProcessSignals.send(
+          "HUP", Long.parseLong(Files.readString(directory.resolve("pid")).strip()));
+      assertThat(standby.exitCode()).as(standby.text() + leader.text()).isEqualTo(129);
+    }
+  }
+
+  /** Starts a second candidate through a shell, and returns once it waits for the first. */
+  private RunProcess standby(String option, String... shell) throws IOException {
+    RunProcess.awaitIn(directory.resolve("runs"), "\n");
+    String java =
+        String.join(" ", RunProcess.commandLine().stream().map(ShellWords::quote).toList());
+    String script =
+        "echo $$ > pid; exec %s run orders --coordinator %s %s -- true"
+            .formatted(java, node.uri(), option);
+    List<String> line = Stream.concat(Stream.of(shell), Stream.of(script)).toList();
+    Path log = directory.resolve("standby");
+    ProcessBuilder builder =
+        new ProcessBuilder(DefaultSignals.around(line)).directory(directory.toFile());
+    RunProcess standby =
+        new RunProcess(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+    standby.awaitSaid("waiting for");
+    return standby;
   }
 }

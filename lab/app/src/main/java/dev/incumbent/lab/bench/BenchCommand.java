@@ -134,12 +134,11 @@ public final class BenchCommand implements Callable<Integer> {
     }
     scale.rejectUnrelated(false, named.procedure() instanceof ShardsBenchmark);
     if (named.procedure() instanceof ShardsBenchmark shards) {
-      Optional<String> url =
-          options.givenCoordinatorUri().filter(it -> !it.startsWith("incumbent:"));
+      Optional<String> url = options.givenCoordinator().filter(it -> !it.startsWith("incumbent:"));
       return scale.applyTo(shards, url).named(name);
     }
     return options
-        .givenCoordinatorUri()
+        .givenCoordinator()
         .filter(uri -> named.equals(Benchmarks.CRASH) && !uri.startsWith("incumbent:"))
         .map(url -> DatabaseCrashBenchmark.at(named, url))
         .orElse(named);
