@@ -80,7 +80,6 @@ public final class GlobalOptions {
       names = "--timeout",
       paramLabel = "DURATION",
       scope = ScopeType.INHERIT,
-      converter = DurationConverter.class,
       description =
           "The time limit for a call to the coordinator. Default: 5s, unless the command "
               + "states otherwise.")

@@ -2,6 +2,7 @@ package dev.incumbent.cli;
 
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,7 @@ public final class Main {
     commandLine.setOut(surroundings.outWriter());
     commandLine.setErr(surroundings.errWriter());
     commandLine.registerConverter(Path.class, Main::path);
+    commandLine.registerConverter(Duration.class, new DurationConverter());
     commandLine.setExecutionStrategy(new ArgumentCheck());
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     // An argument that starts with '@' is a literal value, possibly for the command of `run`.

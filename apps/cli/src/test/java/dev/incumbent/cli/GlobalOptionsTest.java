@@ -25,13 +25,13 @@ final class GlobalOptionsTest {
     jdbc:postgresql://a,b,c/db       | 5s  | 5
     jdbc:postgresql://a,b,c/db       | 12s | 12
     jdbc:postgresql://a/db           | 1s  | 5
-    jdbc:postgresql://a/db           | 1d  | 20
-    incumbent://a                    | 1d  | 5
+    jdbc:postgresql://a/db           | 1h  | 20
+    incumbent://a                    | 1h  | 5
     """)
   void dividesTheTimeoutAmongAStoresHosts(String uri, String timeout, int ttlSeconds) {
     GlobalOptions options =
         CommandLine.populateCommand(
-            new GlobalOptions(), "--coordinator", uri, "--timeout", timeout);
+            new GlobalOptions(), "--coordinator", uri, "--timeout", "PT" + timeout);
 
     assertThat(options.timings().ttl()).hasSeconds(ttlSeconds);
   }

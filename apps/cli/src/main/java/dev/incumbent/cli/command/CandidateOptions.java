@@ -1,6 +1,5 @@
 package dev.incumbent.cli.command;
 
-import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.run.HealthCommand;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.CampaignConfig;
@@ -22,7 +21,6 @@ public final class CandidateOptions {
   @Option(
       names = "--prefer-after",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "Take over from a leader with a lower priority after being a candidate for D, and "
               + "after --prefer-interval. Default: never.")
@@ -31,7 +29,6 @@ public final class CandidateOptions {
   @Option(
       names = "--prefer-interval",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "With --prefer-after, take over only from a leader that has been seen leading for "
               + "at least D. Default: 5m.")
@@ -46,14 +43,12 @@ public final class CandidateOptions {
   @Option(
       names = "--max-tenure",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "Stop the command and release the leadership after D. Default: no limit.")
   private @Nullable Duration maxTenure;
 
   @Option(
       names = "--lock-delay",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "Wait D before electing a new leader if this one ends without releasing. Maximum: "
               + "1h. Default: no delay.")
@@ -70,21 +65,18 @@ public final class CandidateOptions {
   @Option(
       names = "--health-period",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "The interval between health checks. Default: 5s.")
   private Duration healthPeriod = Duration.ofSeconds(5);
 
   @Option(
       names = "--health-timeout",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "The time limit for one health check. Default: 2s.")
   private Duration healthTimeout = Duration.ofSeconds(2);
 
   @Option(
       names = "--health-hold",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "How long the health check must pass before the candidate rejoins the election. "
               + "Default: 30s.")

@@ -1,6 +1,5 @@
 package dev.incumbent.cli.command;
 
-import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.http.HttpPages;
 import dev.incumbent.cli.http.ListenOptions;
@@ -41,7 +40,6 @@ public final class ExporterCommand implements Callable<Integer> {
   @Option(
       names = "--interval",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "The pause between two reads of all elections. Default: 5s.")
   private Duration interval = Duration.ofSeconds(5);
 

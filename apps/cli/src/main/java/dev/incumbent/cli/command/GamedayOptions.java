@@ -1,7 +1,6 @@
 package dev.incumbent.cli.command;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.output.PageFile;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
@@ -28,21 +27,18 @@ final class GamedayOptions {
   @Option(
       names = "--slo-leaderless",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "Abort and roll back if there is no leader for longer than D.")
   private @Nullable Duration leaderless;
 
   @Option(
       names = "--slo-promotion",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "Abort and roll back if a new leader is not promoted within D.")
   private @Nullable Duration promotion;
 
   @Option(
       names = "--slo-unavailable",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "Abort and roll back if no write is acknowledged for D (coordinator-crash, "
               + "partition).")
@@ -51,7 +47,6 @@ final class GamedayOptions {
   @Option(
       names = "--pause",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "How long the leader is paused or the node is partitioned. Default: depends "
               + "on the scenario.")
@@ -60,7 +55,6 @@ final class GamedayOptions {
   @Option(
       names = "--head-start",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "How long the paused leader's work runs again before its supervisor is resumed "
               + "(split-brain-attempt). Default: 2s.")
@@ -69,14 +63,12 @@ final class GamedayOptions {
   @Option(
       names = "--patience",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "How long to wait for each expected event. Default: 60s.")
   private Duration patience = Duration.ofSeconds(60);
 
   @Option(
       names = "--allowance",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "Extra time added to each limit, for detection and response latency. Default: 1s.")
   private Duration allowance = Duration.ofSeconds(1);

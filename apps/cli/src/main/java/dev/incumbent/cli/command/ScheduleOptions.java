@@ -1,6 +1,5 @@
 package dev.incumbent.cli.command;
 
-import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.run.RunConfig;
 import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.monitor.health.CronTimes;
@@ -39,7 +38,6 @@ public final class ScheduleOptions {
   @Option(
       names = "--every",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "Run at most once per period D across all hosts.")
   private @Nullable Duration every;
 
@@ -106,7 +104,6 @@ public final class ScheduleOptions {
   @Option(
       names = "--overdue-after",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "Report the job as overdue if no run has succeeded D after it became due. Default: a tenth of the period (at least 10s) plus twice the duration of the last success, and at most one period.")
   private @Nullable Duration overdueAfter;

@@ -1,7 +1,6 @@
 package dev.incumbent.cli.command;
 
 import com.google.gson.JsonObject;
-import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.http.BrowserOptions;
 import dev.incumbent.cli.http.BrowserSite;
@@ -41,7 +40,6 @@ public final class UiCommand implements Callable<Integer> {
   @Option(
       names = "--interval",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "The pause between two reads of all elections and jobs while a page is open. Default: 2s, or 12s for S3 and DynamoDB.")
   private @Nullable Duration interval;

@@ -3,7 +3,6 @@ package dev.incumbent.cli.doctor;
 import static dev.incumbent.cli.GlobalOptions.PATIENT_TTL;
 
 import com.google.gson.JsonObject;
-import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.doctor.Finding.Check;
@@ -51,7 +50,6 @@ public final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "The TTL that your candidates use. Default: 20s, as for 'run'.")
   private Duration ttl = Duration.ofSeconds(20);
 

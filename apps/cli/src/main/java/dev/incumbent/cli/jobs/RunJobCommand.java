@@ -2,7 +2,6 @@ package dev.incumbent.cli.jobs;
 
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.error.Failure;
@@ -38,7 +37,6 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
   @Option(
       names = "--wait",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description = "How long to wait for the start. With 0, only queue the request. Default: 10s.")
   private Duration wait = Duration.ofSeconds(10);
 

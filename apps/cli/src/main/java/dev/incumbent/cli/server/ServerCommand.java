@@ -2,7 +2,6 @@ package dev.incumbent.cli.server;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.LogLevels;
 import dev.incumbent.cli.http.AddressConverter;
@@ -103,7 +102,6 @@ public final class ServerCommand implements Runnable {
   @Option(
       names = "--max-ttl",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "The longest session TTL that a client may request. Use the same value on every "
               + "node. Default: 60s.")
