@@ -1,6 +1,7 @@
 package dev.incumbent.cli;
 
 import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 
 /** Ends a command with an exit code and a failure to print. */
 public final class CommandFailedException extends RuntimeException {
@@ -18,6 +19,15 @@ public final class CommandFailedException extends RuntimeException {
   /** A failure whose code decides the exit code. */
   public static CommandFailedException of(Failure failure) {
     return new CommandFailedException(ExitCode.of(failure.code()), failure);
+  }
+
+  public static CommandFailedException of(FailureCode code, String message) {
+    return of(Failure.of(code, message));
+  }
+
+  /** Incumbent itself failed. */
+  public static CommandFailedException failed(String why) {
+    return new CommandFailedException(ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, why));
   }
 
   /** Bad input: {@code message} names the value and what is allowed. */

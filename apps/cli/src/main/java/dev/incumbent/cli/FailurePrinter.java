@@ -1,7 +1,6 @@
 package dev.incumbent.cli;
 
 import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
@@ -49,8 +48,7 @@ final class FailurePrinter implements IExecutionExceptionHandler {
     if (thrown instanceof IllegalArgumentException badInput) {
       return CommandFailedException.badInput(String.valueOf(badInput.getMessage()));
     }
-    return new CommandFailedException(
-        ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, "internal error: " + thrown));
+    return CommandFailedException.failed("internal error: " + thrown);
   }
 
   private static Failure inOptions(Failure refusal) {

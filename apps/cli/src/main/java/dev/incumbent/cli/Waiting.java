@@ -1,6 +1,5 @@
 package dev.incumbent.cli;
 
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -21,8 +20,7 @@ public final class Waiting {
       throw new CompletionException(e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw CommandFailedException.of(
-          Failure.of(FailureCode.UNAVAILABLE, "interrupted while waiting"));
+      throw CommandFailedException.of(FailureCode.UNAVAILABLE, "interrupted while waiting");
     }
   }
 }

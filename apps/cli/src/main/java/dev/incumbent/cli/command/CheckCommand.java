@@ -10,7 +10,6 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
@@ -112,8 +111,7 @@ public final class CheckCommand implements Callable<Integer> {
     String message =
         "cannot tell whether token %s of '%s' is current: the coordinator's answer may be stale,"
             + " or does not show that the lease is still running. Treat it as not current";
-    throw CommandFailedException.of(
-        Failure.of(FailureCode.UNAVAILABLE, message.formatted(token, name)));
+    throw CommandFailedException.of(FailureCode.UNAVAILABLE, message.formatted(token, name));
   }
 
   private void print(ElectionName name, FencingToken asked, TokenVerdict verdict) {

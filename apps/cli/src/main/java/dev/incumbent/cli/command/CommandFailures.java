@@ -1,9 +1,7 @@
 package dev.incumbent.cli.command;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.ExitCode;
 import dev.incumbent.election.ElectionName;
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.spi.ForeignHolder;
 import java.time.Duration;
@@ -25,28 +23,26 @@ final class CommandFailures {
                 election,
                 holder.identity().replaceAll("\\p{Cc}", "?"),
                 holder.renewed().map(it -> " (last renewed " + it + ")").orElse(""));
-    return CommandFailedException.of(Failure.of(FailureCode.NOT_FOUND, message));
+    return CommandFailedException.of(FailureCode.NOT_FOUND, message);
   }
 
   /** A wait that changes nothing has timed out. */
   static CommandFailedException waitTimedOut(String what, Duration timeout) {
     return CommandFailedException.of(
-        Failure.of(FailureCode.UNAVAILABLE, what + " within " + timeout.toMillis() + " ms"));
+        FailureCode.UNAVAILABLE, what + " within " + timeout.toMillis() + " ms");
   }
 
   /** A wait for a requested change has timed out. */
   static CommandFailedException outcomeUnknown(String what, Duration timeout) {
-    return new CommandFailedException(
-        ExitCode.UNKNOWN,
-        Failure.of(
-            FailureCode.OUTCOME_UNKNOWN,
-            what
-                + " was requested but did not complete within "
-                + timeout.toMillis()
-                + " ms; it may still happen"));
+    return CommandFailedException.of(
+        FailureCode.OUTCOME_UNKNOWN,
+        what
+            + " was requested but did not complete within "
+            + timeout.toMillis()
+            + " ms; it may still happen");
   }
 
   static CommandFailedException no(String message) {
-    return CommandFailedException.of(Failure.of(FailureCode.NOT_FOUND, message));
+    return CommandFailedException.of(FailureCode.NOT_FOUND, message);
   }
 }

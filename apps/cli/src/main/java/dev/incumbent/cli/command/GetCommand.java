@@ -8,7 +8,6 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.FencedStore;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.monitor.format.Json;
 import dev.incumbent.output.Output;
@@ -57,7 +56,7 @@ public final class GetCommand implements Runnable {
             .orElseThrow(
                 () ->
                     CommandFailedException.of(
-                        Failure.of(FailureCode.NOT_FOUND, "key '" + key + "' does not exist")));
+                        FailureCode.NOT_FOUND, "key '" + key + "' does not exist"));
     if (output.isJson()) {
       output.answer(stored.value()::toUtf8, () -> Json.stored(key, stored, read));
       return;

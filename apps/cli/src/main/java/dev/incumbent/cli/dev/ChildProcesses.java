@@ -1,9 +1,6 @@
 package dev.incumbent.cli.dev;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.ExitCode;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.CpuTime;
 import dev.incumbent.hosts.Watchdog;
@@ -112,8 +109,7 @@ public final class ChildProcesses implements AutoCloseable {
     try {
       child = ChildProcess.start(name, command, Map.of(), log(name), watchdog, lines);
     } catch (UncheckedIOException e) {
-      throw new CommandFailedException(
-          ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, String.valueOf(e.getMessage())));
+      throw CommandFailedException.failed(String.valueOf(e.getMessage()));
     }
     started.add(child);
     onStart.accept(child);

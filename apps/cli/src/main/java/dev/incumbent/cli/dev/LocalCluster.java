@@ -1,9 +1,6 @@
 package dev.incumbent.cli.dev;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.ExitCode;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Host;
 import java.nio.file.Path;
@@ -189,11 +186,8 @@ public final class LocalCluster {
     try {
       ready.get(START_PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new CommandFailedException(
-          ExitCode.FAILED,
-          Failure.of(
-              FailureCode.UNAVAILABLE,
-              "node " + address(node) + " did not start: " + children.lastWords(name(node))));
+      throw CommandFailedException.failed(
+          "node " + address(node) + " did not start: " + children.lastWords(name(node)));
     }
   }
 }

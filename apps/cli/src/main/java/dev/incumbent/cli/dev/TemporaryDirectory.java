@@ -1,9 +1,6 @@
 package dev.incumbent.cli.dev;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.ExitCode;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -26,15 +23,12 @@ public final class TemporaryDirectory implements AutoCloseable {
     try {
       path = Files.createTempDirectory(prefix);
     } catch (IOException e) {
-      throw new CommandFailedException(
-          ExitCode.FAILED,
-          Failure.of(
-              FailureCode.UNAVAILABLE,
-              "cannot create a temporary directory in "
-                  + System.getProperty("java.io.tmpdir")
-                  + " ("
-                  + e
-                  + "). Set TMPDIR to a writable directory"));
+      throw CommandFailedException.failed(
+          "cannot create a temporary directory in "
+              + System.getProperty("java.io.tmpdir")
+              + " ("
+              + e
+              + "). Set TMPDIR to a writable directory");
     }
   }
 

@@ -8,7 +8,6 @@ import dev.incumbent.cli.Waiting;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobStore;
@@ -204,9 +203,7 @@ public final class JobsCommand {
               .orElseThrow(
                   () ->
                       CommandFailedException.of(
-                          Failure.of(
-                              FailureCode.NOT_FOUND,
-                              "job '" + job + "' has no scheduled run to skip")));
+                          FailureCode.NOT_FOUND, "job '" + job + "' has no scheduled run to skip"));
       JsonObject object = new JsonObject();
       object.addProperty("job", job);
       object.addProperty("skippedAtMillis", skipped.toEpochMilli());

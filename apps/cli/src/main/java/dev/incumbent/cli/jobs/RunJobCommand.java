@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.RunRecord;
@@ -63,10 +62,9 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
             store -> instant.isPresent() ? store.runNow(job, instant.get()) : store.runNow(job));
     if (!isNew && instant.isPresent()) {
       throw CommandFailedException.of(
-          Failure.of(
-              FailureCode.COMPARE_FAILED,
-              "no run for %s was requested, because an earlier request of job '%s' is still waiting. Try again when that has started"
-                  .formatted(instant.get(), job)));
+          FailureCode.COMPARE_FAILED,
+          "no run for %s was requested, because an earlier request of job '%s' is still waiting. Try again when that has started"
+              .formatted(instant.get(), job));
     }
     if (!isNew) {
       options.output().aside("an earlier request is still waiting, and stands for this one too");
@@ -108,11 +106,10 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
     } catch (CompletionException e) {
       // Exit code 3 would say that nothing was changed, and invite a second request.
       throw CommandFailedException.of(
-          Failure.of(
-              FailureCode.OUTCOME_UNKNOWN,
-              ("a run of job '%s' was requested, but the database became unavailable before it"
-                      + " was seen to start. Check with 'incumbent jobs history'")
-                  .formatted(job)));
+          FailureCode.OUTCOME_UNKNOWN,
+          ("a run of job '%s' was requested, but the database became unavailable before it"
+                  + " was seen to start. Check with 'incumbent jobs history'")
+              .formatted(job));
     }
   }
 
@@ -126,10 +123,9 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
             .map(it -> "It starts after run " + it.number() + ", which has not ended")
             .orElseGet(this::whyIdle);
     return CommandFailedException.of(
-        Failure.of(
-            FailureCode.NOT_FOUND,
-            "no replica has picked up job '%s' within %s. The request stays queued. %s"
-                .formatted(job, JobSchedule.text(wait), why)));
+        FailureCode.NOT_FOUND,
+        "no replica has picked up job '%s' within %s. The request stays queued. %s"
+            .formatted(job, JobSchedule.text(wait), why));
   }
 
   private String whyIdle() {

@@ -93,17 +93,15 @@ final class CompletedRuns {
                         .filter(began::isAfter)
                         .isPresent());
     if (ahead.isPresent() && !repetition.force()) {
-      throw new CommandFailedException(
-          ExitCode.NO,
-          Failure.of(
-              FailureCode.COMPARE_FAILED,
-              "the last run of '"
-                  + election
-                  + "' is recorded at "
-                  + text(ahead.get())
-                  + ", more than a period ahead of this host's clock. Correct whichever clock "
-                  + "is wrong. If the recorded time is wrong, remove it with 'incumbent "
-                  + "delete-election'"));
+      throw CommandFailedException.of(
+          FailureCode.COMPARE_FAILED,
+          "the last run of '"
+              + election
+              + "' is recorded at "
+              + text(ahead.get())
+              + ", more than a period ahead of this host's clock. Correct whichever clock "
+              + "is wrong. If the recorded time is wrong, remove it with 'incumbent "
+              + "delete-election'");
     }
   }
 

@@ -11,7 +11,6 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Preference;
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.internal.PreferenceWait;
@@ -234,9 +233,8 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
       if (config.isScheduled() && deniedMillis >= (login ? DENIED_LOGIN : calls).toMillis()) {
         listener.gaveUp(
             CommandFailedException.of(
-                Failure.of(
-                    FailureCode.UNAVAILABLE,
-                    "'" + config.election() + "' was not run: " + health.why())));
+                FailureCode.UNAVAILABLE,
+                "'" + config.election() + "' was not run: " + health.why()));
       }
     }
   }
@@ -286,9 +284,8 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
 
   private static CommandFailedException gaveUp(Duration bound, CoordinatorHealth health) {
     return CommandFailedException.of(
-        Failure.of(
-            FailureCode.UNAVAILABLE,
-            "no coordinator became available within " + bound.toMillis() + " ms: " + health.why()));
+        FailureCode.UNAVAILABLE,
+        "no coordinator became available within " + bound.toMillis() + " ms: " + health.why());
   }
 
   @Override

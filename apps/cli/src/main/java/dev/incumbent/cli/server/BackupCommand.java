@@ -2,14 +2,11 @@ package dev.incumbent.cli.server;
 
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.cluster.node.OfflineBackup;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -74,11 +71,8 @@ public final class BackupCommand implements Runnable {
     Taken taken = take();
     options.output().raw(taken.bytes().toArray());
     if (options.surroundings().out().checkError()) {
-      throw new CommandFailedException(
-          ExitCode.FAILED,
-          Failure.of(
-              FailureCode.UNAVAILABLE,
-              "stdout is closed or its disk is full, so the backup is incomplete"));
+      throw CommandFailedException.failed(
+          "stdout is closed or its disk is full, so the backup is incomplete");
     }
     options.output().note("wrote " + taken.size() + " to stdout" + taken.end());
   }
