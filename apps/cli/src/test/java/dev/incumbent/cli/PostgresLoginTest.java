@@ -92,6 +92,8 @@ final class PostgresLoginTest {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
       String url = server.url().replace("//", "//127.0.0.1:" + silent.getLocalPort() + ",");
       assertSucceeds(run(url, "status"));
+      assertThat(run(server.url(silent.getLocalPort()), "status --timeout 1s").out())
+          .contains("is not responding", "--timeout");
     }
   }
 
