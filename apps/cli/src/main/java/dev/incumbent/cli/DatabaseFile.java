@@ -1,7 +1,6 @@
 package dev.incumbent.cli;
 
 import dev.incumbent.spi.CoordinatorUri;
-import dev.incumbent.spi.internal.JdbcUrls;
 import java.io.File;
 
 /** Keeps a command that only inspects a SQLite database from creating it. */
@@ -22,12 +21,13 @@ public final class DatabaseFile {
    * @throws IllegalArgumentException if the file does not exist
    */
   public static void requireExisting(String url) {
-    String text = JdbcUrls.forDriver(CoordinatorUri.of(url));
+    String text = CoordinatorUri.of(url).text();
     if (!text.startsWith(SQLITE)) {
       return;
     }
     String path = text.substring(SQLITE.length()).split("\\?", 2)[0];
-    if (!path.matches("(?s)|(file)?:.*") && !new File(path).exists()) {
+    boolean exists = new File(path).exists() || new File(CoordinatorUri.decode(path)).exists();
+    if (!path.matches("(?s)|(file)?:.*") && !exists) {
       throw new IllegalArgumentException(
           "the SQLite database '%s' does not exist. Check the path, or start the application first"
               .formatted(new File(path).getAbsolutePath()));

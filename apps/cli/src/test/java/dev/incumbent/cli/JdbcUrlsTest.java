@@ -2,8 +2,8 @@ package dev.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.coordinators.jdbc.internal.JdbcUrls;
 import dev.incumbent.spi.CoordinatorUri;
-import dev.incumbent.spi.internal.JdbcUrls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +35,7 @@ final class JdbcUrlsTest {
     createFence("a%20b.db");
 
     assertThat(directory.resolve("a b.db")).isNotEmptyFile();
+    DatabaseFile.requireExisting("jdbc:sqlite:" + directory.resolve("a%20b.db"));
   }
 
   @Test

@@ -1,9 +1,9 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.JdbcUrls;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.spi.internal.JdbcHosts;
-import dev.incumbent.spi.internal.JdbcUrls;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.Driver;

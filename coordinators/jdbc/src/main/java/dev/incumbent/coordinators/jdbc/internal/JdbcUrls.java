@@ -1,4 +1,4 @@
-package dev.incumbent.spi.internal;
+package dev.incumbent.coordinators.jdbc.internal;
 
 import dev.incumbent.spi.CoordinatorUri;
 import java.io.File;
