@@ -150,7 +150,7 @@ final class PlantedPasswordTest {
       CommandLineRun waited = processes.run("run", "e", "--wait", "1s", "--", "true");
       assertThat(waited.err()).contains(nobody);
       assertHidden(waited);
-      String url = "jdbc:postgresql://" + nobody + "?user=app&password=Xyzzy&Sesame";
+      String url = "jdbc:postgresql://" + nobody + "/a/b?user=app&password=Xyzzy&Sesame";
       CommandLineRun moved =
           processes.run("fence", "move", "--url", url, "--scope=s", "--to-election=e");
       assertThat(moved.err()).contains("org.postgresql");

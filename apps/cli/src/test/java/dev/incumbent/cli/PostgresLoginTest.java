@@ -42,7 +42,8 @@ final class PostgresLoginTest {
             rules, "host all ops 127.0.0.1/32 scram-sha-256\n" + Files.readString(rules));
       }
     }
-    server.restart();
+    server.stop();
+    server.start();
     assertSucceeds(run(server.url(), "list"));
   }
 
