@@ -275,12 +275,7 @@ class DashboardAdviceTest {
   void aJobsAttemptsAreListedAndAStuckOneIsCancelled() throws Exception {
     useDatabase();
     JobsApplication application = open(new JobsApplication(uri, uri));
-    application.jobs.schedule(
-        JobDefinition.onRequest("mail").maxAttempts(2).backoff(Duration.ofMinutes(10)),
-        run -> {
-          throw new IllegalStateException("no broker");
-        });
-    application.jobs.runNow("mail");
+    open(application.failOnSchedule("mail", "no broker"));
     await("Retrying");
     assertThat(follow("jobs history")).contains("no broker");
 
@@ -295,6 +290,10 @@ class DashboardAdviceTest {
         });
     for (int i = 1; i <= 20; i++) {
       int runs = i;
+      Await.until(
+          () ->
+              application.jobs.history("export", 1).stream()
+                  .allMatch(it -> it.finishedAt().isPresent()));
       application.jobs.runNow("export");
       Await.until(() -> application.jobs.history("export", 20).size() == runs);
     }

@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import javax.sql.DataSource;
 
 /** One replica of an application with jobs. It starts only requested runs. */
@@ -42,6 +43,18 @@ final class JobsApplication implements AutoCloseable {
         });
     jobs.runNow(name);
     Await.until(() -> jobs.store().get(name).failed());
+  }
+
+  /** Starts another replica, whose scheduled job fails and then waits for a retry. */
+  Jobs failOnSchedule(String name, String error) {
+    Jobs replica = Jobs.builder(incumbent, FencedDataSource.of(database)).build();
+    ZonedDateTime due = ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(3);
+    replica.schedule(
+        JobDefinition.of(name, due.getSecond() + " * * * * *", ZoneOffset.UTC),
+        run -> {
+          throw new IllegalStateException(error);
+        });
+    return replica;
   }
 
   /** Leaves the row of an hourly job whose only replica died a day ago, before its first run. */
