@@ -47,6 +47,9 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   private long lookedUpNanos = System.nanoTime();
   private boolean isRevoking;
 
+  /** For the application's log, while there is no other problem. A job's attempt clears it. */
+  volatile Optional<String> warning = Optional.empty();
+
   AgentCandidacy(AgentContext agent, CampaignRequest request) {
     this.agent = agent;
     this.request = request;
@@ -63,11 +66,6 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
 
   /** What keeps this candidacy from leading, other than the coordinator. */
   abstract Optional<String> findOwnProblem();
-
-  /** For the application's log, while there is no other problem. */
-  Optional<String> findWarning() {
-    return Optional.empty();
-  }
 
   /** The job's attempt under the current leadership. */
   JsonElement run() {
@@ -208,7 +206,7 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
     String why = isSlow ? SLOW.formatted(health.why()) : health.why();
     return findOwnProblem()
         .or(() -> Optional.of(why).filter(it -> isAffected && !it.isEmpty()))
-        .or(this::findWarning);
+        .or(() -> warning);
   }
 
   /**

@@ -44,7 +44,7 @@ final class AgentJobs {
       Daemon.readyTimer(it -> Daemon.thread("incumbent-agent-jobs", it));
   private final List<JobWorker> workers = new CopyOnWriteArrayList<>();
   private final Map<String, JobRequest> scheduled = new ConcurrentHashMap<>();
-  private final List<CampaignRequest> missed = new CopyOnWriteArrayList<>();
+  private final List<JobWorker> missed = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isQueued = new AtomicBoolean();
   private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_NANOS);
   private volatile Optional<String> problem = Optional.empty();
@@ -105,15 +105,20 @@ final class AgentJobs {
   }
 
   /** Remembers for a while that this worker did not fetch an offer. */
-  void addMiss(CampaignRequest worker) {
+  void addMiss(JobWorker worker) {
     missed.add(worker);
     var unused =
         agent.timer().schedule(() -> missed.remove(worker), MISS_KEPT_MINUTES, TimeUnit.MINUTES);
   }
 
-  /** A registration does not identify its process, so the worker's name and job stand for it. */
+  /**
+   * A registration does not identify its process, so the worker's name and job stand for it. A dead
+   * worker does not count, or a process in a crash loop would keep runs from the healthy ones.
+   */
   boolean hasMissed(CampaignRequest worker) {
     return missed.stream()
+        .filter(JobWorker::hasCalledLate)
+        .map(JobWorker::request)
         .anyMatch(it -> it.name().equals(worker.name()) && it.job().equals(worker.job()));
   }
 

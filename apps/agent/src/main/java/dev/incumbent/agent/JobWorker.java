@@ -26,15 +26,12 @@ final class JobWorker extends AgentCandidacy {
       JobWorker worker, CompletableFuture<Boolean> fetched, CompletableFuture<WorkResult> work) {}
 
   private static final String MISSED =
-      "a worker of the job '%s' did not fetch a run within 1 s, because its process was blocked or had exited. It gets longer once it has registered again. To avoid the delay, move long computations to another thread or process";
+      "a worker of the job '%s' did not fetch a run within 1 s, because its process was blocked or had exited. A blocked worker gets longer once it has registered again. To avoid the delay, move long computations to another thread or process";
 
   private final AgentJobs jobs;
   private JsonObject run = new JsonObject();
   private long assignedNanos;
   private volatile Optional<String> advice = Optional.empty();
-
-  /** Until the first attempt, so that it reaches the application's log. */
-  private volatile Optional<String> warning;
 
   JobWorker(AgentContext agent, CampaignRequest request, AgentJobs jobs) {
     super(agent, request);
@@ -60,7 +57,7 @@ final class JobWorker extends AgentCandidacy {
   @Override
   synchronized void lost() {
     if (remote.findReason().equals(Optional.of(Reason.NOT_FETCHED))) {
-      jobs.addMiss(request());
+      jobs.addMiss(this);
       agent.output().warn(MISSED.formatted(job().name()));
     }
     jobs.remove(this);
@@ -71,9 +68,8 @@ final class JobWorker extends AgentCandidacy {
     return jobs.findProblem(job()).or(() -> advice);
   }
 
-  @Override
-  Optional<String> findWarning() {
-    return warning;
+  synchronized boolean hasCalledLate() {
+    return remote.hasCalledLate();
   }
 
   @Override
@@ -116,8 +112,7 @@ final class JobWorker extends AgentCandidacy {
 
   /** Whether it has an attempt. */
   boolean isRunning() {
-    State state = refresh();
-    return state == State.LEADING || state == State.STOPPING;
+    return List.of(State.LEADING, State.STOPPING).contains(refresh());
   }
 
   synchronized Optional<String> findLoss() {

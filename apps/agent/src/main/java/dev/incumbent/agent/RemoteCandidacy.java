@@ -259,6 +259,11 @@ final class RemoteCandidacy {
     return Optional.ofNullable(end == null ? null : held);
   }
 
+  /** Whether a call has arrived since the candidacy ended, so its process had not died. */
+  boolean hasCalledLate() {
+    return heartbeatNanos != validCallNanos;
+  }
+
   /** The time since the last call that could earn validity. */
   long silenceNanos() {
     return clock.nanos() - validCallNanos;

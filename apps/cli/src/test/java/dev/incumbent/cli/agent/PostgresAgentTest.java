@@ -272,6 +272,24 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
+  void aBlockedWorkerGetsALongerOfferButARestartedOneDoesNot() {
+    worker(agent, "loop", "");
+    command("jobs", "run", "loop", "--wait=0s");
+    Await.until(() -> countLosses("loop") == 1);
+
+    String restarted = agent.post("/v1/workers", "{'job':'loop'}").get("id").getAsString();
+    Await.until(() -> countLosses("loop") == 2);
+    JsonObject late = agent.get("/v1/candidacies/" + restarted);
+    assertThat(late.get("reason").getAsString()).isEqualTo("not-fetched");
+
+    assertThat(agent.post("/v1/workers", "{'job':'loop'}").toString()).contains("gets longer");
+  }
+
+  private long countLosses(String job) throws Exception {
+    return agent.output().lines().filter(it -> it.contains("'job/" + job + "': lost")).count();
+  }
+
+  @Test
   void aRunWhoseReplyWasLostGoesToAnotherWorkerOnlyUnderANewGrant() throws Exception {
     AgentProcess own = start("--ttl=10s", "--grace=10m");
     String options = TRANSACTIONAL + ",'allEffectsFenced':true";
