@@ -203,7 +203,8 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
     boolean isSlow =
         health.state() == CoordinatorHealth.State.DEGRADED
             && health.problem() != CoordinatorHealth.Problem.DENIED;
-    String why = isSlow ? SLOW.formatted(health.why()) : health.why();
+    // Each failed claim has a new token, and the libraries log each new text.
+    String why = (isSlow ? SLOW : "%s").formatted(health.why().replaceAll(", token \\d+", ""));
     return findOwnProblem()
         .or(() -> Optional.of(why).filter(it -> isAffected && !it.isEmpty()))
         .or(() -> warning);

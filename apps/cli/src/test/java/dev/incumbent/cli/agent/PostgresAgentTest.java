@@ -405,6 +405,23 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     own.child().signal("KILL");
   }
 
+  @Test
+  void repeatedFailuresOfAClaimAreOneProblem() throws Exception {
+    command("fence", "create", "--url", url, "--scope", "repeat", "--election", "repeat");
+    update("CREATE USER viewer; GRANT SELECT ON incumbent_fence TO viewer");
+    AgentProcess own = start("--ttl=60s", "--fence=own=" + url.replace("=postgres", "=viewer"));
+    String standby = own.campaign("{'election':'repeat','fences':['own']}");
+    Await.until(() -> own.get(standby).toString().contains("could not be claimed"));
+    String first = own.get(standby).get("problem").getAsString();
+
+    String claims = show("repeat").get("history").toString();
+    Await.until(() -> !show("repeat").get("history").toString().equals(claims));
+    assertThat(own.get(standby).get("problem").getAsString())
+        .isEqualTo(first)
+        .doesNotContain("token");
+    own.child().signal("KILL");
+  }
+
   private static void assertRejected(AgentProcess at, String campaign, String cause) {
     JsonObject reply = at.await(at.campaign(campaign), "lost");
     assertThat(reply.get("reason").getAsString()).isEqualTo("rejected");
