@@ -89,11 +89,15 @@ final class PostgresLoginTest {
   }
 
   @Test
-  void statusPassesAHostThatAcceptsAndStaysSilent() throws IOException {
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
-      String url = server.url().replace("//", "//127.0.0.1:" + silent.getLocalPort() + ",");
+  void statusPassesHostsThatAcceptAndStaySilent() throws IOException {
+    InetAddress loopback = InetAddress.getByName("127.0.0.1");
+    try (ServerSocket first = new ServerSocket(0, 50, loopback);
+        ServerSocket second = new ServerSocket(0, 50, loopback)) {
+      String silent =
+          "//127.0.0.1:%s,127.0.0.1:%s,".formatted(first.getLocalPort(), second.getLocalPort());
+      String url = server.url().replace("//", silent);
       assertSucceeds(run(url, "status"));
-      assertThat(run(server.url(silent.getLocalPort()), "status --timeout 1s").out())
+      assertThat(run(server.url(first.getLocalPort()), "status --timeout 1s").out())
           .contains("is not responding", "--timeout");
     }
   }

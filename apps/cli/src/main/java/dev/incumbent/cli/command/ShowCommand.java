@@ -22,7 +22,6 @@ import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.output.Output;
 import dev.incumbent.spi.Coordinators;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,8 +118,7 @@ public final class ShowCommand implements Runnable {
 
   /** While another library's elector holds the lock there is no record to show. */
   private CommandFailedException notFound(ElectionName name) {
-    Duration timeout = options.timeout();
-    return Coordinators.foreignHolder(options.coordinatorUri(), name, timeout)
+    return Coordinators.foreignHolder(options.coordinatorUri(), name, options.timeout())
         .map(it -> CommandFailures.heldByAnotherElector(name, it))
         .orElseGet(() -> CommandFailures.noSuchElection(name));
   }
