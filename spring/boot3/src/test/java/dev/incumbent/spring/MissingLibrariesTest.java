@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -26,6 +27,7 @@ import org.springframework.util.ClassUtils;
  */
 @Tag("spring")
 @Timeout(240)
+@Isolated("closing its class loader closes the JVM's cached jar files, which other tests read")
 class MissingLibrariesTest {
   @ParameterizedTest
   @ValueSource(
