@@ -235,7 +235,14 @@ class ClientScenariosTest {
       for (App app : apps) {
         app.finish();
         assertThat(app.awaitResult(1)).startsWith("succeeded 1");
-        site.awaitLog("'" + app.job + "' did not fetch a run");
+        // A poll that is already in the proxy fetches an offer in time, so a miss can take more
+        // runs.
+        String miss = "'" + app.job + "' did not fetch a run";
+        for (int run = 2; run <= 10 && !site.agent.output().contains(miss); run++) {
+          app.request();
+          assertThat(app.awaitResult(run)).startsWith("succeeded 1");
+        }
+        site.awaitLog(miss);
       }
     }
   }
