@@ -158,7 +158,8 @@ class WorkProblemsTest {
           int before = work.served();
           a.bean(LeaderElections.class).watch().check();
           assertThat(problems(a)).doesNotContain("scheduler-blocked");
-          Await.until(() -> work.served() > before);
+          // Two rounds of four shards, or these checks outrun the real heartbeat, which looks late.
+          Await.until(() -> work.served() > before + 8);
         }
       } finally {
         work.release();
