@@ -4,19 +4,29 @@ import static java.util.stream.Collectors.toSet;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus;
 
 /** Reads {@code @ApiStatus.Internal} from class files, because reflection cannot see it. */
 final class InternalMarks {
   private InternalMarks() {}
 
-  /** The types that are marked directly, through an enclosing type or through their package. */
-  static Set<String> types(JavaClasses classes) {
-    return classes.stream()
-        .filter(InternalMarks::isMarked)
-        .map(JavaClass::getName)
-        .collect(toSet());
+  /**
+   * The names of the types that are marked directly, through an enclosing type or through their
+   * package, and each marked static method's {@link java.lang.reflect.Method#toString}. A mark on
+   * another method does not count, because a subtype or a wrapper may have to implement it.
+   */
+  static Set<String> of(JavaClasses classes) {
+    Stream<String> types = classes.stream().filter(InternalMarks::isMarked).map(JavaClass::getName);
+    Stream<String> methods =
+        classes.stream()
+            .flatMap(type -> type.getMethods().stream())
+            .filter(method -> method.getModifiers().contains(JavaModifier.STATIC))
+            .filter(method -> method.isAnnotatedWith(ApiStatus.Internal.class.getName()))
+            .map(method -> method.reflect().toString());
+    return Stream.concat(types, methods).collect(toSet());
   }
 
   /** A package's mark does not apply to its subpackages. */

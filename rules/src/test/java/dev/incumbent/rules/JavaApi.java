@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -60,8 +61,13 @@ final class JavaApi {
                 || Stream.of(type.getDeclaredConstructors()).anyMatch(JavaApi::isAccessible));
   }
 
-  /** The promises of the visible ones among these types, and of those that they mention. */
-  static Promises of(Collection<Class<?>> types, Predicate<Class<?>> promised) {
+  /**
+   * The promises of the visible ones among these types, and of those that they mention.
+   *
+   * @param internal from {@link InternalMarks#of}; its methods are left out
+   */
+  static Promises of(
+      Collection<Class<?>> types, Predicate<Class<?>> promised, Set<String> internal) {
     Map<String, Class<?>> visible =
         types.stream()
             .filter(JavaApi::isVisible)
@@ -71,7 +77,7 @@ final class JavaApi {
     while (!open.isEmpty()) {
       Class<?> type = open.pop();
       if (!promises.has(type.getName())) {
-        List<String> lines = new JavaApi(type).read();
+        List<String> lines = new JavaApi(type).read(internal);
         promises.add(type.getName(), lines);
         mentioned(lines).filter(visible::containsKey).map(visible::get).forEach(open::push);
       }
@@ -83,7 +89,7 @@ final class JavaApi {
     return lines.stream().flatMap(line -> TYPE_NAME.matcher(line).results()).map(r -> r.group());
   }
 
-  private List<String> read() {
+  private List<String> read(Set<String> internal) {
     lines.add((type.isInterface() ? "interface" : "class") + variables(type.getTypeParameters()));
     addSupertypes(type);
     if (open) {
@@ -95,6 +101,7 @@ final class JavaApi {
     Stream.of(type.getDeclaredConstructors()).filter(this::isUsable).forEach(this::addConstructor);
     methods()
         .filter(method -> !isOfEveryObject(method) && !isCalledByJunit(method))
+        .filter(method -> !internal.contains(method.toString()))
         .forEach(this::addMethod);
     fields().filter(this::isUsable).forEach(this::addField);
     if (type.isInterface() && open && demands() == 1) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import seeded.api.Accident;
 import seeded.api.Chosen;
 import seeded.api.Marked;
+import seeded.api.MarkedMethods;
 import seeded.api.internal.Exposed;
 import seeded.api.internal.Shared;
 import seeded.api.internal.below.Unmarked;
@@ -93,7 +94,7 @@ class JavaApiTest {
   private static final List<String> FILES = ProjectFiles.list();
 
   private static final Set<String> SEEDED_MARKS =
-      InternalMarks.types(Classes.seeded(new Layout("seeded.api")));
+      InternalMarks.of(Classes.seeded(new Layout("seeded.api")));
 
   /** What users name in their builds; the types may move, if these bring them along. */
   private static final List<String> ARTIFACTS =
@@ -150,7 +151,7 @@ class JavaApiTest {
             .collect(Collectors.toSet());
     check(
         types,
-        InternalMarks.types(Classes.PROJECT),
+        InternalMarks.of(Classes.PROJECT),
         autoConfigurations,
         ProjectFiles.ROOT.resolve(LIST),
         Boolean.getBoolean("api.write"));
@@ -190,7 +191,7 @@ class JavaApiTest {
     assertThat(internal.stream().filter(it -> listed.has(it) || autoConfigurations.contains(it)))
         .as("Applications use these types. Remove @ApiStatus.Internal from them and their packages")
         .isEmpty();
-    Promises api = JavaApi.of(types, type -> listed.has(type.getName()));
+    Promises api = JavaApi.of(types, type -> listed.has(type.getName()), internal);
     List<String> faults = new ArrayList<>();
     for (Class<?> type : types) {
       String name = type.getName();
@@ -268,6 +269,25 @@ class JavaApiTest {
   }
 
   @Test
+  void doesNotRecordAMarkedStaticMethod(@TempDir Path directory) throws Exception {
+    Path list = Files.writeString(directory.resolve("list"), unreleased(MarkedMethods.class));
+
+    check(List.of(MarkedMethods.class), SEEDED_MARKS, Set.of(), list, true);
+
+    assertThat(Files.readString(list)).contains("must implement run()").doesNotContain("wire");
+  }
+
+  @Test
+  void rejectsAMarkOnAReleasedMethod(@TempDir Path directory) throws Exception {
+    Path list = Files.writeString(directory.resolve("list"), unreleased(MarkedMethods.class));
+    List<Class<?>> types = List.of(MarkedMethods.class);
+    check(types, Set.of(), Set.of(), list, true);
+
+    assertThatThrownBy(() -> check(types, SEEDED_MARKS, Set.of(), list, true))
+        .hasMessageContaining("static void wire()");
+  }
+
+  @Test
   void rejectsAListedTypeThatDoesNotExist(@TempDir Path directory) throws Exception {
     Path list = Files.writeString(directory.resolve("list"), unreleased(Accident.class));
 
@@ -338,7 +358,7 @@ class JavaApiTest {
     try (URLClassLoader loader = new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
       for (int i = 0; i < seeds.size(); i++) {
         List<Class<?>> types = List.of(loader.loadClass("seeded" + i + ".Api").getClasses());
-        apis.add(JavaApi.of(types, type -> type.getSimpleName().equals("A")));
+        apis.add(JavaApi.of(types, type -> type.getSimpleName().equals("A"), Set.of()));
       }
     }
     return apis;
