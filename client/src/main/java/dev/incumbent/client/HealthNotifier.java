@@ -102,6 +102,11 @@ final class HealthNotifier {
             && !it.why().equals(CoordinatorHealth.NOT_TRIED));
   }
 
+  /** Whether the log says that elections are unavailable, so that it must also report the end. */
+  synchronized boolean isInLoggedOutage() {
+    return isInOutage() && !loggedCause.isEmpty() && !known.availability().denied();
+  }
+
   /**
    * Returns a line to log, and notifies the observers, if a lasting outage has a new cause. The
    * pause between lines grows, because some causes differ each time, by a port or a duration.

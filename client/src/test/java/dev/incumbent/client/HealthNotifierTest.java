@@ -55,6 +55,7 @@ final class HealthNotifierTest {
     for (State state : List.of(State.DEGRADED, State.AVAILABLE, State.DEGRADED, State.CLOSED)) {
       health.changed(new Availability(state, "why", false));
       assertThat(linesOver(9, second -> "")).isEmpty();
+      assertThat(health.isInLoggedOutage()).isFalse();
     }
   }
 
