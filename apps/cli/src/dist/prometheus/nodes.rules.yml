@@ -47,7 +47,8 @@ groups:
           summary: 'The syncs of node {{ $labels.instance }} are too slow for Raft elections, or over 10% exceed 250 ms.'
           description: >-
             Give the node's data directory a disk of its own. While incumbent_node_disk_too_slow is 1, Raft elections
-            may fail: raise election-timeout-max on every node to five times the duration of a sync.
+            may fail. If all disks are slow, raise election-timeout-max on every node to five times the duration of a
+            sync, but to at most a fifth of the shortest TTL.
       - alert: IncumbentSlowCommit
         expr: >-
           rate(incumbent_node_commit_duration_seconds_bucket{le="0.5"}[5m])

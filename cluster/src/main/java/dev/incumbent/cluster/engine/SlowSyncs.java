@@ -38,9 +38,9 @@ final class SlowSyncs {
     if (warnings.tryAcquire(nowNanos)) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "Disk syncs take more than {0} ms, so Raft elections may fail. Use a faster disk, or raise"
-              + " election-timeout-max (electionTimeout in Java) on every node to five times the"
-              + " duration of a sync",
+          "Disk syncs take more than {0} ms, so Raft elections may fail. Use a faster disk. If all disks"
+              + " are slow, raise election-timeout-max (electionTimeout in Java) on every node to five"
+              + " times the duration of a sync, but to at most a fifth of the shortest TTL",
           Long.toString(limitMillis));
     }
   }

@@ -75,7 +75,7 @@ final class MemberWatch {
     } else if (System.nanoTime() - contactNanos >= limitNanos) {
       if (hadQuorum) {
         quorum.failed(
-            "this node has lost contact with the majority of %s, so it grants and renews nothing. Check those nodes and their Raft ports"
+            "this node has lost contact with the majority of %s, so it grants and renews nothing. Check those nodes, their Raft ports, and the disk of this node"
                 .formatted(group.get().fronts()));
       }
       exchangeLists(group.get());
