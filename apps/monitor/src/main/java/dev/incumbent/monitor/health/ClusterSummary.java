@@ -53,19 +53,21 @@ public record ClusterSummary(
           "%s members tolerate no more failures than %s. Add or remove one"
               .formatted(voters.size(), voters.size() - 1));
     }
-    views.stream()
-        .filter(it -> it.counters().getOrDefault("bootstrap.alone", 0L) > 0)
-        .map(
-            it ->
-                it.address()
-                    + " would form a second cluster if it lost its disk. Restart it with --join instead of --bootstrap")
-        .distinct()
-        .forEach(warnings::add);
+    for (NodeView view : views) {
+      if (view.counters().getOrDefault("bootstrap.alone", 0L) > 0) {
+        warnings.add(
+            view.address()
+                + " would form a second cluster if it lost its disk. Restart it with --join instead of --bootstrap");
+      }
+      if (view.counters().getOrDefault("disk.too.slow", 0L) > 0) {
+        warnings.add(view.address() + " syncs too slowly for Raft elections. Use a faster disk");
+      }
+    }
     return new ClusterSummary(
         voters.size(),
         (int) Math.max(0, working - (voters.size() / 2 + 1)),
         views.stream().mapToLong(NodeView::formatLevel).max().orElseThrow(),
-        warnings,
+        warnings.stream().distinct().toList(),
         voters.stream()
             .map(NodeView.Voter::address)
             .filter(

@@ -256,6 +256,16 @@ class AttentionRulesTest {
         .containsExactly(Kind.NO_QUORUM, Kind.NODE_DOWN);
   }
 
+  @Test
+  void aSlowDiskIsReportedOnceWithItsNode() {
+    NodeReport healthy = node("a", true, Map.of("disk.too.slow", 0L));
+    NodeReport slow = node("b", true, Map.of("disk.too.slow", 1L));
+
+    assertThat(NodeRules.concerns(List.of(healthy, slow, slow), Listing.NOW))
+        .extracting(Concern::detail)
+        .containsExactly("b syncs too slowly for Raft elections. Use a faster disk.");
+  }
+
   private static List<Kind> kinds(NodeReport... reports) {
     return NodeRules.concerns(List.of(reports), Listing.NOW).stream().map(Concern::kind).toList();
   }
