@@ -158,8 +158,10 @@ final class ClientProblems {
       entry.getValue().stream()
           .flatMap(fence -> fence.findProblem(leadership.grant()).stream())
           .forEach(cause -> all.add(new WorkProblem(Kind.SLOW, name, cause)));
-      // A source that reports the same call knows its name.
+      // Work that has returned since the entry was read has also ended its leadership, so look
+      // again. A source that reports the same call knows its name.
       if (leadership.remaining().isZero()
+          && working.containsKey(leadership)
           && reported.stream()
               .noneMatch(it -> it.kind() == Kind.ABANDONED && it.name().equals(name))) {
         String cause =

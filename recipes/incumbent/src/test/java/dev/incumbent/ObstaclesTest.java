@@ -153,6 +153,41 @@ final class ObstaclesTest {
   }
 
   @Test
+  void doesNotReportWorkThatReturnsWhileProblemsAreListed() {
+    CompletableFuture<Leadership> led = new CompletableFuture<>();
+    CompletableFuture<Void> returned = new CompletableFuture<>();
+    Fence fence =
+        new Fence() {
+          @Override
+          public String name() {
+            return "ledger";
+          }
+
+          @Override
+          public void claim(Claim claim) {}
+
+          @Override
+          public Optional<String> findProblem(GrantId grant) {
+            returned.complete(null);
+            Await.until(() -> led.join().remaining().isZero());
+            return Optional.empty();
+          }
+        };
+    Incumbent replica = replicas.add("a");
+    replica.lead(
+        "brief",
+        LeadOptions.defaults().fencedBy(fence),
+        leadership -> {
+          led.complete(leadership);
+          returned.get();
+        });
+    Await.until(led::isDone);
+
+    assertThat(replica.coordinator().problems()).isEmpty();
+    assertThat(returned).isDone();
+  }
+
+  @Test
   void reportsAnObstacleWhileAnotherReplicaLeads() throws Exception {
     CompletableFuture<String> led = new CompletableFuture<>();
     replicas

@@ -19,11 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Threads: thread-safe.
  */
 final class MethodCalls {
-  private record RunningCall(String name, Leadership leadership, Thread thread, long startNanos) {
-    boolean isAbandoned() {
-      return leadership.remaining().isZero();
-    }
-  }
+  private record RunningCall(String name, Leadership leadership, Thread thread, long startNanos) {}
 
   private final LeaderOnlyMethod method;
   private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
@@ -68,16 +64,21 @@ final class MethodCalls {
   }
 
   boolean isAbandoned() {
-    return running.stream().anyMatch(RunningCall::isAbandoned);
+    return running.stream().anyMatch(this::isAbandoned);
+  }
+
+  /** In this order, because the call may return, and its leadership end, during an iteration. */
+  private boolean isAbandoned(RunningCall call) {
+    return call.leadership().remaining().isZero() && running.contains(call);
   }
 
   /** Whether the latest call is abandoned. A later call shows that the method is still served. */
   boolean isStuck() {
-    return running.stream().anyMatch(it -> it.isAbandoned() && it.startNanos() == lastStartNanos);
+    return running.stream().anyMatch(it -> isAbandoned(it) && it.startNanos() == lastStartNanos);
   }
 
   boolean isWorking() {
-    return !running.stream().allMatch(RunningCall::isAbandoned);
+    return running.stream().anyMatch(it -> !it.leadership().remaining().isZero());
   }
 
   /** The calls that are abandoned or slow. */
@@ -88,7 +89,7 @@ final class MethodCalls {
       String text =
           "%s has been running for %s s on thread '%s'"
               .formatted(call.name(), elapsed.toSeconds(), call.thread().getName());
-      if (call.isAbandoned()) {
+      if (isAbandoned(call)) {
         text += ", and its leadership has ended. If it does not return, restart this replica.";
         problems.add(new WorkProblem(Kind.ABANDONED, call.leadership().election().value(), text));
       } else if (method.isJob() && successes.isSlow(elapsed)) {
