@@ -28,7 +28,9 @@ import org.junit.jupiter.params.provider.CsvSource;
   "EIGHTH, false",
   "EIGHTH, true",
   "NINTH, false",
-  "NINTH, true"
+  "NINTH, true",
+  "TENTH, false",
+  "TENTH, true"
 })
 final class MixedLockedCountersTest extends PostgresLockedCountersTest {
   /** Has no class of this version but the program. */

@@ -43,6 +43,7 @@ final class MixedOutageTest extends OutageFixture {
   static void buildReleasedJar() throws Exception {
     ReleasedJar.EIGHTH.path();
     ReleasedJar.NINTH.path();
+    ReleasedJar.TENTH.path();
   }
 
   @ParameterizedTest

@@ -66,6 +66,7 @@ final class MixedFastFailoverTest {
     ReleasedJar.SEVENTH.path();
     ReleasedJar.EIGHTH.path();
     ReleasedJar.NINTH.path();
+    ReleasedJar.TENTH.path();
   }
 
   @BeforeEach

@@ -21,7 +21,8 @@ public enum ReleasedJar {
   SIXTH("1c662c70"),
   SEVENTH("7c66c5f7"),
   EIGHTH("ad3bf07d"),
-  NINTH("502dd70a");
+  NINTH("502dd70a"),
+  TENTH("c8d1979e");
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final long BUILD_MINUTES = 15;
