@@ -33,7 +33,8 @@ import java.util.function.LongSupplier;
  * SIGKILL (another user's, or one in uninterruptible sleep).
  *
  * <p>Thread-safe. Only {@link #start} and {@link #close} block, for a bounded time. Callbacks of
- * the futures never run on the supervising thread.
+ * the futures never run on the supervising thread. Callers share the futures and must not complete
+ * them: a copy for each call would stay on the heap until the command ends.
  *
  * <p>Deadlines are in nanoseconds on {@link SupervisorConfig#nanoClock}.
  *
@@ -162,7 +163,7 @@ public final class Supervisor implements AutoCloseable {
    * Completes when the group is being stopped. Never completes if it exits without being stopped.
    */
   public CompletableFuture<StopCause> stopping() {
-    return loop.stopping.copy();
+    return loop.stopping;
   }
 
   /** Whether the command has ended by itself while other processes of its group were running. */
@@ -177,7 +178,7 @@ public final class Supervisor implements AutoCloseable {
 
   /** Completes once, normally, when the command has ended. */
   public CompletableFuture<CommandEnd> ended() {
-    return loop.ended.copy();
+    return loop.ended;
   }
 
   /** The watchdog's process id. */

@@ -8,6 +8,7 @@ import static dev.incumbent.cli.supervisor.Rig.inMillis;
 import static dev.incumbent.cli.supervisor.Rig.settle;
 import static dev.incumbent.cli.supervisor.Rig.shell;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.cli.supervisor.CommandEnd.Exited;
 import dev.incumbent.cli.supervisor.CommandEnd.NotStarted;
@@ -20,11 +21,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cli")
 final class SupervisorTest extends Supervised {
+  @Test
+  void pollingARunningCommandRetainsNothing() throws Exception {
+    Supervisor supervisor = rig.supervise(Rig.inMillis(60_000), Rig.shell("exec sleep 60"));
+
+    for (int poll = 0; poll < 10; poll++) {
+      for (CompletableFuture<?> polled : List.of(supervisor.ended(), supervisor.stopping())) {
+        assertThatThrownBy(() -> polled.get(1, TimeUnit.MILLISECONDS))
+            .isInstanceOf(TimeoutException.class);
+        assertThat(polled.getNumberOfDependents()).isZero();
+      }
+    }
+
+    // A copy is a dependent of its source, which keeps it.
+    assertThat(supervisor.ended()).isSameAs(supervisor.ended());
+    assertThat(supervisor.stopping()).isSameAs(supervisor.stopping());
+  }
+
   @Test
   void isAvailableHere() throws Exception {
     Supervisor.requireAvailable();
