@@ -1,0 +1,77 @@
+package dev.incumbent.fencing.internal;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * How long one fenced write waits, with all of its repeats: for the fence's timeout, but only while
+ * the lease is valid. The lease is read during the wait, because renewals extend it.
+ *
+ * <p>Safety does not depend on this limit. The store's check rejects a write that arrives after the
+ * next claim (S-3), so a request that is abandoned has an unknown outcome. Thread-safe.
+ */
+public final class WriteDeadline {
+  /** A lease can also end before its deadline, as when the leader is deposed. */
+  private static final long POLL_NANOS = MILLISECONDS.toNanos(100);
+
+  private final long startNanos = System.nanoTime();
+  private final Duration timeout;
+  private final Supplier<Duration> lease;
+
+  /**
+   * Starts the timeout.
+   *
+   * @param lease the lease's remaining time, or zero once it has ended
+   */
+  public WriteDeadline(Duration timeout, Supplier<Duration> lease) {
+    this.timeout = timeout;
+    this.lease = lease;
+  }
+
+  /** Returns what is left of the timeout, at least 1 ms. Give this limit to each request. */
+  public Duration timeoutLeft() {
+    return Duration.ofMillis(Math.max(1, NANOSECONDS.toMillis(timeoutLeftNanos())));
+  }
+
+  /** Returns whether the timeout or the lease has ended, after which nothing may be sent. */
+  public boolean hasPassed() {
+    return nextWaitNanos() <= 0;
+  }
+
+  /**
+   * Waits for a reply. One that has arrived is returned even after the deadline. The caller cancels
+   * a request that it abandons.
+   *
+   * @throws TimeoutException if the timeout or the lease ended first; its message says which
+   */
+  public <T> T await(Future<T> reply)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    while (true) {
+      long waitNanos = nextWaitNanos();
+      try {
+        return reply.get(Math.max(0, waitNanos), NANOSECONDS);
+      } catch (TimeoutException e) {
+        if (waitNanos <= 0) {
+          throw new TimeoutException(
+              timeoutLeftNanos() > 0
+                  ? "the lease ended before the reply arrived"
+                  : "no reply arrived within " + timeout.toMillis() + " ms");
+        }
+      }
+    }
+  }
+
+  private long nextWaitNanos() {
+    return Math.min(POLL_NANOS, Math.min(timeoutLeftNanos(), NANOSECONDS.convert(lease.get())));
+  }
+
+  private long timeoutLeftNanos() {
+    return NANOSECONDS.convert(timeout) - (System.nanoTime() - startNanos);
+  }
+}
