@@ -6,7 +6,6 @@ import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.core.records.RecordCoordinator.UnsupportedRequests;
 import dev.incumbent.error.Failure;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.session.SessionId;
