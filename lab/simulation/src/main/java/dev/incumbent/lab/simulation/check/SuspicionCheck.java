@@ -6,7 +6,6 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.LogEntry;
 import dev.incumbent.election.EndReason;
-import dev.incumbent.lab.simulation.cluster.SimNode;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.session.SessionId;
 import java.util.HashSet;
@@ -22,10 +21,9 @@ public final class SuspicionCheck {
   private long previousAliveUntilNanos;
   private boolean maySuspect;
 
-  public void onEvent(SimNode node, HostEvent event, long nowNanos) {
+  public void onEvent(String ownAddress, HostEvent event, long nowNanos) {
     if (event instanceof HostEvent.LeaderKnown known) {
-      previousLeader =
-          known.leader().filter(it -> !it.equals(node.address())).orElse(previousLeader);
+      previousLeader = known.leader().filter(it -> !it.equals(ownAddress)).orElse(previousLeader);
     } else if (event instanceof HostEvent.BecameReady) {
       renewed.clear();
       readyNanos = nowNanos;

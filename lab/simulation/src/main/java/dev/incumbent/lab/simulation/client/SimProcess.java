@@ -3,12 +3,14 @@ package dev.incumbent.lab.simulation.client;
 import dev.incumbent.lab.simulation.SimCoordinator;
 import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An application process, across its crashes and restarts. Each start creates a new client. */
 public final class SimProcess {
   private final SimEnvironment environment;
   private final SimCoordinator coordinator;
+  private final Function<SimClient, SimWorkload> newWorkload;
   private final SimClient.Listener listener;
   private final int number;
   private final SimMachine machine;
@@ -18,11 +20,13 @@ public final class SimProcess {
   public SimProcess(
       SimEnvironment environment,
       SimCoordinator coordinator,
+      Function<SimClient, SimWorkload> newWorkload,
       SimClient.Listener listener,
       int number,
       SimMachine machine) {
     this.environment = environment;
     this.coordinator = coordinator;
+    this.newWorkload = newWorkload;
     this.listener = listener;
     this.number = number;
     this.machine = machine;
@@ -44,7 +48,15 @@ public final class SimProcess {
     machine.start();
     incarnations++;
     SimClient started =
-        new SimClient(environment, coordinator, listener, machine, number, incarnations);
+        new SimClient(
+            environment,
+            coordinator,
+            it -> coordinator.newTransport(it, number * 1_000L + incarnations),
+            newWorkload,
+            listener,
+            machine,
+            number,
+            incarnations);
     client = started;
     started.start(role);
   }

@@ -23,12 +23,15 @@ public final class KeyWriter {
   private final SimEnvironment environment;
   private final SimClient client;
   private final SimLeadership leadership;
+  private final KeyClient keys;
   private final SeededRandom random;
 
-  public KeyWriter(SimEnvironment environment, SimClient client, SimLeadership leadership) {
+  public KeyWriter(
+      SimEnvironment environment, SimClient client, SimLeadership leadership, KeyClient keys) {
     this.environment = environment;
     this.client = client;
     this.leadership = leadership;
+    this.keys = keys;
     random = environment.random("key work " + client + " " + leadership);
   }
 
@@ -52,7 +55,6 @@ public final class KeyWriter {
   }
 
   private void write() {
-    KeyClient keys = client.application().keys();
     // Occasionally use a key of the first election, which may be another election's.
     String election =
         random.chance(90) ? leadership.election() : SimApplication.electionName(0).value();

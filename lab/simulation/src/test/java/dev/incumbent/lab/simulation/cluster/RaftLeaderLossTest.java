@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.lab.simulation.FaultInjectors;
 import dev.incumbent.lab.simulation.Mutation;
 import dev.incumbent.lab.simulation.SimRun;
 import dev.incumbent.lab.simulation.SimScenario;
@@ -13,7 +14,6 @@ import dev.incumbent.lab.simulation.WorldListener;
 import dev.incumbent.lab.simulation.check.LivenessCheck;
 import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimProcess;
-import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
@@ -94,7 +94,7 @@ class RaftLeaderLossTest {
       assertThat(millisUntil(() -> world.processes.stream().anyMatch(this::isSuccessor)))
           .as("seed " + seed)
           .isBetween(3_900L, 5_000L);
-      new FaultInjector(world).healAll();
+      FaultInjectors.of(world).healAll();
       advance(TTL_MILLIS);
       assertThat(leads(holder)).isFalse();
       assertThat(world.invariants.grants().endReasons()).containsExactly(EndReason.SILENT);
@@ -133,7 +133,7 @@ class RaftLeaderLossTest {
       isolate(holder.machine());
       moveRaftLeader();
       advance(TTL_MILLIS / 2);
-      new FaultInjector(world).healAll();
+      FaultInjectors.of(world).healAll();
       advance(TTL_MILLIS);
 
       assertStillLeading();

@@ -8,6 +8,7 @@ import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.core.session.RenewedLease;
 import dev.incumbent.lab.simulation.Exercised;
+import dev.incumbent.lab.simulation.FaultInjectors;
 import dev.incumbent.lab.simulation.Mutation;
 import dev.incumbent.lab.simulation.SimScenario;
 import dev.incumbent.lab.simulation.SimScenario.Shape;
@@ -163,7 +164,7 @@ class OutageScriptsTest {
     world =
         new SimWorld(
             new SimScenario(seed, shape, List.of(faults)), mutation, WorldListener.NONE, false);
-    injector = new FaultInjector(world);
+    injector = FaultInjectors.of(world);
     world.faultFree = true;
     world.start();
     injector.scheduleFaults();
