@@ -1,0 +1,204 @@
+package dev.incumbent.coordinators.etcd;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.EtcdServer;
+import dev.incumbent.testing.Leading;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.Proxy;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The warning about uncompacted revisions, for a user who may access only the prefix. */
+@Tag("etcd")
+@Timeout(240)
+@Isolated
+final class CompactionCheckTest {
+  private static final ByteSequence KEY = ByteSequence.from("/shop/other", UTF_8);
+  private static final long SMALL_BUDGET = 50;
+
+  private final Logger log = Logger.getLogger(CompactionCheck.class.getName());
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final Handler handler =
+      new Handler() {
+        @Override
+        public void publish(LogRecord record) {
+          if (record.getLevel().equals(Level.WARNING)) {
+            warnings.add(record.getMessage());
+          }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
+      };
+  private final AtomicLong nanos = new AtomicLong(-5);
+  private EtcdServer server;
+  private String uri;
+  private EtcdConnection connection;
+  private CompactionCheck check;
+
+  @BeforeEach
+  void start() throws Exception {
+    log.addHandler(handler);
+    server =
+        EtcdServer.begin(
+            new EtcdServer.Setup("http", List.of("--bcrypt-cost=4"), List.of("--user=root:all")));
+    server.ctl("user", "add", "root:all");
+    server.ctl("role", "add", "root");
+    server.ctl("user", "grant-role", "root", "root");
+    server.ctl("role", "add", "elections");
+    server.ctl("role", "grant-permission", "elections", "readwrite", "--prefix=true", "/shop/");
+    server.ctl("user", "add", "app:not-to-be-shown");
+    server.ctl("user", "grant-role", "app", "elections");
+    server.ctl("auth", "enable");
+    uri = "etcd://app:not-to-be-shown@127.0.0.1:" + server.port() + "/shop";
+    EtcdAddress address = EtcdAddress.of(URI.create(uri), Map.of());
+    connection = new EtcdConnection(address, EtcdStores.PATIENT);
+    check = new CompactionCheck(connection, address, SMALL_BUDGET, nanos::get);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    log.removeHandler(handler);
+    connection.close();
+    server.stop();
+  }
+
+  @Test
+  void warnsACandidateBeyondTheBudgetAndCompactsNothing() throws Exception {
+    write(CompactionCheck.BUDGET);
+    try (Coordinator coordinator = Leading.connect(uri, Duration.ofSeconds(30))) {
+      var unused = Leading.within(Leading.lead(coordinator, "a"));
+      Await.until(() -> !warnings.isEmpty());
+    }
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("100000 uncompacted revisions", "--auto-compaction-retention=")
+        .contains("withSharedRenewals()", "incumbent.shared-renewals=true", "--shared-renewals")
+        .doesNotContain("not-to-be-shown");
+    GetOption first = GetOption.builder().withRevision(2).build();
+    assertThat(Await.answer(connection.client().getKVClient().get(KEY, first)).getKvs()).hasSize(1);
+  }
+
+  @Test
+  void readsOnceInTenMinutesAndKeepsItsConnectionWhileEtcdCompacts() throws Exception {
+    long revision = write(3 * SMALL_BUDGET);
+    server.ctl("compact", Long.toString(revision - SMALL_BUDGET + 1));
+    Client client = connection.client();
+    long before = transactions("OK");
+    for (int minute = 0; minute < 30; minute++) {
+      check.afterWrite(revision);
+      long expected = minute / 10 + 1;
+      Await.until(() -> transactions("OutOfRange") >= expected);
+      nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    }
+    revision = write(1);
+    assertThat(transactions("OutOfRange")).isEqualTo(3);
+    assertThat(transactions("OK")).isEqualTo(before + 1);
+    assertThat(warnings).isEmpty();
+    assertThat(connection.client()).isSameAs(client);
+
+    // Compaction has stopped, and that write was one too many.
+    check.afterWrite(revision);
+    Await.until(() -> warnings.size() == 1);
+  }
+
+  @Test
+  void readsNothingWithinTheBudgetAndRepeatsItsWarningHourly() throws Exception {
+    check.afterWrite(write(SMALL_BUDGET - 1));
+    long revision = write(1);
+    for (int minute = 0; minute < 120; minute++) {
+      check.afterWrite(revision);
+      int expected = minute / 60 + 1;
+      Await.until(() -> warnings.size() >= expected);
+      nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    }
+    write(1);
+    assertThat(transactions("OK")).isEqualTo(SMALL_BUDGET + 1 + 2);
+    assertThat(warnings).hasSize(2);
+  }
+
+  @Test
+  void doesNotFailAWriteThatCompletesAfterClose() {
+    connection.close();
+    check.afterWrite(SMALL_BUDGET + 1);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void reportsRetentionsThatStayBelowTheBudget() {
+    try (EtcdLeaseStore store = EtcdStores.open(uri)) {
+      String remedy = store.inspect().remedy();
+      assertThat(remedy).contains("--auto-compaction-retention=");
+      assertThat(Pattern.compile("(\\d+[hm]) for up to (\\d+)").matcher(remedy).results())
+          .hasSize(3)
+          .allSatisfy(
+              advice -> {
+                long seconds = Duration.parse("PT" + advice.group(1)).toSeconds();
+                // etcd compacts once per retention, to a revision that it samples ten times as
+                // often.
+                double kept = 2.2 * seconds * Long.parseLong(advice.group(2));
+                assertThat(kept).isLessThan(0.8 * CompactionCheck.BUDGET);
+              });
+    }
+  }
+
+  /** Adds revisions, and returns the last one. */
+  private long write(long count) throws Exception {
+    Op put = Op.put(KEY, KEY, PutOption.DEFAULT);
+    for (long left = count - 1; left > 0; left -= 500) {
+      Await.answer(
+          CompletableFuture.allOf(
+              Stream.generate(() -> connection.commit(txn -> txn.Then(put)))
+                  .limit(Math.min(left, 500))
+                  .toArray(CompletableFuture<?>[]::new)));
+    }
+    return Await.answer(connection.commit(txn -> txn.Then(put))).getHeader().getRevision();
+  }
+
+  /** Returns how many transactions etcd has answered with this status. */
+  private long transactions(String status) {
+    String series = "grpc_server_handled_total{grpc_code=\"" + status + "\",grpc_method=\"Txn\"";
+    URI metrics = URI.create("http://127.0.0.1:" + server.port() + "/metrics");
+    try (InputStream in = metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+      return new String(in.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(series))
+          .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+          .sum();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
