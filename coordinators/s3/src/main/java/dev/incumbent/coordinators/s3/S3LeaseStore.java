@@ -101,7 +101,8 @@ final class S3LeaseStore implements LeaseStore {
       }
       return BackendReport.unknown(
               "Make sure that the server syncs each write, and that all clients use the same copy"
-                  + " of a replicated bucket.")
+                  + " of a replicated bucket. If the bucket has versioning, every renewal adds a"
+                  + " version, so expire noncurrent versions.")
           .with(atomicity);
     }
   }
