@@ -35,7 +35,8 @@ public enum Released {
   SIXTH("1c662c70"),
   SEVENTH("7c66c5f7"),
   EIGHTH("ad3bf07d"),
-  NINTH("502dd70a");
+  NINTH("502dd70a"),
+  TENTH("c8d1979e");
 
   private final String commit;
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -106,6 +107,7 @@ final class ReleasedClusterTest {
           case SEVENTH -> 7_871_693_690_744L;
           case EIGHTH -> 7_890_136_204_744L;
           case NINTH -> 7_910_662_773_244L;
+          case TENTH -> 7_931_406_297_244L;
         };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());
@@ -127,7 +129,7 @@ final class ReleasedClusterTest {
       for (EarlierAnswer answer : release.answers("cluster.jsonl")) {
         answer.assertStillGivenBy(nodes.uri());
       }
-      boolean endsAt9002 = release == Released.THIRD || release == Released.FIFTH;
+      boolean endsAt9002 = Set.of(Released.THIRD, Released.FIFTH, Released.TENTH).contains(release);
       assertNextTokenIsAbove(endsAt9002 ? 9_002 : 9_003, nodes.uri());
     }
   }
