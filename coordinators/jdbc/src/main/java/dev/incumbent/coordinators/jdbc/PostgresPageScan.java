@@ -10,6 +10,10 @@ import java.util.Optional;
 /**
  * Sweeps PostgreSQL's table in ranges of pages. Its rows are not stored in order of name, so ranges
  * of names cost about five times as much.
+ *
+ * <p>A file with fewer row versions than pages is swept by name. A long snapshot leaves such a
+ * file, because a vacuum empties its pages but cannot shorten it. Versions that are not vacuumed
+ * yet count too: a range of names would read all of them in one statement.
  */
 final class PostgresPageScan {
   static final int RANGE_PAGES = 1_024;
@@ -17,10 +21,20 @@ final class PostgresPageScan {
   /** Precedes the page number in a position. No name starts with it. */
   private static final String MARK = " ";
 
-  /** Version 13 cannot scan a range of pages. The space lets the table's name be qualified. */
+  /**
+   * Returns no row if the table should be swept by name. Version 13 cannot scan a range of pages.
+   * The counters are lost in a crash, and {@code reltuples} lags until the next analysis, so either
+   * suffices. The space lets the table's name be qualified.
+   */
   static final String COUNT_PAGES =
-      "SELECT pg_relation_size(' incumbent_election') / current_setting('block_size')::int"
-          + " WHERE current_setting('server_version_num')::int >= 140000";
+      """
+      SELECT pages FROM pg_class,
+             LATERAL (SELECT pg_relation_size(oid) / current_setting('block_size')::int) AS file(pages)
+       WHERE oid = ' incumbent_election'::regclass
+         AND current_setting('server_version_num')::int >= 140000
+         AND (pages <= greatest(reltuples, 16)
+              OR pages <= pg_stat_get_live_tuples(oid) + pg_stat_get_dead_tuples(oid))\
+      """;
 
   private PostgresPageScan() {}
 

@@ -1,6 +1,11 @@
 package dev.incumbent.coordinators.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
@@ -63,6 +68,46 @@ final class PostgresLargeTableTest extends LargeTableContract {
             store,
             "SELECT pg_stat_get_tuples_returned('incumbent_election'::regclass)"
                 + " + pg_stat_get_tuples_returned('incumbent_election_pkey'::regclass)"));
+  }
+
+  /** The row in the last page keeps the vacuum from shortening the file. */
+  @Test
+  void sweepsAVacuumedTableByItsRowsAndAFullOneByItsPages() throws Exception {
+    String url = emptyDatabase();
+    try (JdbcLeaseStore store = Stores.open(url, new StoreTimeouts(Duration.ofMinutes(1)))) {
+      store.ping();
+      Stores.execute(
+          url,
+          fill().replace("655359", "99999"),
+          "INSERT INTO incumbent_election VALUES ('z', 1, 1, 'a#lock', '')",
+          analyze());
+      assertThat(store.scanHeld("", "", 1_000, true).end()).contains(" 1024");
+
+      Stores.execute(url, "DELETE FROM incumbent_election WHERE election <> 'z'");
+      // Other sessions publish their counters late, and can thereby undo a vacuum's.
+      Await.until(
+          () -> {
+            Stores.execute(url, "VACUUM ANALYZE incumbent_election");
+            return store.scanHeld("", "", 1_000, true).end().isEmpty();
+          });
+
+      // The counter also receives the vacuum's pages, some time after its session has ended.
+      Await.until(
+          () -> {
+            long before = pagesRead(store);
+            assertThat(store.scanHeld("", "", 1_000, true).names())
+                .containsExactly(new ElectionName("z"));
+            return pagesRead(store) - before < 20;
+          });
+      assertThat(Long.parseLong(query(store, "SELECT pg_relation_size('incumbent_election')")))
+          .isGreaterThan(PostgresPageScan.RANGE_PAGES * 8_192L);
+    }
+  }
+
+  private static long pagesRead(JdbcLeaseStore store) {
+    query(store, "SELECT pg_stat_force_next_flush()");
+    return Long.parseLong(
+        query(store, "SELECT pg_stat_get_blocks_fetched('incumbent_election'::regclass)"));
   }
 
   @Test
