@@ -1,5 +1,6 @@
 package dev.incumbent.micrometer;
 
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.locks.LockListener;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * Publishes the waits, holds and timeouts of locks as six meters for each group or named lock, with
- * the tag {@code name}. Keys never become tags.
+ * the tag {@code name}. Keys never become tags. Only the first 1,000 names get meters.
  *
  * <pre>{@code
  * LockMetrics metrics = new LockMetrics();
@@ -71,11 +72,21 @@ public final class LockMetrics implements LockListener, MeterBinder {
     return oldest == null ? 0 : (double) (System.nanoTime() - oldest.startNanos());
   }
 
+  /** Concurrent first calls can pass the limit by a few names. */
+  private boolean isMetered(String name) {
+    return holds.size() < LockNames.MAX_REPORTED_NAMES || holds.containsKey(name);
+  }
+
   private Queue<Body> held(String name) {
-    return holds.computeIfAbsent(name, any -> new ConcurrentLinkedQueue<>());
+    return isMetered(name)
+        ? holds.computeIfAbsent(name, any -> new ConcurrentLinkedQueue<>())
+        : new ConcurrentLinkedQueue<>();
   }
 
   private void record(String name, Consumer<Recorders> event) {
+    if (!isMetered(name)) {
+      return;
+    }
     for (MeterRegistry registry : registries) {
       event.accept(
           recorders.computeIfAbsent(List.of(registry, name), any -> register(registry, name)));

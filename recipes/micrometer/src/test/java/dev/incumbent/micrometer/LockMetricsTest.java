@@ -61,6 +61,20 @@ class LockMetricsTest {
   }
 
   @Test
+  void registersMetersOnlyForTheFirstThousandNames() {
+    metrics.bindTo(registry);
+    for (int order = 0; order < 1_100; order++) {
+      metrics.acquired("order:" + order, Duration.ZERO);
+      metrics.released("order:" + order, WAIT, false);
+      metrics.timedOut("invoice:" + order, WAIT);
+    }
+    metrics.acquired("order:0", Duration.ZERO);
+
+    assertThat(registry.getMeters()).hasSize(6_000);
+    assertThat(registry.get("incumbent.lock.held").tag("name", "order:0").gauge().value()).isOne();
+  }
+
+  @Test
   void countsAnExpiredHoldThatStartedBeforeTheRegistryWasBound() {
     metrics.acquired("orders", Duration.ZERO);
     metrics.bindTo(registry);

@@ -26,6 +26,19 @@ class LockActuatorTest {
     assertThat(describe(counts)).contains("held=0, longestHoldMillis=0,");
   }
 
+  @Test
+  void listsOnlyTheFirstThousandNames() {
+    LockCounts counts = new LockCounts();
+    for (int order = 0; order < 1_100; order++) {
+      counts.acquired("order:" + order, Duration.ZERO);
+    }
+    counts.timedOut("order:0", Duration.ZERO);
+
+    assertThat(describe(counts))
+        .contains("order:999=", "timeouts=1")
+        .doesNotContain("order:1000=", "order:1099=");
+  }
+
   private static String describe(LockCounts counts) {
     Map<String, Object> details = new TreeMap<>();
     counts.addTo(details);

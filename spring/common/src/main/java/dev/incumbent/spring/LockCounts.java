@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.locks.LockListener;
 import java.time.Duration;
 import java.util.HashMap;
@@ -43,8 +44,11 @@ final class LockCounts implements LockListener {
     of(name).merge("longestHoldMillis", held.toMillis(), Math::max);
   }
 
+  /** The counts of a name beyond the limit are discarded. */
   private Map<String, Long> of(String name) {
-    return byName.computeIfAbsent(name, any -> new TreeMap<>(NONE));
+    return byName.size() < LockNames.MAX_REPORTED_NAMES || byName.containsKey(name)
+        ? byName.computeIfAbsent(name, any -> new TreeMap<>(NONE))
+        : new HashMap<>();
   }
 
   /** Adds the entry {@code locks}, once a lock has been used. */
