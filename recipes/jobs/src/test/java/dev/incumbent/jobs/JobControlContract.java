@@ -3,6 +3,8 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.election.Freshness;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -214,6 +216,35 @@ abstract class JobControlContract extends JobsContract {
     jobs.store().remove("daily");
     JobTester.run(jobs, "other", day(1));
     assertThat(jobs.list()).extracting(JobInfo::name).containsExactly("other");
+    jobs.schedule(DAILY, run -> {});
+    JobTester.run(jobs, "daily", day(0));
+  }
+
+  @Test
+  void aRemovedJobLeavesNeitherARowNorAnElection() throws Exception {
+    Jobs jobs = replica("a");
+    CountDownLatch ends = new CountDownLatch(1);
+    jobs.schedule(JobDefinition.onRequest("never-ran"), run -> {});
+    jobs.schedule(DAILY, run -> ends.await());
+    setClock(day(1));
+    awaitRun(jobs, "daily", day(1), RunState.RUNNING);
+    jobs.unschedule("never-ran");
+    jobs.unschedule("daily");
+    assertThatThrownBy(() -> jobs.remove("daily")).isInstanceOf(RejectedException.class);
+    assertThat(jobs.list()).hasSize(2);
+
+    ends.countDown();
+    awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED);
+    jobs.remove("daily");
+    jobs.remove("never-ran");
+
+    assertThat(jobs.list()).isEmpty();
+    var listing =
+        closeLater(coordinator.connect())
+            .coordinator()
+            .elections()
+            .list("job/", "", 9, Freshness.LINEARIZABLE);
+    assertThat(Await.answer(listing).value().elections()).isEmpty();
     jobs.schedule(DAILY, run -> {});
     JobTester.run(jobs, "daily", day(0));
   }

@@ -377,7 +377,10 @@ public final class JobsCommand {
   /** {@code jobs remove}. */
   @Command(
       name = "remove",
-      description = "Deletes a retired job and its history. A replica that has it adds it again.")
+      description = {
+        "Deletes a retired job and its history. A replica that has it adds it again.",
+        "Monitoring lists its election until you also run: incumbent delete-election job/NAME"
+      })
   public static final class RemoveJob extends JobsSubcommand implements Runnable {
     public RemoveJob(GlobalOptions options) {
       super(options);
