@@ -4,6 +4,7 @@ import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
 import java.time.Duration;
@@ -207,9 +208,21 @@ final class StoreWorld {
     records.put(action.election(), action.next());
     if (!action.hints().quiet()) {
       notifications++;
-      push(new StoreEvent.Changed(action.election()));
+      notifyOf(action);
     }
     return true;
+  }
+
+  private void notifyOf(StoreAction.CompareAndSet write) {
+    if (!notifies) {
+      return;
+    }
+    Optional<Sighting> written = Optional.of(new Sighting(Optional.of(write.next()), server));
+    for (StoreClient client : clients) {
+      boolean carries = client.wire().watched().contains(write.election());
+      StoreEvent event = new StoreEvent.Changed(write.election(), written.filter(it -> carries));
+      at(nowNanos + MILLI, () -> client.on(event));
+    }
   }
 
   /** The number of writes that were not quiet. */
