@@ -167,7 +167,7 @@ public abstract class CompareAndSetFence implements ManagedFence {
   }
 
   /**
-   * Returns the exception for a write that failed the fence's check. A stale writer's leadership
+   * Returns the exception for a write that failed the fence's check. The writer's leadership
    * {@linkplain WriterIdentity#rejected ends}.
    *
    * @param found the record, read with the write or after it
@@ -176,15 +176,13 @@ public abstract class CompareAndSetFence implements ManagedFence {
     if (found.isEmpty()) {
       return missing();
     }
-    return found
-        .get()
-        .findRejection(writer)
-        .map(writer::rejected)
-        .orElseGet(
-            () ->
-                failure(
-                    FailureCode.LEADERSHIP_LOST,
-                    "was not claimed by this leadership when the write arrived. Stop the work and campaign again"));
+    String problem =
+        "was not claimed by this leadership when the write arrived. Stop the work and campaign again";
+    return writer.rejected(
+        found
+            .get()
+            .findRejection(writer)
+            .orElseGet(() -> failure(FailureCode.LEADERSHIP_LOST, problem).failure()));
   }
 
   /** Returns a record as four lines of text. Equal space, token and grant give equal text. */

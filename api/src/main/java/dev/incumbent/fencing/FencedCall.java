@@ -15,6 +15,9 @@ public final class FencedCall {
    * has lost the claim, as in a restore. Only a new leadership can write again, so this one is
    * {@linkplain Leadership#giveUp given up}. Otherwise work that catches the exception would keep
    * the election and never write.
+   *
+   * <p>That includes the exception of a caller's callback, which may concern an inner lock. If your
+   * write runs one, use {@link Leadership#call} and {@link WriterIdentity#rejected} instead.
    */
   public static <T> T run(Leadership leadership, Callable<T> write) throws Exception {
     return leadership.call(

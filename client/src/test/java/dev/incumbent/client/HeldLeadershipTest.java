@@ -97,6 +97,18 @@ class HeldLeadershipTest {
   }
 
   @Test
+  void aCallAfterTheStopSignalNamesTheWayToALastCheckpointWhileTheLeaseIsValid() {
+    held.stop(Cause.CLOSING);
+
+    assertThatThrownBy(() -> held.call(() -> true))
+        .hasMessageContaining("WriterIdentity.of(leadership)")
+        .isInstanceOfSatisfying(
+            LeadershipLostException.class, e -> assertThat(e.failure().value()).isEqualTo("3"));
+    pass(10);
+    assertThatThrownBy(() -> held.call(() -> true)).hasMessageNotContaining("WriterIdentity");
+  }
+
+  @Test
   void movesWithTheLease() {
     pass(9);
 

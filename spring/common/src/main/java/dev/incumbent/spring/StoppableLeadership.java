@@ -69,8 +69,12 @@ final class StoppableLeadership extends ForwardingLeadership {
     return granted.call(
         () -> {
           if (ownCause.isPresent()) {
+            String message =
+                "%s has received its stop signal. To store a last checkpoint while its lease is"
+                    + " valid, pass WriterIdentity.of(leadership) to the fence instead";
             throw new LeadershipLostException(
-                Failure.of(FailureCode.LEADERSHIP_LOST, this + " has received its stop signal"));
+                new Failure(
+                    FailureCode.LEADERSHIP_LOST, message.formatted(this), "" + token(), ""));
           }
           return CurrentLeadership.call(this, work);
         });
