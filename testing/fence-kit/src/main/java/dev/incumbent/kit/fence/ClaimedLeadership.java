@@ -24,6 +24,7 @@ final class ClaimedLeadership implements Leadership, StopSignal {
   private final Claim claim;
   private final CompletableFuture<Cause> stage = new CompletableFuture<>();
   private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile boolean isLost;
 
   ClaimedLeadership(Claim claim) {
     this.claim = claim;
@@ -56,7 +57,7 @@ final class ClaimedLeadership implements Leadership, StopSignal {
 
   @Override
   public Duration remaining() {
-    return stage.isDone() ? Duration.ZERO : claim.remaining().get();
+    return isLost ? Duration.ZERO : claim.remaining().get();
   }
 
   @Override
@@ -71,26 +72,35 @@ final class ClaimedLeadership implements Leadership, StopSignal {
 
   @Override
   public void requireValid() {
-    if (stage.isDone()) {
+    if (isLost) {
       throw Failure.of(FailureCode.LEADERSHIP_LOST, "the leadership was given up").toException();
     }
   }
 
   @Override
   public void giveUp(String why) {
+    isLost = true;
     stage.complete(Cause.LOST);
+    ended.countDown();
+  }
+
+  /** Sets the stop signal, as a shutdown does. The lease stays valid. */
+  void askToStop() {
+    stage.complete(Cause.CLOSING);
     ended.countDown();
   }
 
   @Override
   public <T> T call(Callable<T> work) throws Exception {
-    requireValid();
+    if (stage.isDone()) {
+      throw Failure.of(FailureCode.LEADERSHIP_LOST, "the leadership was stopped").toException();
+    }
     return CurrentLeadership.call(this, work);
   }
 
   @Override
   public Optional<Cause> cause() {
-    return stage.isDone() ? Optional.of(Cause.LOST) : Optional.empty();
+    return Optional.ofNullable(stage.getNow(null));
   }
 
   @Override

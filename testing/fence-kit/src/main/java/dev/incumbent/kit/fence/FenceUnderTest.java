@@ -112,6 +112,11 @@ public final class FenceUnderTest {
   private Optional<HalfWrite> halfWrite = Optional.empty();
   private Optional<Write> tokenless = Optional.empty();
   private Optional<LeaderWrite> leaderWrite = Optional.empty();
+  private boolean endedByOwnCheckOnly;
+  private Optional<LeaderWrite> checkpoint = Optional.empty();
+  private Optional<Write> slowWrite = Optional.empty();
+  private Optional<Write> unansweredWrite = Optional.empty();
+  private Optional<Handles> misconfigured = Optional.empty();
   private Optional<Step> loss = Optional.empty();
   private Optional<Obstacle> obstacle = Optional.empty();
   private Optional<LostReplies> lostWriteReplies = Optional.empty();
@@ -183,6 +188,54 @@ public final class FenceUnderTest {
    */
   public FenceUnderTest endsStaleLeaderships(LeaderWrite value) {
     leaderWrite = Optional.of(value);
+    return this;
+  }
+
+  /**
+   * Declares that the write of {@link #endsStaleLeaderships} also ends a leadership after a
+   * rollback of the fence, but never for a callback's exception, such as the loss of an inner lock.
+   */
+  public FenceUnderTest endsLeadershipsOnlyByItsOwnCheck() {
+    endedByOwnCheckOnly = true;
+    return this;
+  }
+
+  /**
+   * Declares that a leader can write after its stop signal, until its lease ends, and sets how:
+   * usually as {@link dev.incumbent.fencing.WriterIdentity#of(Leadership)}.
+   */
+  public FenceUnderTest writesLastCheckpoints(LeaderWrite value) {
+    checkpoint = Optional.of(value);
+    return this;
+  }
+
+  /**
+   * Declares that a write waits for the store while its lease is renewed.
+   *
+   * @param slow writes through the real client, to a store that takes at least 100 ms to answer
+   */
+  public FenceUnderTest waitsForSlowWrites(Write slow) {
+    slowWrite = Optional.of(slow);
+    return this;
+  }
+
+  /**
+   * Declares that a write stops waiting when its lease ends.
+   *
+   * @param unanswered writes through the real client, to a store that never answers. The fence's
+   *     own timeout must be at least 1 s
+   */
+  public FenceUnderTest abandonsUnansweredWrites(Write unanswered) {
+    unansweredWrite = Optional.of(unanswered);
+    return this;
+  }
+
+  /**
+   * Declares that {@link Fence#rehearse} reports a fence that cannot be claimed, and sets how to
+   * open such a handle: one with a wrong secret, or for a scope that was never created.
+   */
+  public FenceUnderTest misconfiguredBy(Handles value) {
+    misconfigured = Optional.of(value);
     return this;
   }
 
@@ -319,6 +372,26 @@ public final class FenceUnderTest {
 
   Optional<LeaderWrite> leaderWrite() {
     return leaderWrite;
+  }
+
+  boolean isEndedByOwnCheckOnly() {
+    return endedByOwnCheckOnly;
+  }
+
+  Optional<LeaderWrite> checkpoint() {
+    return checkpoint;
+  }
+
+  Optional<Write> slowWrite() {
+    return slowWrite;
+  }
+
+  Optional<Write> unansweredWrite() {
+    return unansweredWrite;
+  }
+
+  Optional<Handles> misconfigured() {
+    return misconfigured;
   }
 
   Optional<Step> loss() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
 /** Many writers racing a claim: none may write after the claim, or starve it. */
-abstract class RaceChecks extends RejectionChecks {
+abstract class RaceChecks extends ValidLeaderChecks {
   private static final int WRITERS = 8;
   private static final long BUSY_MILLIS = 50;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.kit.fence.FenceUnderTest.LeaderWrite;
@@ -60,6 +61,44 @@ abstract class RejectionChecks extends ConfirmationChecks {
         });
 
     assertThat(current.cause()).as("the stop signal of the current leadership").isEmpty();
+  }
+
+  /** The callback's exception may be that of an inner lock. */
+  @Test
+  public final void s3_lossInsideACallbackEndsNoLeadership() throws Exception {
+    LeaderWrite leader = ownCheckWrite();
+    ClaimedLeadership current = new ClaimedLeadership(claimed());
+    AtomicBoolean wasCalled = new AtomicBoolean();
+    Runnable callback =
+        () -> {
+          wasCalled.set(true);
+          throw Failure.of(FailureCode.LEADERSHIP_LOST, "an inner lock was lost").toException();
+        };
+
+    assertRejected(
+        "a write whose callback throws",
+        () -> {
+          leader.write(current, "failed", callback);
+          assumeTrue(wasCalled.get(), "skipped for a fence whose writes have no callback");
+        });
+
+    assertThat(current.cause()).as("the stop signal of the outer leadership").isEmpty();
+  }
+
+  /** To the writer, a fence below its token has been rolled back. */
+  @Test
+  public final void s3_rolledBackFenceEndsTheLeadership() throws Exception {
+    LeaderWrite leader = ownCheckWrite();
+    ClaimedLeadership above = new ClaimedLeadership(withHigherToken(claimed()));
+
+    assertRejected("a write above the fence", () -> leader.write(above, "above", () -> {}));
+
+    assertThat(above.cause()).as("the stop signal of the rejected leadership").isPresent();
+  }
+
+  private LeaderWrite ownCheckWrite() {
+    assumeTrue(scope().isEndedByOwnCheckOnly(), "skipped for a fence that a callback may end");
+    return leaderWrite();
   }
 
   private LeaderWrite leaderWrite() {

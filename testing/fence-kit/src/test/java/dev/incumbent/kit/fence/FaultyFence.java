@@ -37,7 +37,8 @@ record FaultyFence(
             RaceFaults.all(),
             InterruptionFaults.all(),
             ConfirmationFaults.all(),
-            RejectionFaults.all())
+            RejectionFaults.all(),
+            ValidLeaderFaults.all())
         .flatMap(List::stream)
         .toList();
   }

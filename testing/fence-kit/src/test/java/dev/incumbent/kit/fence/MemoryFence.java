@@ -9,10 +9,13 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FenceRule;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.fencing.internal.WriteDeadline;
 import dev.incumbent.kit.fence.FenceUnderTest.PassedWrites;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.kit.fence.MemoryStorage.Passed;
 import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -87,6 +90,43 @@ class MemoryFence implements Fence {
     return getClass() == MemoryFence.class
         || getClass() == ConfirmingMemoryFence.class
         || getClass().getEnclosingClass() == RejectionFaults.class;
+  }
+
+  /** The same for the checks of a valid leader. */
+  boolean servesValidLeaders() {
+    return getClass() == MemoryFence.class
+        || getClass() == ConfirmingMemoryFence.class
+        || getClass().getEnclosingClass() == ValidLeaderFaults.class;
+  }
+
+  @Override
+  public void rehearse() throws InterruptedException {
+    synchronized (storage) {
+      requireRecordForClaim();
+    }
+  }
+
+  /** Writes once the store has taken the request. */
+  final void writeAfter(Future<?> taken, Claim writer, String effect) throws Exception {
+    try {
+      var unused = deadline(writer).await(taken);
+    } catch (TimeoutException e) {
+      throw Failure.of(FailureCode.OUTCOME_UNKNOWN, "no reply arrived").toException();
+    }
+    write(writer, effect);
+  }
+
+  WriteDeadline deadline(Claim writer) {
+    return WriteDeadline.ofLease(writer.remaining());
+  }
+
+  final void writeCheckpoint(Leadership leader, String effect, Runnable callback) throws Exception {
+    requireLeaseForCheckpoint(leader);
+    writeAs(leader, effect, callback);
+  }
+
+  void requireLeaseForCheckpoint(Leadership leader) throws Exception {
+    leader.requireValid();
   }
 
   void writeLosingTheReply(Claim writer, String effect) {

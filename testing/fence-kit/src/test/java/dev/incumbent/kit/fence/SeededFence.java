@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The kit on an in-memory fence that {@link FenceKitTest} chooses. Only that test runs it. */
@@ -37,7 +39,24 @@ class SeededFence extends FenceKit {
       underTest.laggingStandby(confirming::openStandby);
     }
     if (fence.endsStaleLeaderships()) {
-      underTest.endsStaleLeaderships(fence::writeAs);
+      underTest.endsStaleLeaderships(fence::writeAs).endsLeadershipsOnlyByItsOwnCheck();
+    }
+    if (fence.servesValidLeaders()) {
+      underTest
+          .writesLastCheckpoints(fence::writeCheckpoint)
+          .waitsForSlowWrites(
+              (writer, effect) ->
+                  fence.writeAfter(
+                      new CompletableFuture<>().completeOnTimeout(true, 500, TimeUnit.MILLISECONDS),
+                      writer,
+                      effect))
+          .abandonsUnansweredWrites(
+              (writer, effect) -> fence.writeAfter(new CompletableFuture<>(), writer, effect))
+          .misconfiguredBy(
+              () -> {
+                change(storage, () -> storage.lost = true);
+                return fence;
+              });
     }
     if (fence.hasBusyWriters()) {
       underTest.busyWriters(16);
