@@ -1,0 +1,139 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.core.machine.QuiescentHint;
+import dev.incumbent.core.machine.RecordState;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Blocks the writes of one record while another session's heartbeats may renew it.
+ *
+ * <pre>
+ * state      event                                       next       action
+ * open       the record has another session's hint       following  watch that chain
+ * following  a write is due                              following  end the chain
+ * following  withdrawn, or the heartbeat is missing      following  end the chain
+ * following  the chain is over                           following  writes may start
+ * following  the record has no such hint any more        open
+ * any        rollback of a record that had such a hint   lost       end that chain
+ * lost       that chain is over                          by record  grant nothing for one TTL
+ * lost       the stored TTL has passed                   by record
+ * </pre>
+ *
+ * <p>Guarantees (S-2): the holder does not read a quiescent record. It learns of a write because
+ * its next heartbeat fails, and of a lost record in the same way.
+ */
+final class HeartbeatGate {
+  private final RecordStep step;
+  private final Heartbeats heartbeats;
+  private final RollbackGuard rollbacks;
+  private final HeartbeatWatch.Follower follower;
+
+  /** The chains that may renew a lease that the record has lost, and until when at the latest. */
+  private final Map<QuiescentHint, Long> lost = new LinkedHashMap<>();
+
+  private Optional<HeartbeatWatch> watch = Optional.empty();
+  private Optional<String> server = Optional.empty();
+  private boolean isNeeded;
+  private boolean wasRefused;
+
+  HeartbeatGate(
+      RecordStep step,
+      Heartbeats heartbeats,
+      RollbackGuard rollbacks,
+      HeartbeatWatch.Follower follower) {
+    this.step = step;
+    this.heartbeats = heartbeats;
+    this.rollbacks = rollbacks;
+    this.follower = follower;
+  }
+
+  /** Handles a rollback or a change of server, before which this was the record. */
+  void rolledBack(RecordState before) {
+    long endNanos = step.nanos() + QuiescentHint.STORED_TTL_MILLIS * 1_000_000;
+    lost.values().removeIf(this::hasPassed);
+    heartbeats.hintOfAnother(before).ifPresent(it -> lost.put(it, endNanos));
+  }
+
+  private boolean hasPassed(long nanos) {
+    return nanos - step.nanos() <= 0;
+  }
+
+  /**
+   * Follows the chain that matters now.
+   *
+   * @param state the record that the next write replaces
+   * @param recordServer the server that the record was read from
+   * @param isFollowed whether anything in this client needs the record
+   * @param mayWrite false for an observer
+   */
+  void follow(
+      RecordState state, Optional<String> recordServer, boolean isFollowed, boolean mayWrite) {
+    server = recordServer;
+    lost.values().removeIf(this::hasPassed);
+    Optional<QuiescentHint> wanted;
+    do {
+      wanted =
+          lost.isEmpty() ? heartbeats.hintOfAnother(state) : lost.keySet().stream().findFirst();
+      watch(wanted.filter(it -> isFollowed || wasRefused));
+    } while (endsLostChain());
+    isNeeded = wanted.isPresent();
+    // An earlier release withdraws without ending the chain, and the holder may not have noticed.
+    if (mayWrite
+        && watch.isPresent()
+        && (!lost.isEmpty() || watch.get().isMissing() || state.withdrawn().isPresent())) {
+      watch.get().end();
+    }
+  }
+
+  private boolean endsLostChain() {
+    boolean ends = isOver() && lost.remove(watch.orElseThrow().hint()) != null;
+    if (ends) {
+      rollbacks.guard(step.nanos() + watch.orElseThrow().hint().ttlMillis() * 1_000_000);
+    }
+    return ends;
+  }
+
+  private void watch(Optional<QuiescentHint> hint) {
+    if (!hint.equals(watch.map(HeartbeatWatch::hint))) {
+      watch.ifPresent(it -> heartbeats.unfollow(it, follower));
+      watch = hint.map(it -> heartbeats.follow(it, follower));
+    }
+  }
+
+  void stop() {
+    watch(Optional.empty());
+    wasRefused = false;
+  }
+
+  private boolean isOver() {
+    return watch.filter(it -> it.isOver(server)).isPresent();
+  }
+
+  private boolean isShut() {
+    return isNeeded && !isOver();
+  }
+
+  /** Whether a write that is due waits for the watch's next result. */
+  boolean isWaiting() {
+    return wasRefused && isShut();
+  }
+
+  /** Returns the write that is due, if it may start. If it may not, starts to end the chain. */
+  Optional<PendingWrite> admit(Optional<PendingWrite> due) {
+    wasRefused = due.isPresent() && isShut();
+    if (wasRefused) {
+      watch.ifPresentOrElse(HeartbeatWatch::end, follower::touched);
+    }
+    return due.filter(it -> !wasRefused);
+  }
+
+  /** See {@link HeartbeatWatch#replacesPollsOf}. Other timers than the lease's need the polls. */
+  boolean replacesPollsOf(KnownRecord known) {
+    return lost.isEmpty()
+        && watch.filter(it -> it.replacesPollsOf(known)).isPresent()
+        && known.state().withdrawn().isEmpty()
+        && known.state().delays().isEmpty();
+  }
+}
