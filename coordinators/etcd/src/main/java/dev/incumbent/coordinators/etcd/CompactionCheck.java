@@ -28,10 +28,11 @@ final class CompactionCheck {
 
   /**
    * An election writes once a second at the default TTL, and etcd keeps a little more than twice a
-   * retention of up to an hour. Each of these settings therefore stays a fifth below the budget.
+   * retention of up to an hour, or three times after a restart. These settings fit the budget even
+   * then.
    */
   static final String ADVICE =
-      "every etcd member with --auto-compaction-retention=1h for up to 10 elections, 5m for up to"
+      "every etcd member with --auto-compaction-retention=1h for up to 8 elections, 5m for up to"
           + " 100, or 1m for up to 500";
 
   private static final Duration INTERVAL = Duration.ofMinutes(10);

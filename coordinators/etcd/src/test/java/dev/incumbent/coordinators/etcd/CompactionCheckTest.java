@@ -3,7 +3,10 @@ package dev.incumbent.coordinators.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.testing.Leading;
@@ -22,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -35,6 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The warning about uncompacted revisions, for a user who may access only the prefix. */
 @Tag("etcd")
@@ -43,6 +50,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class CompactionCheckTest {
   private static final ByteSequence KEY = ByteSequence.from("/shop/other", UTF_8);
   private static final long SMALL_BUDGET = 50;
+  private static final Pattern RETENTION = Pattern.compile("(\\d+[hm]) for up to (\\d+)");
 
   private final Logger log = Logger.getLogger(CompactionCheck.class.getName());
   private final List<String> warnings = new CopyOnWriteArrayList<>();
@@ -64,15 +72,19 @@ final class CompactionCheckTest {
   private final AtomicLong nanos = new AtomicLong(-5);
   private EtcdServer server;
   private String uri;
+  private EtcdAddress address;
   private EtcdConnection connection;
   private CompactionCheck check;
 
   @BeforeEach
   void start() throws Exception {
     log.addHandler(handler);
-    server =
-        EtcdServer.begin(
-            new EtcdServer.Setup("http", List.of("--bcrypt-cost=4"), List.of("--user=root:all")));
+    startEtcd("0");
+  }
+
+  private void startEtcd(String retention) throws Exception {
+    List<String> flags = List.of("--bcrypt-cost=4", "--auto-compaction-retention=" + retention);
+    server = EtcdServer.begin(new EtcdServer.Setup("http", flags, List.of("--user=root:all")));
     server.ctl("user", "add", "root:all");
     server.ctl("role", "add", "root");
     server.ctl("user", "grant-role", "root", "root");
@@ -82,7 +94,7 @@ final class CompactionCheckTest {
     server.ctl("user", "grant-role", "app", "elections");
     server.ctl("auth", "enable");
     uri = "etcd://app:not-to-be-shown@127.0.0.1:" + server.port() + "/shop";
-    EtcdAddress address = EtcdAddress.of(URI.create(uri), Map.of());
+    address = EtcdAddress.of(URI.create(uri), Map.of());
     connection = new EtcdConnection(address, EtcdStores.PATIENT);
     check = new CompactionCheck(connection, address, SMALL_BUDGET, nanos::get);
   }
@@ -161,17 +173,75 @@ final class CompactionCheckTest {
     try (EtcdLeaseStore store = EtcdStores.open(uri)) {
       String remedy = store.inspect().remedy();
       assertThat(remedy).contains("--auto-compaction-retention=");
-      assertThat(Pattern.compile("(\\d+[hm]) for up to (\\d+)").matcher(remedy).results())
+      assertThat(RETENTION.matcher(remedy).results())
           .hasSize(3)
           .allSatisfy(
               advice -> {
                 long seconds = Duration.parse("PT" + advice.group(1)).toSeconds();
                 // etcd compacts once per retention, to a revision that it samples ten times as
-                // often.
-                double kept = 2.2 * seconds * Long.parseLong(advice.group(2));
-                assertThat(kept).isLessThan(0.8 * CompactionCheck.BUDGET);
+                // often. A restart delays the next compaction by another retention.
+                double kept = 3.3 * seconds * Long.parseLong(advice.group(2));
+                assertThat(kept).isLessThan(CompactionCheck.BUDGET);
               });
     }
+  }
+
+  /**
+   * Real renewals and etcd's own compactor, with the retention and the budget cut by one factor.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  void doesNotWarnWhileEtcdCompactsAsAdvised(int elections) throws Exception {
+    Duration advised =
+        RETENTION
+            .matcher(CompactionCheck.ADVICE)
+            .results()
+            .filter(advice -> elections <= Integer.parseInt(advice.group(2)))
+            .map(advice -> Duration.parse("PT" + advice.group(1)))
+            .findFirst()
+            .orElseThrow();
+    long retentionSeconds = 5;
+    long budget = CompactionCheck.BUDGET * retentionSeconds / advised.toSeconds();
+    connection.close();
+    server.stop();
+    startEtcd(retentionSeconds + "s");
+    check = new CompactionCheck(connection, address, budget, nanos::get);
+
+    try (Coordinator coordinator = Leading.connect(uri, Duration.ofSeconds(5))) {
+      CountDownLatch leading = new CountDownLatch(elections);
+      for (int i = 0; i < elections; i++) {
+        var unused =
+            coordinator.campaign(
+                CampaignConfig.of(new ElectionName("orders-" + i), new CandidateName("a")).build(),
+                leadership -> {
+                  leading.countDown();
+                  leadership.stopSignal().await();
+                });
+      }
+      leading.await();
+      long first = write(budget);
+      Leading.awaitThat("etcd has compacted the writes so far", () -> isCompacted(first));
+
+      long last = revision() + 2 * retentionSeconds * elections;
+      for (long revision = revision(); revision < last; revision = revision()) {
+        long rejected = transactions("OutOfRange");
+        check.afterWrite(revision);
+        Await.until(() -> transactions("OutOfRange") > rejected || !warnings.isEmpty());
+        assertThat(warnings).isEmpty();
+        nanos.addAndGet(Duration.ofMinutes(10).toNanos());
+        TimeUnit.MILLISECONDS.sleep(200);
+      }
+    }
+  }
+
+  private long revision() throws Exception {
+    return Await.answer(connection.client().getKVClient().get(KEY)).getHeader().getRevision();
+  }
+
+  private boolean isCompacted(long revision) throws Exception {
+    GetOption old = GetOption.builder().withRevision(revision).build();
+    var read = connection.client().getKVClient().get(KEY, old);
+    return Await.answer(read.handle((kept, e) -> String.valueOf(e).contains("compacted")));
   }
 
   /** Adds revisions, and returns the last one. */
