@@ -38,6 +38,7 @@ import org.springframework.core.env.Environment;
  * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
  * @param fastFailover whether a crashed leader is replaced before its lease expires, on PostgreSQL,
  *     MySQL and MariaDB, or with {@code incumbent.detect-crashes}
+ * @param sharedRenewals see {@link ClientConfig#withSharedRenewals}
  */
 @ConfigurationProperties("incumbent")
 @ApiStatus.Internal
@@ -55,7 +56,8 @@ public record IncumbentProperties(
     @Nullable String claimsDataSource,
     @DefaultValue("false") boolean keepIdleTimeout,
     @DefaultValue("false") boolean downOnOutage,
-    @DefaultValue("false") boolean fastFailover) {
+    @DefaultValue("false") boolean fastFailover,
+    @DefaultValue("false") boolean sharedRenewals) {
   /** The value of {@code incumbent.coordinator} that selects the application's own database. */
   public static final String DATA_SOURCE = "datasource";
 
@@ -113,6 +115,7 @@ public record IncumbentProperties(
         null,
         false,
         false,
+        false,
         false);
   }
 
@@ -165,6 +168,7 @@ public record IncumbentProperties(
     boolean isChosen =
         !ttl.equals(defaultTtl(coordinator))
             || Binder.get(environment).bind("incumbent.ttl", String.class).isBound();
-    return isChosen ? defaults.withTtl(ttl) : defaults.withDefaultTtl(ttl);
+    ClientConfig timed = isChosen ? defaults.withTtl(ttl) : defaults.withDefaultTtl(ttl);
+    return sharedRenewals ? timed.withSharedRenewals() : timed;
   }
 }

@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.etcd;
 
 import io.etcd.jetcd.Response.Header;
+import java.util.Optional;
 
 /**
  * Detects whether etcd still serves the history that this process knows, or a restored snapshot
@@ -41,6 +42,19 @@ final class EtcdHistory {
 
   synchronized Mark mark() {
     return newest;
+  }
+
+  /**
+   * Records a watched write, so that a restore that loses it is detected as if it had been read.
+   * Returns its history, or nothing if that may be another. A lagging member can serve a watch, so
+   * only a response proves a restore.
+   *
+   * @param opened the mark when the watch was opened
+   */
+  synchronized Optional<Mark> notified(Mark opened, Header header, long written) {
+    return opened.number() == newest.number() && opened.precedes(header, written)
+        ? Optional.of(answered(opened, header, written))
+        : Optional.empty();
   }
 
   /**

@@ -45,6 +45,19 @@ final class EtcdHistoryTest {
   }
 
   @Test
+  void acceptsOnlyWatchedWritesOfTheCurrentHistory() {
+    String first = answered(7, 2, 10);
+    EtcdHistory.Mark opened = history.mark();
+
+    assertThat(history.notified(opened, header(8, 2, 11), 11)).as("another cluster").isEmpty();
+    assertThat(history.notified(opened, header(7, 2, 9), 9)).as("a lagging member").isEmpty();
+    assertThat(history.notified(opened, header(7, 2, 11), 11).orElseThrow().name())
+        .isEqualTo(first);
+    assertThat(answered(7, 2, 10)).as("a restore that loses that write").isNotEqualTo(first);
+    assertThat(history.notified(opened, header(7, 2, 12), 12)).isEmpty();
+  }
+
+  @Test
   void changesAfterAnyRollback() {
     String first = answered(7, 5, 100);
     String restored = answered(7, 6, 99);

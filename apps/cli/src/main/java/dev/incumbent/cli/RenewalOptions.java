@@ -1,0 +1,18 @@
+package dev.incumbent.cli;
+
+import dev.incumbent.spi.ClientConfig;
+import picocli.CommandLine.Option;
+
+/** The option for shared renewals, which {@code run} and {@code agent} have in common. */
+public final class RenewalOptions {
+  @Option(
+      names = "--shared-renewals",
+      description =
+          "Renew all idle leaderships with one small write, on PostgreSQL, etcd and ZooKeeper. "
+              + "Use it only after every client of the store runs 0.11.0 or later.")
+  private boolean shared;
+
+  public ClientConfig applyTo(ClientConfig config) {
+    return shared ? config.withSharedRenewals() : config;
+  }
+}

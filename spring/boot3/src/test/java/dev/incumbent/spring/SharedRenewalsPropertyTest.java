@@ -1,0 +1,28 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.spi.ClientConfig;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.mock.env.MockEnvironment;
+
+final class SharedRenewalsPropertyTest {
+  private final MockEnvironment environment = new MockEnvironment();
+
+  private ClientConfig client() {
+    return Binder.get(environment)
+        .bindOrCreate("incumbent", IncumbentProperties.class)
+        .client(environment);
+  }
+
+  @Test
+  void reachesTheClientAndLeavesTheTtlUnchosen() {
+    assertThat(client().sharedRenewals()).isFalse();
+
+    environment.setProperty("incumbent.shared-renewals", "true");
+
+    assertThat(client().sharedRenewals()).isTrue();
+    assertThat(client().ttlChosen()).isFalse();
+  }
+}
