@@ -3,12 +3,10 @@ package dev.incumbent.fencing.internal;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
@@ -22,9 +20,6 @@ import java.util.function.Supplier;
 public final class WriteDeadline {
   /** A lease can also end before its deadline, as when the leader is deposed. */
   private static final long POLL_NANOS = MILLISECONDS.toNanos(100);
-
-  private static final ScheduledExecutorService TIMER =
-      Daemon.timer(task -> Daemon.thread("incumbent-write-deadline", task));
 
   private final long startNanos = System.nanoTime();
   private final Duration timeout;
@@ -79,60 +74,6 @@ public final class WriteDeadline {
                   ? "the lease ended before the reply arrived"
                   : "no reply arrived within " + timeout.toMillis() + " ms");
         }
-      }
-    }
-  }
-
-  /**
-   * Ends a blocking call at the deadline, for a client that has no asynchronous one.
-   *
-   * @param abort runs at most once, on a shared thread, and not after the watch has been closed. It
-   *     must not block
-   */
-  public Watch watch(Runnable abort) {
-    return new Watch(abort, () -> {});
-  }
-
-  /** Like {@link #watch}, by interrupting this thread. Closing the watch clears that interrupt. */
-  public Watch watchByInterrupt() {
-    return new Watch(Thread.currentThread()::interrupt, Thread::interrupted);
-  }
-
-  /** Watches one blocking call. The calling thread closes it when the call returns. */
-  public final class Watch implements AutoCloseable {
-    private final Runnable undo;
-    private final Future<?> polling;
-    private boolean isOpen = true;
-    private volatile boolean hasAborted;
-
-    private Watch(Runnable abort, Runnable undo) {
-      this.undo = undo;
-      polling =
-          TIMER.scheduleWithFixedDelay(() -> poll(abort), POLL_NANOS, POLL_NANOS, NANOSECONDS);
-    }
-
-    private void poll(Runnable abort) {
-      if (hasPassed()) {
-        synchronized (this) {
-          if (isOpen && !hasAborted) {
-            hasAborted = true;
-            abort.run();
-          }
-        }
-      }
-    }
-
-    /** Returns whether this watch has aborted the call. */
-    public boolean hasAborted() {
-      return hasAborted;
-    }
-
-    @Override
-    public synchronized void close() {
-      isOpen = false;
-      polling.cancel(false);
-      if (hasAborted) {
-        undo.run();
       }
     }
   }

@@ -8,7 +8,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,51 +52,6 @@ class WriteDeadlineTest {
     assertThatThrownBy(() -> deadline.await(reply)).hasMessageContaining("within 20 ms");
     assertThat(deadline.hasPassed()).isTrue();
     assertThat(deadline.timeoutLeft()).isEqualTo(Duration.ofMillis(1));
-  }
-
-  @Test
-  void interruptsABlockedCallWhenTheLeaseEndsAndClearsTheInterrupt() {
-    try (var watch = WriteDeadline.ofLease(() -> Duration.ZERO).watchByInterrupt()) {
-      while (!Thread.currentThread().isInterrupted()) {
-        LockSupport.park();
-      }
-      assertThat(watch.hasAborted()).isTrue();
-    }
-
-    assertThat(Thread.interrupted()).isFalse();
-  }
-
-  @Test
-  void keepsAnotherThreadsInterrupt() {
-    var watch = WriteDeadline.ofLease(() -> FOREVER).watchByInterrupt();
-    try (watch) {
-      Thread.currentThread().interrupt();
-    }
-
-    assertThat(Thread.interrupted()).isTrue();
-  }
-
-  @Test
-  void abortsNothingAfterTheWatchIsClosed() throws Exception {
-    CompletableFuture<Boolean> polling = new CompletableFuture<>();
-    CompletableFuture<Duration> lease = new CompletableFuture<>();
-    WriteDeadline.Watch closed =
-        WriteDeadline.ofLease(
-                () -> {
-                  polling.complete(true);
-                  return lease.join();
-                })
-            .watch(() -> {});
-    polling.get();
-    closed.close();
-    lease.complete(Duration.ZERO);
-
-    // The watches share a thread, so this one is polled afterwards.
-    var watch = WriteDeadline.after(Duration.ZERO).watch(() -> reply.complete("aborted"));
-    try (watch) {
-      reply.get();
-    }
-    assertThat(closed.hasAborted()).isFalse();
   }
 
   @Test
