@@ -92,6 +92,8 @@ public interface Candidacy extends AutoCloseable {
    *
    * <p>When the stage completes, the release may still be in flight ({@link Coordinator#close}
    * waits for it), but the same candidate can campaign again immediately.
+   *
+   * <p>Each returned stage stays on the heap until it completes, so do not call this in a loop.
    */
   CompletionStage<Optional<EndReason>> finished();
 

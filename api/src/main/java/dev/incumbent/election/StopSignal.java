@@ -50,6 +50,10 @@ public interface StopSignal {
    * <p>After a lock or a job's run that ended by itself, only a call of {@link #cause} or {@link
    * #await} completes it, because an action could interrupt the thread's next request. Clean up in
    * a {@code finally} block there.
+   *
+   * <p>Each returned stage, and each stage or future derived from it, stays on the heap until the
+   * signal is set. Call this once per leadership, not once per task or poll. In a loop, use {@link
+   * #cause} or {@link #await(Duration)}, which retain nothing.
    */
   CompletionStage<Cause> asStage();
 }

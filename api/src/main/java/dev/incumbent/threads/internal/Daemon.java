@@ -13,6 +13,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates daemon threads. They do not keep the process alive; the application does that by waiting
@@ -25,6 +26,11 @@ public final class Daemon {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long IDLE_SECONDS = 5;
+
+  /** Causes can form a cycle. */
+  private static final int MAX_CAUSES = 10;
+
+  private static final String NO_HEAP = "a background task ran out of memory";
 
   private Daemon() {}
 
@@ -123,6 +129,33 @@ public final class Daemon {
     ScheduledThreadPoolExecutor timer = new ThreadPools.Timer(threads);
     timer.prestartCoreThread();
     return timer;
+  }
+
+  /**
+   * Whether the fault or one of its causes is an {@link OutOfMemoryError}, except the one that the
+   * JVM throws if it cannot start a thread. Throws nothing, even without heap.
+   */
+  public static boolean isOutOfHeap(@Nullable Throwable fault) {
+    try {
+      for (int depth = 0; fault != null && depth < MAX_CAUSES; depth++, fault = fault.getCause()) {
+        // ForkJoinTask rethrows a copy, whose cause is the original.
+        if (fault instanceof OutOfMemoryError && !(fault.getCause() instanceof OutOfMemoryError)) {
+          StackTraceElement[] stack = fault.getStackTrace();
+          return stack.length == 0
+              || !(stack[0].isNativeMethod() && stack[0].getClassName().equals("java.lang.Thread"));
+        }
+      }
+      return false;
+    } catch (OutOfMemoryError e) {
+      return true;
+    }
+  }
+
+  /** Logs an exhausted heap that the caller survives. The command line halts when it is logged. */
+  public static void reportIfOutOfHeap(Throwable fault) {
+    if (isOutOfHeap(fault)) {
+      report(LOG, NO_HEAP, fault);
+    }
   }
 
   /** Logs a fault, unless there is no memory left for that either. */

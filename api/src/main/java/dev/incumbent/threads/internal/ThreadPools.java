@@ -152,7 +152,7 @@ final class ThreadPools {
         try {
           work.run();
         } catch (OutOfMemoryError e) {
-          // The next period tries again.
+          Daemon.reportIfOutOfHeap(e); // The next period tries again.
         }
       };
     }

@@ -8,6 +8,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -30,10 +31,13 @@ import picocli.CommandLine.TypeConversionException;
     footer = {
       "",
       "Exit codes: 0 success, 1 negative result (such as not found or a stale token), 2 "
-          + "bad input, 3 no coordinator or no quorum, 4 outcome unknown. 'run' returns its "
-          + "command's exit code. See docs/reference/cli.md."
+          + "bad input, 3 no coordinator or no quorum, 4 outcome unknown, 125 Incumbent failed. "
+          + "'run' returns its command's exit code. See docs/reference/cli.md."
     })
 public final class Main {
+  /** The commands that halt without heap, so that they are restarted. */
+  private static final List<String> HALTING = List.of("run", "agent", "exporter", "ui");
+
   @Mixin private GlobalOptions options = new GlobalOptions();
 
   Main(Surroundings surroundings) {
@@ -73,6 +77,15 @@ public final class Main {
     String[] arguments = ProcessText.arguments(args);
     LogLine.redactWith(new Redactor(surroundings.environment(), arguments));
     CommandLine top = commandLine(surroundings, Commands.neededFor(arguments), arguments);
+    IExecutionStrategy strategy = top.getExecutionStrategy();
+    top.setExecutionStrategy(
+        parsed -> {
+          if (parsed.hasSubcommand()
+              && HALTING.contains(parsed.subcommand().commandSpec().name())) {
+            Halt.whenOutOfHeap();
+          }
+          return strategy.execute(parsed);
+        });
     int code = top.execute(arguments);
     if (surroundings.out().checkError()) {
       code = LostResult.report(top.getParseResult(), code, top.<Main>getCommand().options.output());

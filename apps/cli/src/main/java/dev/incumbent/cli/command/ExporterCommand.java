@@ -27,7 +27,9 @@ import picocli.CommandLine.Option;
       "Serves Prometheus metrics for each election and scheduled job.",
       "It reads an application's scheduled jobs from the database of --url, as 'jobs' does."
     },
-    footer = "Metrics: docs/reference/metrics.md%nAlert rules: docs/operations/monitoring.md")
+    footer =
+        "Exits with 125 if it runs out of memory.%n%n"
+            + "Metrics: docs/reference/metrics.md%nAlert rules: docs/operations/monitoring.md")
 public final class ExporterCommand implements Callable<Integer> {
   @Mixin private final ListenOptions http = new ListenOptions();
 

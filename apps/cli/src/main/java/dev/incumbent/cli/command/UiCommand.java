@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
       "Serves a read-only dashboard of the elections, jobs and nodes.",
       "It reads an application's scheduled jobs from the database of --url, as 'jobs' does."
     },
-    footer = "See docs/operations/dashboard.md.")
+    footer = "Exits with 125 if it runs out of memory. See docs/operations/dashboard.md.")
 public final class UiCommand implements Callable<Integer> {
   private static final int DEFAULT_PORT = 7470;
 

@@ -137,6 +137,9 @@ public final class HttpPages implements AutoCloseable {
       Level level = seconds == 0 ? Level.DEBUG : Level.WARNING;
       LOG.log(level, CUT_OFF.formatted(exchange.getRequestURI().getRawPath(), seconds));
       throw e;
+    } catch (OutOfMemoryError e) {
+      Daemon.reportIfOutOfHeap(e); // The request's future would hide it.
+      throw e;
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.cli.supervisor;
 
+import dev.incumbent.cli.Halt;
 import dev.incumbent.cli.ProcessText;
 import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
@@ -27,6 +28,9 @@ import java.util.function.LongSupplier;
  * Processes that remain after the command has ended by itself are stopped after the linger time, or
  * earlier by any of these rules or by a signal. What {@code su}, {@code runuser} or {@code sudo}
  * started in a group or session of its own counts as part of the group.
+ *
+ * <p>If supervision fails and this process cannot take over, it {@linkplain Halt halts}, which
+ * makes the watchdog stop the group.
  *
  * <p>Not guaranteed: anything about a process that has left the group in another way; the deadline,
  * if the watchdog and this process are both paused or dead; the exit of a process that survives
@@ -98,8 +102,8 @@ public final class Supervisor implements AutoCloseable {
     WatchdogProcess watchdog = WatchdogProcess.launch(perl, config.nanoClock());
     try {
       return begin(perl, watchdog, config, deadlineNanos, since);
-    } catch (IOException | RuntimeException e) {
-      // If the command was started after all, the loop notices this and kills it.
+    } catch (IOException | RuntimeException | Error e) {
+      // The command was not started, or the process would have halted.
       watchdog.process().destroyForcibly();
       throw e;
     }
@@ -118,12 +122,18 @@ public final class Supervisor implements AutoCloseable {
     // Checked after the watchdog starts monitoring the wall clock, so that no jump is missed.
     if (since.wallGainNanos(config.nanoClock()) > config.wallMargin().toNanos()) {
       loop.refuse(StopCause.WALL_CLOCK);
-    } else {
-      watchdog.channel().send(startLines(config, commands));
+      return new Supervisor(loop, watchdog, commands, config, OptionalLong.empty());
+    }
+    List<String> lines = startLines(config, commands);
+    try {
+      watchdog.channel().send(lines);
       // Until this thread runs, the watchdog enforces the first deadline by itself.
       Daemon.start("incumbent-supervisor-" + watchdog.process().pid(), loop);
+      return new Supervisor(loop, watchdog, commands, config, awaitFork(loop));
+    } catch (RuntimeException | Error e) {
+      Halt.unsupervised(e);
+      throw e;
     }
-    return new Supervisor(loop, watchdog, commands, config, awaitFork(loop));
   }
 
   /**

@@ -45,7 +45,7 @@ record WatchdogProcess(Process process, WatchdogChannel channel, WatchdogClock c
           perl.builder(script.toString(), "supervise", address.toString()).inheritIO().start();
       try {
         return handshake(process, accept(server, process), nanoClock);
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | Error e) {
         process.destroyForcibly();
         throw e;
       }

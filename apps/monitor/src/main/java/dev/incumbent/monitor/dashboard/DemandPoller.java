@@ -73,6 +73,7 @@ final class DemandPoller implements AutoCloseable {
     try {
       return read.run();
     } catch (RuntimeException | OutOfMemoryError e) {
+      Daemon.reportIfOutOfHeap(e);
       return Optional.of("unexpected error: " + e);
     }
   }

@@ -5,6 +5,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.monitor.health.TimedRead;
 import dev.incumbent.periodic.JobSchedule;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -72,6 +73,7 @@ public final class JobMonitor {
               ? new JobOverview(Visibility.NO_TABLE, Optional.empty(), Optional.empty())
               : lost(e.failure().message());
     } catch (RuntimeException | OutOfMemoryError e) {
+      Daemon.reportIfOutOfHeap(e);
       latest = lost(String.valueOf(e.getMessage()));
     }
     startNanos = OptionalLong.empty();
