@@ -82,6 +82,11 @@ final class Heartbeats {
                     .findFirst());
   }
 
+  /** False if the record alone would make another session's live lease look overdue. */
+  boolean knowsAge(RecordState state) {
+    return hintOfAnother(state).isEmpty() || ageMillis(state).isPresent();
+  }
+
   /** Whether a query can use {@link #ageMillis} instead of reading a heartbeat record. */
   boolean isCurrent(RecordState state) {
     return state.quiescentHint().isEmpty()

@@ -121,6 +121,16 @@ final class QuiescentHolderTest extends QuiescentWorld {
     assertThat(record(ELECTION).index() - granted).isGreaterThan(5);
   }
 
+  /** The second write with the hint is sent together with the next heartbeat, not after it. */
+  @Test
+  void isQuiescentOnlyAfterAWriteThatFollowsALaterHeartbeat() {
+    var unused = millisUntil(() -> record(ELECTION).quiescentHint().isPresent());
+    long hinted = record(ELECTION).index();
+    quiesce();
+
+    assertThat(record(ELECTION).index() - hinted).isEqualTo(2);
+  }
+
   @Test
   void addsNoHintWhileAnEarlierReleaseWaits() {
     writeAsEarlierRelease(campaign(ELECTION, "earlier", false));

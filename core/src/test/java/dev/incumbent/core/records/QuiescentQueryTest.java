@@ -8,6 +8,7 @@ import dev.incumbent.core.machine.Heartbeat;
 import dev.incumbent.core.machine.QuiescentHint;
 import dev.incumbent.core.protocol.Answer;
 import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.ElectionView;
@@ -76,6 +77,37 @@ final class QuiescentQueryTest extends QuiescentWorld {
     var reply = (ServerMessage.ReadAnswer) ask(standby, ONE, true);
 
     assertThat(reply.ageMillis().orElseThrow()).isGreaterThan(5 * TTL_MILLIS);
+  }
+
+  @Test
+  void aStaleQueryReadsTheHeartbeatOfARecordThatIsNoLongerFollowed() {
+    StoreClient caller = open("caller");
+    caller.campaign("caller", 0, true);
+    world.run(20);
+
+    assertAlive(answer(caller, ONE, true).liveness().get(0));
+  }
+
+  @Test
+  void aHeartbeatRecordCannotBeDeletedAsAnElection() {
+    StoreClient operator = open("operator");
+    long request = operator.request(new Operation.Remove(SLOT));
+    world.run(20);
+
+    assertThat(operator.answer(request).orElseThrow().toString()).contains("NOT_FOUND");
+    assertThat(operator.writes()).isZero();
+  }
+
+  @Test
+  void anElectionNamedLikeAHeartbeatRecordIsListed() {
+    join(open("named"), SLOT);
+    quiesce();
+    Answer.Elections all = answer(reader, new Query.Elections("", "", 10), false);
+
+    assertThat(all.views())
+        .extracting(ElectionView::election)
+        .containsExactly(SLOT, ELECTION, OTHER);
+    all.liveness().forEach(QuiescentQueryTest::assertAlive);
   }
 
   @Test

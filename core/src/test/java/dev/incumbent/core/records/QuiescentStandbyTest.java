@@ -16,6 +16,8 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.store.StoredRecord;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class QuiescentStandbyTest extends QuiescentWorld {
   /** How long before the end of {@link #quiesce} the last heartbeat was sent. */
   private static final long SINCE_MILLIS = 70;
+
+  private static final Failure REFUSED = Failure.of(FailureCode.UNAVAILABLE, "refused");
 
   private Operation revocation() {
     return new Operation.Revoke(ELECTION, record(ELECTION).lease().orElseThrow().token());
@@ -133,7 +137,7 @@ final class QuiescentStandbyTest extends QuiescentWorld {
   }
 
   @Test
-  void aJoinEndsTheChainSoThatTheHolderNeedsNoNotification() {
+  void aRevocationEndsTheChainSoThatTheHolderNeedsNoNotification() {
     quiesce();
     holder.misses(name -> !name.equals(SLOT));
     StoreClient operator = open("operator");
@@ -195,6 +199,24 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     standby.resume();
 
     assertThat(takeoverMillis(standby)).isBetween(TTL_MILLIS, TTL_MILLIS + 120);
+  }
+
+  @Test
+  void aGapInTheReadsOfTheHeartbeatRestartsTheTimer() {
+    StoreClient standby = standby("standby");
+    quiesce();
+    holder.stop();
+    standby
+        .wire()
+        .rejects(
+            call ->
+                call instanceof StoreAction.Read it && it.election().equals(SLOT)
+                    ? Optional.of(new StoreEvent.Failed(it.call(), REFUSED))
+                    : Optional.empty());
+    world.run(TTL_MILLIS / 4);
+    standby.wire().rejects(call -> Optional.empty());
+
+    assertThat(takeoverMillis(standby)).isBetween(TTL_MILLIS, TTL_MILLIS + 200);
   }
 
   @Test

@@ -25,7 +25,8 @@ class StoreMutationsTest {
             ofLengths(),
             ofFailovers(),
             ofServerChanges(),
-            ofSlowStandbys())
+            ofSlowStandbys(),
+            ofSharedRenewals())
         .flatMap(it -> it);
   }
 
@@ -75,8 +76,8 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "RenewalRounds",
-                "if (!heldUpBy.isEmpty() || calls.answeredStamp() < stamp) {",
-                "if (!heldUpBy.isEmpty()) {"),
+                "if (awaitsWrite() || !isAnswered(stamp)) {",
+                "if (awaitsWrite()) {"),
             "sessionThatHoldsNothingIsAcknowledgedByAnyAnswer"));
   }
 
@@ -88,8 +89,8 @@ class StoreMutationsTest {
             tests,
             mutation(
                 tests,
-                "Participation",
-                ": version + 1 + step.random().nextLong(MAX_VERSION_STEP);",
+                "RecordStep",
+                ": version + 1 + random.nextLong(MAX_VERSION_STEP);",
                 ": version;"),
             "eachWriteRaisesTheVersionByAnUnpredictableStep"));
   }
@@ -269,7 +270,11 @@ class StoreMutationsTest {
         arguments(
             "S-2: writes to whichever server answers",
             tests,
-            mutation(tests, "RecordSync", "knowledge.server(),", "Optional.empty(),"),
+            mutation(
+                tests,
+                "RecordSync",
+                "knowledge.server(),\n        hints,",
+                "Optional.empty(), hints,"),
             "s2_takesNothingFromAServerThatItHasNotRead"),
         arguments(
             "S-2: believes another server that nobody leads",
@@ -341,6 +346,36 @@ class StoreMutationsTest {
             many,
             mutation(many, "CallWindow", "return passes.contains(election);", "return wanted;"),
             "l1_takesOverAllElectionsOfADeadProcessWithoutFloodingTheStore"));
+  }
+
+  private static Stream<Arguments> ofSharedRenewals() {
+    Class<?> standby = QuiescentStandbyTest.class;
+    Class<?> holder = QuiescentHolderTest.class;
+    return Stream.of(
+        arguments(
+            "S-2: writes a quiescent record without ending its chain",
+            standby,
+            mutation(standby, "HeartbeatGate", "return isNeeded && !isOver();", "return false;"),
+            "aPausedHolderLearnsOfTheTakeoverWithoutANotification"),
+        arguments(
+            "S-2: forgets the chain of a record that was rolled back",
+            standby,
+            mutation(standby, "RecordKnowledge", "gate.rolledBack(best);", ""),
+            "grantsNothingAfterARollbackWhileItCannotEndTheChain"),
+        arguments(
+            "S-2: keeps timing the heartbeats across a gap",
+            standby,
+            mutation(standby, "HeartbeatWatch", "if (!isSteady || counted", "if (counted"),
+            "aGapInTheReadsOfTheHeartbeatRestartsTheTimer"),
+        arguments(
+            "S-2: renews a record that may have changed by a heartbeat",
+            holder,
+            mutation(
+                holder,
+                "RenewalRounds",
+                "if (sync.isCovered()) {\n        covered.add(sync);",
+                "if (sync.isIdleLeadership()) {\n        continue;"),
+            "aHeartbeatDoesNotRenewARecordWhoseNotificationCannotBeRead"));
   }
 
   private static SeededMutation mutation(Class<?> tests, String name, String sound, String broken) {
