@@ -5,6 +5,7 @@ import dev.incumbent.core.machine.RecordState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Blocks the writes of one record while another session's heartbeats may renew it.
@@ -23,6 +24,10 @@ import java.util.Optional;
  *
  * <p>Guarantees (S-2): the holder does not read a quiescent record. It learns of a write because
  * its next heartbeat fails, and of a lost record in the same way.
+ *
+ * <p>A restore can undo the end of a chain. So a takeover needs a call that was sent after the
+ * lease had expired, when no heartbeat can extend it any more, and a rollback one that was sent
+ * after it.
  */
 final class HeartbeatGate {
   private final RecordStep step;
@@ -30,11 +35,15 @@ final class HeartbeatGate {
   private final RollbackGuard rollbacks;
   private final HeartbeatWatch.Follower follower;
 
-  /** The chains that may renew a lease that the record has lost, and until when at the latest. */
+  /** The chains that may renew a lease that the record has lost, and when the loss was seen. */
   private final Map<QuiescentHint, Long> lost = new LinkedHashMap<>();
 
   private Optional<HeartbeatWatch> watch = Optional.empty();
   private Optional<String> server = Optional.empty();
+
+  /** An end of the chain that was seen before this time may have been rolled back. */
+  private OptionalLong fromNanos = OptionalLong.empty();
+
   private boolean isNeeded;
   private boolean wasRefused;
 
@@ -51,13 +60,12 @@ final class HeartbeatGate {
 
   /** Handles a rollback or a change of server, before which this was the record. */
   void rolledBack(RecordState before) {
-    long endNanos = step.nanos() + QuiescentHint.STORED_TTL_MILLIS * 1_000_000;
     lost.values().removeIf(this::hasPassed);
-    heartbeats.hintOfAnother(before).ifPresent(it -> lost.put(it, endNanos));
+    heartbeats.hintOfAnother(before).ifPresent(it -> lost.put(it, step.nanos()));
   }
 
-  private boolean hasPassed(long nanos) {
-    return nanos - step.nanos() <= 0;
+  private boolean hasPassed(long lostNanos) {
+    return step.nanos() - lostNanos >= QuiescentHint.STORED_TTL_MILLIS * 1_000_000;
   }
 
   /**
@@ -77,13 +85,14 @@ final class HeartbeatGate {
       wanted =
           lost.isEmpty() ? heartbeats.hintOfAnother(state) : lost.keySet().stream().findFirst();
       watch(wanted.filter(it -> isFollowed || wasRefused));
+      fromNanos = wanted.map(lost::get).stream().mapToLong(it -> it).findFirst();
     } while (endsLostChain());
     isNeeded = wanted.isPresent();
     // An earlier release withdraws without ending the chain, and the holder may not have noticed.
     if (mayWrite
         && watch.isPresent()
         && (!lost.isEmpty() || watch.get().isMissing() || state.withdrawn().isPresent())) {
-      watch.get().end();
+      watch.get().end(fromNanos);
     }
   }
 
@@ -108,7 +117,7 @@ final class HeartbeatGate {
   }
 
   private boolean isOver() {
-    return watch.filter(it -> it.isOver(server)).isPresent();
+    return watch.filter(it -> it.isOver(server, fromNanos)).isPresent();
   }
 
   private boolean isShut() {
@@ -121,10 +130,14 @@ final class HeartbeatGate {
   }
 
   /** Returns the write that is due, if it may start. If it may not, starts to end the chain. */
-  Optional<PendingWrite> admit(Optional<PendingWrite> due) {
+  Optional<PendingWrite> admit(
+      Optional<PendingWrite> due, RecordState state, ObservedDeadlines deadlines) {
+    if (isNeeded && lost.isEmpty()) {
+      fromNanos = deadlines.timedOutNanos(state, step.nanos());
+    }
     wasRefused = due.isPresent() && isShut();
     if (wasRefused) {
-      watch.ifPresentOrElse(HeartbeatWatch::end, follower::touched);
+      watch.ifPresentOrElse(it -> it.end(fromNanos), follower::touched);
     }
     return due.filter(it -> !wasRefused);
   }

@@ -23,7 +23,7 @@ final class HeartbeatSlot {
   interface Listener {
     void wasRead(Content content, long sentNanos);
 
-    void wasWritten(Heartbeat heartbeat);
+    void wasWritten(Heartbeat heartbeat, long sentNanos);
 
     /** Another write came first, or another server replied. */
     void conflicted();
@@ -147,6 +147,7 @@ final class HeartbeatSlot {
    */
   void write(Heartbeat heartbeat, boolean renews) {
     busy = true;
+    long sentNanos = step.nanos();
     StoredRecord next = new StoredRecord(step.nextVersion(version), 0, "", heartbeat.encode(name));
     calls.set(
         name,
@@ -162,7 +163,7 @@ final class HeartbeatSlot {
             if (done) {
               calls.denials().succeeded(StoreDenials.writeOf(name));
               accept(new Sighting(Optional.of(next), server));
-              listener.wasWritten(heartbeat);
+              listener.wasWritten(heartbeat, sentNanos);
             } else if (++conflicts < FALSE_CONFLICTS) {
               listener.conflicted();
             } else {

@@ -64,6 +64,9 @@ final class HeartbeatWatch implements HeartbeatSlot.Listener {
   /** The chain's last heartbeat that was seen, and since when. */
   private Optional<Heartbeat> last = Optional.empty();
 
+  /** When the last call was sent that succeeded. */
+  private long askedNanos;
+
   private long lastNanos;
   private boolean sawChange;
   private long sinceNanos;
@@ -106,9 +109,17 @@ final class HeartbeatWatch implements HeartbeatSlot.Listener {
     return state == State.MISSING;
   }
 
-  /** Whether no further heartbeat of the chain can succeed, as that server has shown. */
-  boolean isOver(Optional<String> server) {
-    return state == State.OVER && slot.server().equals(server);
+  /**
+   * Whether no further heartbeat of the chain can succeed, as that server has shown.
+   *
+   * @param fromNanos if present, only a call that was sent then or later counts
+   */
+  boolean isOver(Optional<String> server, OptionalLong fromNanos) {
+    return state == State.OVER && slot.server().equals(server) && wasSeenFrom(fromNanos);
+  }
+
+  private boolean wasSeenFrom(OptionalLong nanos) {
+    return askedNanos - nanos.orElse(askedNanos) >= 0;
   }
 
   /** Whether heartbeats and their notifications arrive, and replace the polls of this record. */
@@ -135,8 +146,8 @@ final class HeartbeatWatch implements HeartbeatSlot.Listener {
         .findFirst();
   }
 
-  /** Tries to end the chain. The followers are touched when there is a result. */
-  void end() {
+  /** Tries to make {@link #isOver} true. The followers are touched when there is a result. */
+  void end(OptionalLong fromNanos) {
     isAwaited = true;
     if (slot.isBusy() || isReadDue() || writeRetries.isWaiting()) {
       return;
@@ -146,6 +157,8 @@ final class HeartbeatWatch implements HeartbeatSlot.Listener {
       slot.write(new Heartbeat(it.epoch(), it.count(), it.wakeUps(), it.atMillis(), true), false);
     } else if (state == State.MISSING) {
       slot.write(new Heartbeat(hint.epoch(), 0, 0, 0, true), false);
+    } else {
+      isWanted = !wasSeenFrom(fromNanos);
     }
   }
 
@@ -196,6 +209,7 @@ final class HeartbeatWatch implements HeartbeatSlot.Listener {
   @Override
   public void wasRead(Content content, long sentNanos) {
     readRetries.succeeded();
+    askedNanos = sentNanos;
     seeReply(content);
     if (state == State.RUNNING && sawChange && !followers.isEmpty()) {
       isCarried = true;
@@ -283,7 +297,8 @@ final class HeartbeatWatch implements HeartbeatSlot.Listener {
   }
 
   @Override
-  public void wasWritten(Heartbeat heartbeat) {
+  public void wasWritten(Heartbeat heartbeat, long sentNanos) {
+    askedNanos = sentNanos;
     writeRetries.succeeded();
     see(new Content(Optional.of(heartbeat), false, false), true);
   }

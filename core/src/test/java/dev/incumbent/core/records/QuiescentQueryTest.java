@@ -137,7 +137,7 @@ final class QuiescentQueryTest extends QuiescentWorld {
     world.run(RENEWAL_MILLIS);
     holder.stop();
     standby.stop();
-    assertThat(liveness(reader).stalled()).isFalse();
+    assertAlive(liveness(reader));
     world.run(TTL_MILLIS);
 
     assertThat(liveness(reader).stalled()).isTrue();

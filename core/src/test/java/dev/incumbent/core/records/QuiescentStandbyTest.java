@@ -255,6 +255,44 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     assertThat(takeoverMillis(standby)).isGreaterThanOrEqualTo(TTL_MILLIS - 10);
   }
 
+  /** Ends the chain for the other election, while the holder is too slow to notice. */
+  private Optional<StoredRecord> endChainEarly(StoreClient standby) {
+    holder.renewEvery(0);
+    holder.misses(name -> !name.equals(SLOT));
+    Optional<StoredRecord> running = world.stored(SLOT);
+    standby.request(new Operation.Cancel(OTHER, new CandidateName("standby")));
+    world.run(20);
+    assertThat(heartbeat().ended()).isTrue();
+    standby.misses(name -> true);
+    return running;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 30, 50, 70, 90})
+  void checksTheEndOfTheChainAgainOnceTheLeaseHasExpired(int earlyMillis) {
+    StoreClient standby = standby("standby");
+    quiesce();
+    Optional<StoredRecord> running = endChainEarly(standby);
+    world.run(TTL_MILLIS - SINCE_MILLIS - 20 - earlyMillis);
+    world.put(SLOT, running);
+    holder.renew();
+
+    assertThat(takeoverMillis(standby)).isGreaterThanOrEqualTo(TTL_MILLIS);
+  }
+
+  @Test
+  void endsTheChainAgainIfTheRollbackUndidItsEnd() {
+    StoreClient standby = standby("standby");
+    quiesce();
+    world.put(SLOT, endChainEarly(standby));
+    world.put(Optional.empty());
+    standby.misses(SLOT::equals);
+    standby.on(new StoreEvent.Changed(ELECTION));
+    world.run(10);
+
+    assertThat(heartbeat().ended()).isTrue();
+  }
+
   @Test
   void grantsNothingAfterARollbackWhileItCannotEndTheChain() {
     Optional<StoredRecord> backup = world.stored();
