@@ -17,7 +17,7 @@ import javax.tools.ToolProvider;
  * everything runs in a separate class loader. This covers the rules that a {@link Mutation} cannot
  * break from outside.
  */
-final class SourceMutation implements AutoCloseable {
+public final class SourceMutation implements AutoCloseable {
   private static final Path SOURCES = Path.of("..", "..", "core", "src", "main", "java");
 
   private final URLClassLoader loader;
@@ -28,7 +28,7 @@ final class SourceMutation implements AutoCloseable {
    * @param directory an empty directory for the compiler's output
    * @param replacements pairs of a text, which must occur exactly once, and its replacement
    */
-  SourceMutation(String type, Path directory, String... replacements) throws Exception {
+  public SourceMutation(String type, Path directory, String... replacements) throws Exception {
     String source = Files.readString(SOURCES.resolve(type + ".java"));
     for (int i = 0; i < replacements.length; i += 2) {
       source = replaceOnce(source, replacements[i], replacements[i + 1]);
@@ -65,6 +65,11 @@ final class SourceMutation implements AutoCloseable {
       urls.add(Path.of(entry).toUri().toURL());
     }
     return urls.toArray(URL[]::new);
+  }
+
+  /** An instance of that class as it is loaded beside the mutated one. */
+  public Object newInstance(Class<?> type) throws ReflectiveOperationException {
+    return loader.loadClass(type.getName()).getConstructor().newInstance();
   }
 
   /** The message of the violation in that seed's run, if there is one. */

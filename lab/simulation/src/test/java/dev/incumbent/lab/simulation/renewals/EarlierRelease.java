@@ -1,0 +1,113 @@
+package dev.incumbent.lab.simulation.renewals;
+
+import dev.incumbent.lab.simulation.renewals.host.ReleasedReplica;
+import dev.incumbent.lab.simulation.renewals.port.Replica;
+import dev.incumbent.lab.simulation.renewals.port.Surroundings;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
+
+/** Creates replicas that run the classes of an earlier release, in a class loader of their own. */
+final class EarlierRelease extends URLClassLoader {
+  private static final String COMMIT = "c8d1979e";
+  private static final Path ROOT = Path.of("..", "..");
+
+  private final Constructor<? extends Replica> constructor;
+
+  /**
+   * @param classes a jar or directory with that release's {@code api} and {@code core}
+   */
+  private EarlierRelease(Path classes) throws IOException, ReflectiveOperationException {
+    super(
+        new URL[] {
+          classes.toUri().toURL(),
+          ReleasedReplica.class.getProtectionDomain().getCodeSource().getLocation()
+        },
+        EarlierRelease.class.getClassLoader());
+    constructor =
+        loadClass(ReleasedReplica.class.getName())
+            .asSubclass(Replica.class)
+            .getConstructor(Replica.Settings.class, Surroundings.class);
+  }
+
+  /**
+   * Release 0.10.0, compiled from the git history and cached under {@code target}. As for the other
+   * tests of mixed versions, {@code INCUMBENT_JAR_c8d1979e} can name a ready jar instead.
+   */
+  static synchronized EarlierRelease last()
+      throws IOException, InterruptedException, ReflectiveOperationException {
+    String ready = System.getenv().getOrDefault("INCUMBENT_JAR_" + COMMIT, "");
+    Path classes = ready.isEmpty() ? Path.of("target", "released-" + COMMIT) : ROOT.resolve(ready);
+    if (ready.isEmpty() && !Files.exists(classes)) {
+      Path building = Files.createTempDirectory(classes.getParent(), "release");
+      Path sources = building.resolve("sources.zip").toAbsolutePath();
+      archive(sources);
+      compile(sources, building);
+      Files.delete(sources);
+      Files.move(building, classes, StandardCopyOption.ATOMIC_MOVE);
+    }
+    return new EarlierRelease(classes);
+  }
+
+  private static void archive(Path zip) throws IOException, InterruptedException {
+    Process git =
+        new ProcessBuilder(
+                "git", "archive", "--output=" + zip, COMMIT, "api/src/main", "core/src/main")
+            .directory(ROOT.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (git.waitFor() != 0) {
+      throw new IOException(
+          "Cannot build %1$s: %2$s. Fetch the full git history, or set INCUMBENT_JAR_%1$s to its jar."
+              .formatted(COMMIT, output.strip()));
+    }
+  }
+
+  /** The sources stay in the archive, so that no gate takes them for the project's. */
+  private static void compile(Path zip, Path classes) throws IOException {
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    try (FileSystem archive = FileSystems.newFileSystem(zip);
+        Stream<Path> paths = Files.walk(archive.getPath("/"));
+        var files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+      var sources =
+          files.getJavaFileObjectsFromPaths(
+              paths.filter(it -> it.toString().endsWith(".java")).toList());
+      String annotations = System.getProperty("java.class.path");
+      List<String> options = List.of("-proc:none", "-cp", annotations, "-d", classes.toString());
+      if (!compiler.getTask(null, files, null, options, null, sources).call()) {
+        throw new IOException(COMMIT + " does not compile");
+      }
+    }
+  }
+
+  Replica newReplica(Replica.Settings settings, Surroundings surroundings) {
+    try {
+      return constructor.newInstance(settings, surroundings);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("the host does not fit the earlier release", e);
+    }
+  }
+
+  /** Of the project's classes, only the port comes from the parent. */
+  @Override
+  protected synchronized Class<?> loadClass(String name, boolean resolve)
+      throws ClassNotFoundException {
+    if (!name.startsWith("dev.incumbent.") || name.startsWith(Replica.class.getPackageName())) {
+      return super.loadClass(name, resolve);
+    }
+    Class<?> loaded = findLoadedClass(name);
+    return loaded != null ? loaded : findClass(name);
+  }
+}

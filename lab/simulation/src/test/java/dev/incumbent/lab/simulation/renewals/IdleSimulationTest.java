@@ -1,0 +1,129 @@
+package dev.incumbent.lab.simulation.renewals;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.lab.simulation.renewals.Plan.Notifications;
+import dev.incumbent.lab.simulation.renewals.port.Mode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs seeds of the {@link IdleSimulation}. Odd seeds have processes of an earlier release, and so
+ * need the git history. A failure leaves the trace of its minimal plan in {@code target}.
+ */
+class IdleSimulationTest {
+  private static final long FROM = Long.getLong("seeds.from", 1);
+  private static final long SEEDS = Long.getLong("seeds.count", 400);
+  private static final int TRACED_FAILURES = 3;
+
+  @Test
+  @Tag("simulation")
+  @Tag("ci")
+  void violatesNothingInThisVersion() throws IOException {
+    assertNoViolation(Optional.empty());
+  }
+
+  @Test
+  @Tag("simulation")
+  void violatesNothingBesideAnEarlierRelease() throws Exception {
+    try (EarlierRelease earlier = EarlierRelease.last()) {
+      assertNoViolation(Optional.of(earlier));
+    }
+  }
+
+  private static void assertNoViolation(Optional<EarlierRelease> earlier) throws IOException {
+    Map<Reached, Integer> reached = new EnumMap<>(Reached.class);
+    List<String> failures = new ArrayList<>();
+    for (long seed : LongStream.range(FROM, FROM + SEEDS).toArray()) {
+      Plan plan = Plan.of(seed);
+      if (plan.isMixed() == earlier.isPresent()) {
+        Journal journal = IdleSimulation.run(plan, earlier, false);
+        journal.reached.forEach(it -> reached.merge(it, 1, Integer::sum));
+        for (String rule : journal.violations.keySet()) {
+          String trace = failures.size() < TRACED_FAILURES ? trace(plan, earlier, rule) : "";
+          failures.add("seed " + seed + ", " + rule + ": " + journal.violations.get(rule) + trace);
+        }
+      }
+    }
+
+    System.out.println("Seeds that reached each situation: " + reached);
+    assertThat(failures).isEmpty();
+    if (FROM == 1) { // A few other seeds need not reach the rarest ones.
+      assertThat(Stream.of(Reached.values()).filter(it -> !reached.containsKey(it)))
+          .as("situations that no seed reached")
+          .allMatch(it -> it.needsEarlierRelease() && earlier.isEmpty());
+    }
+  }
+
+  private static String trace(Plan plan, Optional<EarlierRelease> earlier, String rule)
+      throws IOException {
+    Path file = Path.of("target", "idle-simulation-" + plan.seed() + ".log").toAbsolutePath();
+    Files.write(
+        file, IdleSimulation.run(IdleSimulation.shrink(plan, earlier, rule), earlier, true).lines);
+    return " (trace: " + file + ")";
+  }
+
+  @Test
+  void aSeedGivesTheSameTraceAgain() {
+    List<String> first = IdleSimulation.run(Plan.of(2), Optional.empty(), true).lines;
+
+    assertThat(IdleSimulation.run(Plan.of(2), Optional.empty(), true).lines).isEqualTo(first);
+    assertThat(first).anyMatch(it -> it.contains("WRITES"));
+  }
+
+  @Test
+  void sharedRenewalsMakeIdleCallsAlmostIndependentOfTheElections() {
+    long one = idleCalls(1, true, false);
+    long many = idleCalls(20, true, false);
+
+    assertThat(many).isLessThan(one * 3 / 2).isLessThan(idleCalls(20, false, false) / 10);
+  }
+
+  @Test
+  void carriedRecordsReplaceMostIdleReads() {
+    assertThat(idleCalls(5, false, true)).isLessThan(idleCalls(5, false, false) * 6 / 10);
+    assertThat(idleCalls(5, true, true)).isLessThan(idleCalls(5, true, false) * 6 / 10);
+  }
+
+  /** The calls of three replicas in one idle minute, with the default TTL. */
+  private static long idleCalls(int elections, boolean sharesRenewals, boolean watches) {
+    List<Integer> all = IntStream.range(0, elections).boxed().toList();
+    Plan.Member first = new Plan.Member(false, sharesRenewals, 5_000, all, true);
+    Plan.Member later = new Plan.Member(false, sharesRenewals, 5_000, all, false);
+    Plan plan =
+        new Plan(
+            0,
+            5_000,
+            Notifications.ON,
+            watches ? Plan.Store.WATCHES : Plan.Store.NAMES,
+            all.stream().map(it -> new Plan.Election("e" + it, Mode.AFTER_LEASE)).toList(),
+            List.of(first, later, later),
+            List.of());
+    IdleWorld world = new IdleWorld(plan, Optional.empty(), false);
+    world.runFor(1_000);
+    world.seats.forEach(world::start);
+    world.runFor(20_000);
+    long before = calls(world);
+
+    world.runFor(60_000);
+
+    assertThat(world.journal.violations).isEmpty();
+    assertThat(plan.elections()).allMatch(it -> world.leases.leader(it.name()).isPresent());
+    return calls(world) - before;
+  }
+
+  private static long calls(IdleWorld world) {
+    return world.running().stream().mapToLong(it -> it.calls.count()).sum();
+  }
+}

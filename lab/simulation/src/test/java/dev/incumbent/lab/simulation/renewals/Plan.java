@@ -1,0 +1,261 @@
+package dev.incumbent.lab.simulation.renewals;
+
+import dev.incumbent.lab.simulation.renewals.Fault.Kind;
+import dev.incumbent.lab.simulation.renewals.Fault.Step;
+import dev.incumbent.lab.simulation.renewals.port.Mode;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Everything that a seed determines before the run starts. Most seeds have long TTLs, so that ten
+ * idle minutes cost few events.
+ *
+ * @param ttlMillis the shortest TTL of any process
+ */
+record Plan(
+    long seed,
+    long ttlMillis,
+    Notifications notifications,
+    Store store,
+    List<Election> elections,
+    List<Member> members,
+    List<Episode> episodes) {
+  static final long LONG_QUIET_MILLIS = 11 * 60_000;
+
+  private static final List<Kind> AT_A_STEP =
+      List.of(
+          Kind.CRASH,
+          Kind.CRASH,
+          Kind.LATE_REPLIES,
+          Kind.LATE_REPLIES,
+          Kind.LATE_WRITES,
+          Kind.RESTORE,
+          Kind.RESTORE,
+          Kind.FAILOVER,
+          Kind.PAUSE);
+
+  /** These are chosen more often than the others. */
+  private static final List<Kind> FREQUENT =
+      List.of(
+          Kind.CRASH,
+          Kind.NEAR_MISS,
+          Kind.NEAR_MISS_AFTER_RESTORE,
+          Kind.RESTORE,
+          Kind.REVOCATION,
+          Kind.PARTITION,
+          Kind.OUTAGE);
+
+  /** These need quiescent records and two standbys, so some seeds start with one of them alone. */
+  private static final List<Kind> AIMED =
+      List.of(
+          Kind.NEAR_MISS,
+          Kind.NEAR_MISS_AFTER_RESTORE,
+          Kind.SLOT_THEFT,
+          Kind.RIVAL_REQUESTS,
+          Kind.HEARTBEAT_READS_FAIL,
+          Kind.HEARTBEATS_HIDDEN);
+
+  private static final List<Kind> FREQUENT_IF_MIXED =
+      List.of(
+          Kind.UNNOTICED_JOIN,
+          Kind.UNNOTICED_JOIN,
+          Kind.REVOCATION_DURING_RESUBSCRIPTION,
+          Kind.UNNOTICED_REVOCATION,
+          Kind.UNNOTICED_REVOCATION,
+          Kind.REVOCATION_DURING_RESUBSCRIPTION,
+          Kind.DOWNGRADE,
+          Kind.START);
+
+  enum Notifications {
+    ON,
+    /** One in 30 is lost unnoticed. */
+    LOSSY,
+    /** The store claims to send them, but none arrives, as behind a pooler. */
+    POOLED,
+    OFF
+  }
+
+  /** What the store's notifications can do. */
+  enum Store {
+    NAMES,
+    /** It omits those of quiet writes, as PostgreSQL does. */
+    HINTS,
+    /** They can carry the record, and liveness locks are borrowed, as on etcd. */
+    WATCHES
+  }
+
+  record Election(String name, Mode mode) {}
+
+  /**
+   * A process, across its restarts.
+   *
+   * @param earlier whether it runs an earlier release
+   * @param campaigns the indexes of its elections; empty for a monitor
+   */
+  record Member(
+      boolean earlier,
+      boolean sharesRenewals,
+      long ttlMillis,
+      List<Integer> campaigns,
+      boolean startsAtOnce) {}
+
+  /** Some faults at about the same time, and the quiet phase that follows the recovery. */
+  record Episode(List<Fault> faults, long quietMillis) {}
+
+  /** In odd seeds, some processes run an earlier release. */
+  static Plan of(long seed) {
+    boolean mixed = seed % 2 != 0;
+    SeededRandom random = SeededRandom.of(seed, "plan");
+    long ttlMillis = 1_000 * (random.chance(30) ? random.between(2, 4) : random.between(30, 60));
+    int count = (int) (random.chance(92) ? random.between(1, 3) : random.between(4, 6));
+    count = random.chance(1) ? 24 : count;
+    Notifications notifications =
+        random.chance(70)
+            ? Notifications.ON
+            : random.chance(75) ? Notifications.LOSSY : Notifications.values()[2 + random.index(2)];
+    boolean isAimed = random.chance(25);
+    List<Election> elections = elections(random, isAimed ? Math.max(2, count) : count, ttlMillis);
+    List<Episode> episodes = new ArrayList<>();
+    if (isAimed) {
+      episodes.add(new Episode(List.of(aimedFault(random, elections, ttlMillis)), 0));
+    }
+    boolean mayBeLong = ttlMillis >= 45_000 && count <= 6;
+    for (long i = isAimed ? 1 : random.between(1, 2); i > 0; i--) {
+      List<Fault> faults = faults(random, ttlMillis, mixed);
+      boolean staysUnnoticed =
+          mixed && faults.stream().anyMatch(it -> it.kind() == Kind.UNNOTICED_JOIN);
+      boolean isLong = mayBeLong && random.chance(staysUnnoticed ? 90 : 20);
+      mayBeLong &= !isLong;
+      long quietMillis = isLong ? LONG_QUIET_MILLIS : random.between(0, ttlMillis);
+      episodes.add(new Episode(faults, quietMillis));
+    }
+    return new Plan(
+        seed,
+        ttlMillis,
+        notifications,
+        Store.values()[random.index(notifications == Notifications.OFF ? 2 : 3)],
+        elections,
+        members(random, elections.size(), ttlMillis, mixed, isAimed),
+        episodes);
+  }
+
+  /** Fast failover probes every 50 ms, so only seeds with short TTLs have it. */
+  private static List<Election> elections(SeededRandom random, int count, long ttlMillis) {
+    boolean fastFailover = ttlMillis < 20_000 && random.chance(50);
+    List<Election> elections = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Mode mode = random.chance(65) ? Mode.AFTER_LEASE : Mode.ON_SUSPICION;
+      mode = random.chance(12) ? Mode.SURVIVES_OUTAGES : mode;
+      mode = fastFailover && random.chance(60) ? Mode.FAST_FAILOVER : mode;
+      elections.add(new Election((i > 0 && random.chance(4) ? "job/e" : "e") + i, mode));
+    }
+    return elections;
+  }
+
+  private static List<Member> members(
+      SeededRandom random, int elections, long ttlMillis, boolean mixed, boolean isAimed) {
+    List<Member> members = new ArrayList<>();
+    members.add(new Member(false, random.chance(50), ttlMillis, List.of(), true));
+    boolean sameTtl = !isAimed && random.chance(70);
+    long current = isAimed ? 3 : random.between(mixed ? 1 : 2, mixed ? 2 : 3);
+    long earlier = mixed ? random.between(1, 2) : 0;
+    for (int i = 0; i < current + earlier; i++) {
+      boolean isEarlier = i >= current;
+      int percent = i == 0 ? 100 : isEarlier ? 60 : 85;
+      int always = random.index(elections);
+      members.add(
+          new Member(
+              isEarlier,
+              !isEarlier && (i == 0 || random.chance(85)),
+              sameTtl || (isAimed && i == 0)
+                  ? ttlMillis
+                  : longerTtl(ttlMillis, isAimed ? 1 : random.index(3)),
+              IntStream.range(0, elections)
+                  .filter(it -> it == always || random.chance(percent))
+                  .boxed()
+                  .toList(),
+              i == 0 || random.chance(isEarlier ? 15 : 90)));
+    }
+    if (mixed) {
+      members.add(new Member(true, false, ttlMillis, List.of(), true));
+    }
+    return members;
+  }
+
+  private static Fault aimedFault(SeededRandom random, List<Election> elections, long ttlMillis) {
+    boolean survives = elections.stream().anyMatch(it -> it.mode() == Mode.SURVIVES_OUTAGES);
+    return new Fault(
+        survives && random.chance(50) ? Kind.OUTAGE : AIMED.get(random.index(AIMED.size())),
+        Step.NONE,
+        random.between(ttlMillis, 2 * ttlMillis),
+        random.index(64),
+        (1 << 10) + random.index(3 << 10),
+        random.between(ttlMillis, 2 * ttlMillis));
+  }
+
+  private static List<Fault> faults(SeededRandom random, long ttlMillis, boolean mixed) {
+    List<Fault> faults = new ArrayList<>();
+    int election = random.index(64);
+    long spreadMillis = random.chance(50) ? ttlMillis / 4 : 2 * ttlMillis;
+    for (long i = random.between(1, 5); i > 0; i--) {
+      List<Kind> kinds = List.of(Kind.values());
+      kinds = random.chance(30) ? FREQUENT : kinds;
+      kinds = mixed && random.chance(35) ? FREQUENT_IF_MIXED : kinds;
+      Step step = random.chance(20) ? Step.values()[1 + random.index(4)] : Step.NONE;
+      kinds = step == Step.NONE ? kinds : AT_A_STEP;
+      long afterStepMillis =
+          random.chance(40) ? 0 : random.between(1, random.chance(50) ? 20 : ttlMillis / 3);
+      faults.add(
+          new Fault(
+              kinds.get(random.index(kinds.size())),
+              step,
+              step == Step.NONE ? random.between(0, spreadMillis) : afterStepMillis,
+              random.chance(70) ? election : random.index(64),
+              random.index(1 << 12),
+              random.between(10, random.chance(50) ? ttlMillis / 2 : 3 * ttlMillis)));
+    }
+    return faults;
+  }
+
+  /** That TTL, one and a half times it or twice it, up to the longest that a store allows. */
+  static long longerTtl(long ttlMillis, int variant) {
+    return Math.min(60_000, ttlMillis * (2 + variant % 3) / 2);
+  }
+
+  boolean isMixed() {
+    return members.stream().anyMatch(Member::earlier);
+  }
+
+  boolean watches() {
+    return store == Store.WATCHES;
+  }
+
+  /** How often a standby polls without notifications: a second with the default TTL. */
+  long pollMillis() {
+    return ttlMillis / 5;
+  }
+
+  /** The plans that lack one fault, or the last episode. */
+  List<Plan> smaller() {
+    List<Plan> plans = new ArrayList<>();
+    if (!episodes.isEmpty()) {
+      plans.add(with(episodes.subList(0, episodes.size() - 1)));
+    }
+    for (int i = 0; i < episodes.size(); i++) {
+      for (Fault fault : episodes.get(i).faults()) {
+        List<Fault> faults = new ArrayList<>(episodes.get(i).faults());
+        faults.remove(fault);
+        List<Episode> changed = new ArrayList<>(episodes);
+        changed.set(i, new Episode(faults, episodes.get(i).quietMillis()));
+        plans.add(with(changed));
+      }
+    }
+    return plans;
+  }
+
+  private Plan with(List<Episode> others) {
+    return new Plan(seed, ttlMillis, notifications, store, elections, members, others);
+  }
+}

@@ -1,0 +1,168 @@
+package dev.incumbent.lab.simulation.renewals;
+
+import dev.incumbent.lab.simulation.renewals.port.Belief;
+import dev.incumbent.lab.simulation.renewals.port.Mode;
+import dev.incumbent.lab.simulation.renewals.port.Replica.Result;
+import dev.incumbent.lab.simulation.renewals.port.Replica.Shown;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Sends queries, and compares their answers with the store's history (I6) and with the state of the
+ * leader's process (L-6). No release may show a heartbeat record as an election.
+ */
+final class QueryJudge {
+  /** Covers the offsets of two wall clocks. */
+  private static final long SLACK_MILLIS = 150;
+
+  /**
+   * @param quiet whether no fault is in progress, so that the query must succeed
+   * @param valid the leaderships that were valid when it was sent
+   */
+  private record Asked(ClientProcess by, long atNanos, boolean quiet, List<Belief> valid) {}
+
+  private final Environment environment;
+  private final Journal journal;
+  private final TreeMap<String, ClientProcess> processes;
+  private final Rollbacks rollbacks;
+
+  /** Whether the run is in a quiet phase. */
+  boolean quiet;
+
+  QueryJudge(
+      Environment environment, TreeMap<String, ClientProcess> processes, Rollbacks rollbacks) {
+    this.environment = environment;
+    this.processes = processes;
+    this.rollbacks = rollbacks;
+    journal = environment.journal;
+  }
+
+  /** Queries one election, or lists all. */
+  void ask(ClientProcess process, Optional<String> election, boolean stale) {
+    List<Belief> valid =
+        processes.values().stream()
+            .flatMap(it -> it.beliefs.stream())
+            .filter(Belief::isValid)
+            .toList();
+    Asked asked = new Asked(process, environment.scheduler.now(), quiet, valid);
+    process.openQueries++;
+    process.trace(() -> "asks for " + election + (stale ? ", stale" : ""));
+    process.replica.query(
+        election,
+        stale,
+        result -> {
+          process.openQueries--;
+          result.ifPresentOrElse(it -> check(asked, election, it), () -> checkFailure(asked));
+        });
+  }
+
+  void observe(ClientProcess process) {
+    process.replica.observe(name -> checkIsElection(process, name));
+  }
+
+  private void checkFailure(Asked asked) {
+    journal.reached.add(Reached.QUERY_FAILED);
+    if (asked.quiet()
+        && quiet
+        && environment.store.after("").stream().noneMatch(Version::isUnreadable)) {
+      journal.violate("I11", "a query of " + asked.by() + " fails in a quiet phase");
+    }
+  }
+
+  private void check(Asked asked, Optional<String> election, Result result) {
+    if (election.isPresent()) {
+      checkFreshness(asked, election.get(), result);
+    } else if (environment.store.get(Version.HEARTBEATS + 0).heartbeat().isPresent()) {
+      journal.reached.add(
+          asked.by().isEarlier()
+              ? Reached.EARLIER_RELEASE_LISTED_HEARTBEATS
+              : Reached.HEARTBEATS_LISTED);
+    }
+    for (Shown shown : result.elections()) {
+      checkIsElection(asked.by(), shown.election());
+      ClientProcess holder = processes.get(shown.holder());
+      if (holder != null && !asked.by().isEarlier()) {
+        if (shown.ttlMillis() * Scheduler.MILLI != holder.ttlNanos) {
+          journal.violate("L-6", asked.by() + " shows the wrong TTL: " + shown);
+        }
+        if ((result.linearizable() || isUpToDate(asked))
+            && !holder.wallJumped
+            && !asked.by().wallJumped) {
+          checkAge(asked, holder, shown);
+        }
+      }
+    }
+  }
+
+  /** Whether even a stale answer must show a live leader as one. */
+  private boolean isUpToDate(Asked asked) {
+    return asked.quiet() && quiet && environment.plan.notifications() == Plan.Notifications.ON;
+  }
+
+  private void checkIsElection(ClientProcess process, String name) {
+    if (name.startsWith(Version.HEARTBEATS)
+        && environment.store.changes().stream()
+            .noneMatch(it -> it.after().name.equals(name) && it.after().hasElection())) {
+      journal.violate("listing", process + " shows " + name + " as an election");
+    }
+  }
+
+  private void checkFreshness(Asked asked, String election, Result result) {
+    if (rollbacks.happenedSince(election, 0)
+        || (!result.linearizable() && result.ageMillis().isEmpty())) {
+      return;
+    }
+    long ageNanos =
+        result.linearizable() ? 0 : (result.ageMillis().getAsLong() + 2) * Scheduler.MILLI;
+    Version oldest = environment.store.at(election, asked.atNanos() - ageNanos - ageNanos / 100);
+    if (result.index() < oldest.index()) {
+      journal.violate("I6", asked.by() + " misses " + oldest + ": " + result);
+    }
+  }
+
+  /** A leader that was valid throughout has renewed within its TTL, and a dead one has not. */
+  private void checkAge(Asked asked, ClientProcess holder, Shown shown) {
+    Version record = environment.store.get(shown.election());
+    Optional<Version> heartbeat = record.slot().map(environment.store::get);
+    boolean isAcrossEpochs = heartbeat.filter(it -> !it.hasEpochOf(record)).isPresent();
+    journal.reach(Reached.QUERY_OF_A_QUIESCENT_RECORD, heartbeat.isPresent());
+    Version whenAsked = environment.store.at(shown.election(), asked.atNanos());
+    journal.reach(
+        Reached.QUERY_ACROSS_EPOCHS,
+        whenAsked
+            .slot()
+            .filter(it -> !environment.store.get(it).hasEpochOf(whenAsked))
+            .isPresent());
+    journal.reach(
+        Reached.QUERY_AFTER_A_FAILED_HEARTBEAT_READ,
+        heartbeat.isPresent() && asked.by().calls.heartbeatFailedNanos > asked.atNanos());
+    long ageMillis = shown.renewalAgeMillis().orElse(-1);
+    if (holder.crashedNanos.isPresent() && asked.by().seat.number() == 0) {
+      journal.reach(Reached.QUERY_OF_A_DEAD_HOLDER, heartbeat.isPresent());
+      long deadMillis = (asked.atNanos() - holder.crashedNanos.getAsLong()) / Scheduler.MILLI;
+      if (ageMillis < deadMillis - SLACK_MILLIS) {
+        journal.violate("L-6", holder + " has been dead for " + deadMillis + " ms: " + shown);
+      }
+    } else if (wasValidThroughout(asked, holder, shown) && !isAcrossEpochs) {
+      long maxNanos = holder.ttlNanos + environment.scheduler.now() - asked.atNanos();
+      if (ageMillis < 0 || ageMillis > maxNanos / Scheduler.MILLI + SLACK_MILLIS) {
+        journal.violate("L-6", asked.by() + " shows a valid leader as silent: " + shown);
+      }
+    }
+  }
+
+  private boolean wasValidThroughout(Asked asked, ClientProcess holder, Shown shown) {
+    String election = shown.election();
+    return !rollbacks.isRecent(election)
+        && !rollbacks.happenedSince(election, asked.atNanos() - holder.ttlNanos)
+        && !environment
+            .plan
+            .elections()
+            .contains(new Plan.Election(election, Mode.SURVIVES_OUTAGES))
+        && holder.beliefs.stream()
+            .filter(it -> it.election().equals(election) && it.token() == shown.token())
+            .anyMatch(it -> it.isValid() && asked.valid().contains(it));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.incumbent.lab.simulation.renewals;
+
+import dev.incumbent.lab.simulation.renewals.port.Mode;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import java.util.List;
+
+/**
+ * Crashes a leader while nothing else is wrong, and times the takeover of each of its elections
+ * (L-1). Earlier releases' candidates are not timed, because they may wait for the stored TTL.
+ */
+final class TakeoverJudge {
+  /** Covers the calls of a takeover, and the drift of clocks during one. */
+  private static final int SLACK_PERCENT = 3;
+
+  /** The probes, their grace period, and the calls. */
+  private static final long DETECTION_MILLIS = 400;
+
+  private final IdleWorld world;
+
+  TakeoverJudge(IdleWorld world) {
+    this.world = world;
+  }
+
+  void crashAndTime(ClientProcess holder) {
+    long lastMillis = 0;
+    for (Plan.Election election : world.plan.elections()) {
+      if (world.leases.leader(election.name()).orElse(null) == holder
+          && !world.rollbacks.isRecent(election.name())) {
+        lastMillis = Math.max(lastMillis, expectTakeover(holder, election));
+      }
+    }
+    holder.crash(true);
+    world.runFor(lastMillis);
+  }
+
+  /** Returns the time that it may take, or 0 if no candidate of this version waits. */
+  private long expectTakeover(ClientProcess holder, Plan.Election election) {
+    Version record = world.store.get(election.name());
+    List<ClientProcess> waiters =
+        world.running().stream()
+            .filter(it -> it != holder && !it.isEarlier() && record.waiters().contains(it.name))
+            .toList();
+    if (waiters.isEmpty()) {
+      return 0;
+    }
+    long ttlNanos = holder.ttlNanos;
+    // This is stricter than L-1 for a live first waiter that has had every notification.
+    boolean isNext =
+        waiters.stream().anyMatch(it -> it.name.equals(record.waiters().get(0)))
+            && waiters.stream()
+                .noneMatch(it -> it.subscription.lostUnnoticed(record.name, record.sentNanos));
+    long turnsNanos =
+        isNext ? 0 : waiters.stream().mapToLong(it -> it.ttlNanos).max().orElseThrow() / 2;
+    boolean isFast = election.mode() == Mode.FAST_FAILOVER && holder.mustAdvertiseLock();
+    long millis =
+        (turnsNanos + (isFast ? 0 : ttlNanos + ttlNanos / 4)) / Scheduler.MILLI
+            + (isFast ? DETECTION_MILLIS : ttlNanos / Scheduler.MILLI * SLACK_PERCENT / 100);
+    world.journal.reach(
+        isFast ? Reached.QUIESCENT_FAST_FAILOVER_TIMED : Reached.QUIESCENT_TAKEOVER_TIMED,
+        record.hint().isPresent());
+    world.scheduler.after(
+        millis * Scheduler.MILLI,
+        () -> {
+          if (world.leases.leader(election.name()).isEmpty()) {
+            world.journal.violate("L-1", "no takeover in " + millis + " ms of " + record);
+          }
+        });
+    return millis;
+  }
+}

@@ -1,0 +1,5 @@
+/** Runs the production client. These classes are loaded again for each earlier release. */
+@NullMarked
+package dev.incumbent.lab.simulation.renewals.host;
+
+import org.jspecify.annotations.NullMarked;
