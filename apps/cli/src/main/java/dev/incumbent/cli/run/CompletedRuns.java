@@ -23,10 +23,10 @@ import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.periodic.PeriodicRun;
 import java.time.Instant;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -42,10 +42,13 @@ final class CompletedRuns {
   private static final long RETRY_MILLIS = 200;
   private static final long MAX_SKEW_MILLIS = 60_000;
 
+  /** No election keeps a longer history. */
+  private static final int OWN_KEPT = 1_000;
+
   private final Elections elections;
   private final ElectionName election;
   private final Repetition repetition;
-  private final Set<FencingToken> own = ConcurrentHashMap.newKeySet();
+  private final NavigableSet<FencingToken> own = new ConcurrentSkipListSet<>();
   private final long startNanos;
   private final Optional<CronCursor> cron;
   private volatile long tokenAtStart;
@@ -107,7 +110,10 @@ final class CompletedRuns {
 
   /** Marks a leadership as this process's own, so the outcome of its run is known. */
   void leads(Leadership leadership) {
-    own.add(leadership.token());
+    // Without a schedule, no run is ever reported as unknown.
+    if (repetition.schedule().isPresent() && own.add(leadership.token()) && own.size() > OWN_KEPT) {
+      own.pollFirst();
+    }
     cron.ifPresent(CronCursor::lead);
   }
 

@@ -11,12 +11,14 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.session.SessionId;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,6 +102,26 @@ class CompletedRunsTest {
     assertThat(runs(SKIPPING).findSettled(ended(reason, 2, 10)))
         .as("a later one was completed, long ago")
         .isEmpty();
+  }
+
+  @Test
+  void remembersOnlyAsManyOwnLeadershipsAsAHistoryCanList() {
+    CompletedRuns runs = runs(HOURLY);
+
+    for (long token = 7; token <= 1_007; token++) {
+      runs.leads(leadership(new FencingToken(token)));
+    }
+
+    assertThat(ended(EndReason.LOST, 8, 10).flatMap(runs::findUnknown)).isEmpty();
+    assertThat(ended(EndReason.LOST, 7, 10).flatMap(runs::findUnknown)).isPresent();
+  }
+
+  private static Leadership leadership(FencingToken token) {
+    return (Leadership)
+        Proxy.newProxyInstance(
+            Leadership.class.getClassLoader(),
+            new Class<?>[] {Leadership.class},
+            (proxy, method, arguments) -> token);
   }
 
   /** Else the next run would look older than the last one, and would not be recorded. */
