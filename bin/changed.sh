@@ -27,6 +27,7 @@ affected_modules() {
     /^examples\/adapter\// { tests["testing/faulty"]; next }
     /^examples\/(debezium|external-fence|micronaut|quarkus|spring-job|spring-kubernetes|spring-lock)\// { tests["testing/frameworks"]; next }
     /^languages\// { tests["lab/app"]; next }
+    /^testing\/soak\/src\/test\/resources\/workers\// { tests["lab/app"] }
     {
       owner = ""
       for (module in modules) if (index($0, module "/") == 1 && length(module) > length(owner)) owner = module

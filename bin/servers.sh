@@ -211,6 +211,12 @@ need_servers() {
         from_debian iptables iptables
         from_debian /usr/include/libnetfilter_queue libnetfilter-queue-dev
         ;;
+      soak)
+        need_postgres
+        need_node
+        from_debian python3 python3
+        from_debian go golang-go
+        ;;
       bench) from_debian strace strace ;;
       ci) need_servers postgresql mariadb etcd consul ;;
     esac

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each client passes its language's formatter, linter and type checker, and its unit tests. */
 @Tag("languages")
 class ClientStyleTest {
+  private static final Path SOAK_WORKERS = Path.of("../../testing/soak/src/test/resources/workers");
+
   @TempDir Path directory;
 
   @Test
@@ -76,5 +78,42 @@ class ClientStyleTest {
     run(directory, modules + "/.bin/eslint", "--max-warnings=0");
     run(directory, modules + "/.bin/tsc");
     run(directory, "npm", "test");
+  }
+
+  @Test
+  void pythonSoakWorker() throws Exception {
+    addSoakWorker("python", "worker.py");
+    run(directory, ServerProgram.RUFF.path().toString(), "format", "--diff", "worker.py");
+    run(directory, ServerProgram.RUFF.path().toString(), "check", "worker.py");
+    run(directory, ServerProgram.MYPY.path().toString(), "--strict", "worker.py");
+  }
+
+  @Test
+  void goSoakWorker() throws Exception {
+    addSoakWorker("go", "worker/worker.go");
+    Path go = ServerProgram.GO.path();
+    assertThat(run(directory, go.resolveSibling("gofmt").toString(), "-d", "worker")).isEmpty();
+    run(directory, go.toString(), "vet", "./worker");
+  }
+
+  @Test
+  void nodeSoakWorker() throws Exception {
+    addSoakWorker("node", "worker.mjs");
+    Path modules = ServerProgram.ESLINT.path().getParent().getParent();
+    Files.createSymbolicLink(directory.resolve("node_modules"), modules);
+    Files.writeString(
+        directory.resolve("worker.json"),
+        "{\"extends\": \"./tsconfig.json\", \"files\": [\"worker.mjs\"]}");
+    run(directory, modules + "/.bin/prettier", "--check", "worker.mjs");
+    run(directory, modules + "/.bin/eslint", "--max-warnings=0", "worker.mjs");
+    run(directory, modules + "/.bin/tsc", "--project", "worker.json");
+  }
+
+  /** Copies the worker into a copy of its client, whose settings then apply to it. */
+  private void addSoakWorker(String language, String path) throws Exception {
+    ClientPrograms.copy(ClientPrograms.CLIENTS.resolve(language), directory);
+    Path worker = directory.resolve(path);
+    Files.createDirectories(worker.getParent());
+    Files.copy(SOAK_WORKERS.resolve(worker.getFileName()), worker);
   }
 }

@@ -49,8 +49,9 @@ public enum ReleasedJar {
     return "INCUMBENT_JAR_" + commit;
   }
 
+  /** The soak tests share it. */
   private Path cache() {
-    return Path.of("target", "released-" + commit).toAbsolutePath();
+    return ROOT.resolve("testing/coordinators/target/released-" + commit);
   }
 
   public synchronized Path path() throws IOException, InterruptedException {
