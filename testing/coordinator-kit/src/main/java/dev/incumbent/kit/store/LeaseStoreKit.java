@@ -13,7 +13,9 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.kit.coordinator.Patience;
 import dev.incumbent.kit.store.StoreClient.Contents;
 import dev.incumbent.store.LeaseStore;
+import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.store.internal.RecordChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -363,6 +366,81 @@ public abstract class LeaseStoreKit {
         two.until("the next change is also reported", () -> notified.contains(election));
       }
       assertThat(notified).containsOnly(election);
+    }
+  }
+
+  /**
+   * A store that supports shared renewals reports each restart of its subscription, and then
+   * notifies the changes of a heartbeat record again.
+   */
+  @Test
+  public final void reportsEveryRestartOfItsSubscription() throws Exception {
+    StoreUnderTest underTest = store();
+    ElectionName heartbeat = new ElectionName("incumbent-heartbeat/0");
+    try (TcpProxy proxy = underTest.newProxy();
+        StoreClient writer = underTest.open();
+        StoreClient store = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
+      AtomicInteger restarts = new AtomicInteger();
+      if (!store.store().onResubscribe(restarts::incrementAndGet)) {
+        throw new TestAbortedException("skipped for a store that does not report restarts");
+      }
+      Queue<Integer> restartsWhenNotified = new ConcurrentLinkedQueue<>();
+      store
+          .store()
+          .onChange(
+              election -> {
+                if (election.equals(heartbeat)) {
+                  restartsWhenNotified.add(restarts.get());
+                }
+              });
+      int before = -1;
+      for (int i = 0; i < 3; i++) {
+        int beforeReset = before;
+        writer.until(
+            "a change is notified after the restart was reported",
+            () -> {
+              change(writer, heartbeat);
+              return restartsWhenNotified.stream().anyMatch(it -> it > beforeReset);
+            });
+        before = restarts.get();
+        proxy.reset();
+      }
+    }
+  }
+
+  /**
+   * The watch of a single record delivers each write to that record as a read returns it, and asks
+   * for a read when its connection is lost. Only Incumbent's own adapters have such watches.
+   */
+  @Test
+  public final void carriesEachWatchedRecordOrAsksForARead() throws Exception {
+    StoreUnderTest underTest = store();
+    try (TcpProxy proxy = underTest.newProxy();
+        StoreClient writer = underTest.open();
+        StoreClient store = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
+      if (!(store.store() instanceof RecordChannel channel)) {
+        throw new TestAbortedException("skipped for a store whose notifications carry no record");
+      }
+      Optional<String> server = store.sight(ORDERS).server();
+      Queue<Optional<Sighting>> notified = new ConcurrentLinkedQueue<>();
+      RecordChannel.RecordSubscription watch = channel.watch(ORDERS, notified::add);
+      try {
+        writer.until("the watch runs", () -> watch.covers(Long.MAX_VALUE));
+        for (long version = 1; version <= 3; version++) {
+          StoredRecord written = record(version, "write " + version);
+          change(writer, new ElectionName(ORDERS + "2"));
+          assertThat(writer.set(ORDERS, version - 1, written)).isTrue();
+          writer.until("the write is notified", () -> !notified.isEmpty());
+          Optional<Sighting> carried = notified.remove();
+          assertThat(carried.flatMap(Sighting::stored).map(StoreClient.Contents::of))
+              .contains(StoreClient.Contents.of(written));
+          assertThat(carried.flatMap(Sighting::server)).isEqualTo(server);
+        }
+        proxy.reset();
+        writer.until("the watch asks for a read", () -> notified.contains(Optional.empty()));
+      } finally {
+        watch.close();
+      }
     }
   }
 

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A client of a {@link RecordServer}, correct unless it is given a defect. */
-final class RecordClient implements LeaseStore, LivenessLocks {
+class RecordClient implements LeaseStore, LivenessLocks {
   private static final int SHORT_BODY = 1_000;
   private static final Duration CACHED = Duration.ofMillis(200);
 
@@ -62,6 +62,7 @@ final class RecordClient implements LeaseStore, LivenessLocks {
   private final Map<ElectionName, CachedRead> cache = new ConcurrentHashMap<>();
   private final Set<ElectionName> existed = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> lockRequest = new CompletableFuture<>();
+  private volatile Runnable resubscribed = () -> {};
   private volatile long newest;
   private volatile boolean stuck;
   private volatile boolean staysIdle;
@@ -302,8 +303,16 @@ final class RecordClient implements LeaseStore, LivenessLocks {
   }
 
   @Override
+  public boolean onResubscribe(Runnable listener) {
+    if (defect != StoreDefect.RESUBSCRIBES_SILENTLY) {
+      resubscribed = listener;
+    }
+    return true;
+  }
+
+  @Override
   public void onChange(Consumer<ElectionName> changed) {
-    connections.watch(changed, defect == StoreDefect.REPORTS_ONE_CHANGE_ONLY);
+    connections.watch(changed, resubscribed, defect == StoreDefect.REPORTS_ONE_CHANGE_ONLY);
   }
 
   @Override

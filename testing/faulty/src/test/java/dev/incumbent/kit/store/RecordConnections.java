@@ -107,18 +107,20 @@ final class RecordConnections {
    *
    * @param once whether to stop after the first change, which is a defect
    */
-  void watch(Consumer<ElectionName> changed, boolean once) {
-    Thread thread = new Thread(() -> keepWatching(changed, once), "record-watch");
+  void watch(Consumer<ElectionName> changed, Runnable subscribed, boolean once) {
+    Thread thread = new Thread(() -> keepWatching(changed, subscribed, once), "record-watch");
     thread.setDaemon(true);
     thread.start();
   }
 
-  private void keepWatching(Consumer<ElectionName> changed, boolean once) {
+  private void keepWatching(Consumer<ElectionName> changed, Runnable subscribed, boolean once) {
     while (!closed) {
       try (Socket socket = connect(0)) {
         watching = Optional.of(socket);
         new RecordMessage().request(RecordServer.Request.WATCH).sendTo(socket.getOutputStream());
         DataInputStream in = new DataInputStream(socket.getInputStream());
+        var unused = in.readBoolean();
+        subscribed.run();
         while (!closed) {
           changed.accept(new ElectionName(in.readUTF()));
           if (once) {

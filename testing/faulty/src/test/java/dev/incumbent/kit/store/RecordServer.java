@@ -206,6 +206,8 @@ final class RecordServer implements StoreServer {
     Consumer<ElectionName> watcher = changes::add;
     records.watch(watcher);
     try {
+      out.writeBoolean(true);
+      out.flush();
       while (true) {
         RecordMessage change = new RecordMessage();
         change.text(changes.take().value());

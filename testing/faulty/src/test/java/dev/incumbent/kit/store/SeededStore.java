@@ -18,7 +18,7 @@ class SeededStore extends LeaseStoreKit {
   @Override
   protected StoreUnderTest store() throws IOException {
     RecordServer server = new RecordServer(defect);
-    return StoreUnderTest.at(server.port(), (port, time) -> new RecordClient(port, time, defect))
+    return StoreUnderTest.at(server.port(), (port, time) -> new WatchingClient(port, time, defect))
         .deletedBy(server::delete)
         .rotatedBy(
             server::rotate,

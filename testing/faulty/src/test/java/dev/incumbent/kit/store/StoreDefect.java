@@ -34,7 +34,11 @@ enum StoreDefect implements Defect {
       "losesNoWriteOfSeveralClientsAtOnce"),
   ALWAYS_CREATES_AN_ID(Kit.STORE, "createsNoIdIfItsSetupIsDisabled"),
   WRITES_AT_ANY_SERVER(Kit.STORE, "writesOnlyAtTheServerThatIsNamed"),
-  REPORTS_ONE_CHANGE_ONLY(Kit.STORE, "tellsWhatOthersChanged"),
+  REPORTS_ONE_CHANGE_ONLY(
+      Kit.STORE, "tellsWhatOthersChanged", "reportsEveryRestartOfItsSubscription"),
+  RESUBSCRIBES_SILENTLY(Kit.STORE, "reportsEveryRestartOfItsSubscription"),
+  CARRIES_THE_PREVIOUS_RECORD(Kit.STORE, "carriesEachWatchedRecordOrAsksForARead"),
+  ENDS_A_WATCH_SILENTLY(Kit.STORE, "carriesEachWatchedRecordOrAsksForARead"),
   TREATS_A_LOST_REPLY_AS_A_CONFLICT(Kit.STORE, "doesNotKnowAWriteWhoseReplyWasLost"),
   NEVER_TIMES_OUT(
       Kit.STORE, "failsInTimeWhileTheWireIsSilent", "doesNotKnowAWriteWhoseReplyWasLost"),
