@@ -9,13 +9,15 @@
 #   RUNS           of each measurement; default 5
 #   SECONDS        no crash or pause starts after this time; default 330. With 0, only hand-overs are measured
 #   COORDINATOR    etcd, zookeeper, consul, kubernetes or jdbc; default all
-#   idle           instead counts idle requests on etcd, zookeeper and kubernetes, for SECONDS each; default 60
+#   idle           instead counts idle requests, writes and log bytes, for SECONDS each; default 60. Not for consul
 #   outage         instead measures the gap in a leader's writes while its coordinator is frozen; not for jdbc.
 #                  It needs PostgreSQL and psql
 #   crash          instead measures a crash with and without detectCrashesIn, on kubernetes and etcd. It needs PostgreSQL
 #
 #   INCUMBENT_TEST_CONSUL           the program consul, if it is not on the path
 #   INCUMBENT_TEST_KUBE_APISERVER   the program kube-apiserver, likewise
+#   INCUMBENT_BASELINE_JAR          for idle, the absolute path of an earlier release's runnable jar, to compare with
+#   SHARED_RENEWALS                 true measures crashes, pauses and hand-overs of quiescent records
 #
 # Needs etcd, mariadb and consul; what is missing is left out, with a word on stderr. Writes to target/ folders only.
 set -eu

@@ -31,6 +31,9 @@ final class CoordinatorTimes {
   /** The wait if the replacement can start during a long lease, or if no process has to start. */
   private static final long SETTLE_WITHIN_LEASE_MILLIS = 6_000;
 
+  /** With shared renewals, long enough for the record to become quiescent after a join. */
+  private static final long QUIESCENT_MILLIS = 20_000;
+
   private static final long SHORT_MILLIS = 1_000;
 
   /** Long enough for a LeaderElector that has resigned to campaign again. */
@@ -272,7 +275,13 @@ final class CoordinatorTimes {
   }
 
   private static long settleMillis(MeasuredSystem system) {
-    return system.mechanism().equals(INCUMBENT) ? SETTLE_MILLIS : SETTLE_WITHIN_LEASE_MILLIS;
+    boolean isIncumbent = system.mechanism().equals(INCUMBENT);
+    return untilIdle(system, isIncumbent ? SETTLE_MILLIS : SETTLE_WITHIN_LEASE_MILLIS);
+  }
+
+  private static long untilIdle(MeasuredSystem system, long usualMillis) {
+    boolean shares = IncumbentCandidate.SHARES_RENEWALS && system.mechanism().equals(INCUMBENT);
+    return shares ? QUIESCENT_MILLIS : usualMillis;
   }
 
   /**
@@ -298,7 +307,10 @@ final class CoordinatorTimes {
     awaitAll();
     handOvers.acquireUninterruptibly();
     try {
-      repeat(system, Long.MAX_VALUE, () -> system.handOvers().add(pair.handOver(settle)));
+      repeat(
+          system,
+          Long.MAX_VALUE,
+          () -> system.handOvers().add(pair.handOver(untilIdle(system, settle))));
     } finally {
       handOvers.release();
     }
@@ -306,7 +318,7 @@ final class CoordinatorTimes {
 
   private static void pause(MeasuredSystem system, CandidatePair pair)
       throws IOException, InterruptedException {
-    CandidatePair.Pause pause = pair.pause(SETTLE_WITHIN_LEASE_MILLIS);
+    CandidatePair.Pause pause = pair.pause(untilIdle(system, SETTLE_WITHIN_LEASE_MILLIS));
     system.pauses().add(pause.nanos());
     if (pause.staleBeliefNanos() >= 0) {
       system.staleBeliefs().add(pause.staleBeliefNanos());

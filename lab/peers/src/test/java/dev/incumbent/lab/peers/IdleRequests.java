@@ -1,35 +1,46 @@
 package dev.incumbent.lab.peers;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
- * Counts the requests that two idle candidates send to each coordinator, with that server's usual
- * election mechanism and with Incumbent. The servers run concurrently. Each counts its own
- * requests, so it serves one pair of candidates at a time.
+ * Counts the requests, writes and log bytes that three idle replicas cause in 1, 10 and 100
+ * elections: with the server's usual recipe, an earlier release, the default settings and shared
+ * renewals. All systems run at the same time, each on its own server, whose counters it reads.
+ *
+ * <p>An API server is too heavy for that, so Kubernetes gets one server, and one pair of candidates
+ * at a time.
  */
 final class IdleRequests {
   private static final Path DIRECTORY = Path.of("target", "coordinators").toAbsolutePath();
-  private static final List<String> MODULES = List.of("etcd", "zookeeper", "kubernetes");
-  private static final int MANY = 100;
+  private static final List<String> MODULES = List.of("etcd", "zookeeper", "jdbc", "kubernetes");
+  private static final List<Integer> ELECTIONS = List.of(1, 10, 100);
+  private static final Optional<String> BASELINE =
+      Optional.ofNullable(System.getenv("INCUMBENT_BASELINE_JAR"));
 
-  /** Long enough for the second candidate to start, and to join all elections. */
+  /** Long enough for the standbys to join all elections, and for records to become quiescent. */
   private static final long SETTLE_SECONDS = 20;
 
   private final long seconds;
   private final List<AutoCloseable> resources = new CopyOnWriteArrayList<>();
+  private final List<IdleSystem> systems = new ArrayList<>();
 
   private IdleRequests(long seconds) {
     this.seconds = seconds;
   }
 
-  /** Takes the seconds of each count, and the coordinators' modules (default: all three). */
+  /** Takes the seconds of each count, and the coordinators' modules (default: all). */
   public static void main(String[] args) throws Exception {
     IdleRequests benchmark = new IdleRequests(Long.parseLong(args[0]));
     Runtime.getRuntime().addShutdownHook(new Thread(benchmark::closeAll));
@@ -46,109 +57,149 @@ final class IdleRequests {
   }
 
   private void run(List<String> modules) throws Exception {
-    List<Callable<String>> rows = modules.stream().map(this::row).toList();
+    if (!MODULES.containsAll(modules)) {
+      throw new IllegalArgumentException(
+          "Requests cannot be counted on all of " + modules + ". Choose from " + MODULES + ".");
+    }
+    if (BASELINE.filter(it -> !Files.isRegularFile(Path.of(it))).isPresent()) {
+      throw new IllegalArgumentException(
+          "INCUMBENT_BASELINE_JAR is not a file. Give the absolute path of a runnable jar.");
+    }
     Files.createDirectories(DIRECTORY);
-    long minutes = (3 * (SETTLE_SECONDS + seconds) + 59) / 60;
-    System.err.println("This takes about " + minutes + " min.");
-    System.out.println("| requests per minute | its own recipe | Incumbent | in 100 elections |");
-    System.out.println("|---|---|---|---|");
-    for (Future<String> row : Executors.newCachedThreadPool().invokeAll(rows)) {
-      System.out.println(row.get());
+    addSystems(modules);
+    if (!systems.isEmpty()) {
+      countAll();
+    }
+    if (modules.contains("kubernetes")) {
+      countKubernetes();
     }
   }
 
-  private Callable<String> row(String module) {
-    return switch (module) {
-      case "etcd" -> this::etcd;
-      case "zookeeper" -> this::zooKeeper;
-      case "kubernetes" -> this::kubernetes;
-      default ->
-          throw new IllegalArgumentException(
-              "Requests cannot be counted on '" + module + "'. Use etcd, zookeeper or kubernetes.");
-    };
-  }
-
-  private String etcd() throws Exception {
-    var started =
-        CoordinatorServer.start("etcd", "dev.incumbent.testing.EtcdServer", "begin", log("etcd"));
-    if (started.isEmpty()) {
-      return "| etcd | – | – | – |";
+  private void addSystems(List<String> modules) throws Exception {
+    if (modules.contains("etcd")) {
+      addRecipe("etcd, jetcd", "etcd", CountingServer::etcd);
+      addIncumbent("etcd", "etcd", CountingServer::etcd);
     }
-    CoordinatorServer server = started.get();
-    return measure(
-        "etcd",
-        "etcd",
-        server,
-        () -> RequestCounts.ofEtcd(server),
-        CoordinatorTimes.etcdCandidate(server));
-  }
-
-  private String zooKeeper() throws Exception {
-    CoordinatorServer server = CoordinatorServer.startZooKeeper(DIRECTORY, log("zookeeper"));
-    return measure(
-        "ZooKeeper",
-        "zookeeper",
-        server,
-        () -> RequestCounts.ofZooKeeper(server),
-        CoordinatorTimes.zooKeeperCandidate(server));
-  }
-
-  private String kubernetes() throws Exception {
-    var started =
-        CoordinatorServer.start(
-            "kubernetes",
-            "dev.incumbent.coordinators.kubernetes.ApiServer",
-            "begin",
-            log("kubernetes"));
-    if (started.isEmpty()) {
-      return "| Kubernetes | – | – | – |";
+    if (modules.contains("zookeeper")) {
+      Callable<CountingServer> start = () -> CountingServer.zooKeeper(DIRECTORY, log("zookeeper"));
+      addRecipe("ZooKeeper, Curator", "zookeeper", start);
+      addIncumbent("ZooKeeper", "zookeeper", start);
     }
-    CoordinatorServer server = started.get();
-    return measure(
-        "Kubernetes",
-        "kubernetes",
-        server,
-        () -> RequestCounts.ofKubernetes(server),
-        CoordinatorTimes.elector(server));
+    if (modules.contains("jdbc")) {
+      addIncumbent("PostgreSQL", "jdbc", CountingServer::postgres);
+    }
   }
 
-  private String measure(
-      String title,
-      String module,
-      CoordinatorServer server,
-      Callable<Long> requests,
-      CandidatePair.Command recipe)
+  /** At the recipe's usual TTL, and at Incumbent's. */
+  private void addRecipe(String title, String module, Callable<CountingServer> start)
       throws Exception {
+    String main = IdleRecipes.class.getName();
+    for (String ttl : List.of("60", "5")) {
+      add(
+          title + ", TTL " + ttl + " s",
+          start,
+          it -> CoordinatorServer.java("lab/peers", main, module, "127.0.0.1:" + it.port(), ttl));
+    }
+  }
+
+  private void addIncumbent(String title, String module, Callable<CountingServer> start)
+      throws Exception {
+    if (BASELINE.isPresent()) {
+      add(title + ", baseline", start, it -> onBaseline(incumbent(module, it, false)));
+    }
+    add(title + ", default", start, it -> incumbent(module, it, false));
+    add(title + ", shared renewals", start, it -> incumbent(module, it, true));
+  }
+
+  private static List<String> incumbent(String module, CountingServer server, boolean shares) {
+    return CoordinatorServer.java(
+        "coordinators/" + module,
+        IdleIncumbent.class.getName(),
+        server.url(),
+        Boolean.toString(shares));
+  }
+
+  private static List<String> onBaseline(List<String> java) {
+    List<String> command = new ArrayList<>(java);
+    Path own = Path.of("target", "test-classes").toAbsolutePath();
+    command.set(command.indexOf("-cp") + 1, own + File.pathSeparator + BASELINE.orElseThrow());
+    return command;
+  }
+
+  /** Starts one system at a time, so that the load of starting costs no system its lease. */
+  private void add(
+      String title, Callable<CountingServer> start, Function<CountingServer, List<String>> command)
+      throws Exception {
+    CountingServer server = start.call();
+    resources.add(server.stop());
+    Path log = log(title.replaceAll("\\W+", "-"));
+    IdleSystem system = new IdleSystem(title, server, command.apply(server), log);
+    resources.add(system);
+    systems.add(system);
+    long unused = system.join(1);
+  }
+
+  private void countAll() throws Exception {
+    ExecutorService threads = Executors.newCachedThreadPool();
+    for (int elections : ELECTIONS) {
+      List<Callable<IdleSystem>> counts = new ArrayList<>();
+      for (IdleSystem system : systems) {
+        long unused = system.join(elections);
+        counts.add(
+            () -> {
+              system.count(elections, seconds);
+              return system;
+            });
+      }
+      System.err.println("Counting with " + elections + " election(s).");
+      TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+      for (Future<IdleSystem> count : threads.invokeAll(counts)) {
+        var unused = count.get();
+      }
+    }
+    System.out.println("| requests/min; writes/min; MB of log/day | 1 election | 10 | 100 |");
+    System.out.println("|---|---|---|---|");
+    systems.forEach(it -> System.out.println(it.row()));
+    closeAll();
+  }
+
+  private void countKubernetes() throws Exception {
+    String type = "dev.incumbent.coordinators.kubernetes.ApiServer";
+    var started = CoordinatorServer.start("kubernetes", type, "begin", log("kubernetes"));
+    if (started.isEmpty()) {
+      return;
+    }
+    CoordinatorServer server = started.get();
     resources.add(server);
-    var commands = List.of(recipe, incumbent(module, server, 1), incumbent(module, server, MANY));
-    String[] cells = new String[commands.size()];
-    for (int i = 0; i < cells.length; i++) {
-      // Each server starts with another column, so that only one has many elections at a time.
-      int column = (i + cells.length - 1 - MODULES.indexOf(module)) % cells.length;
-      try (var pair = new CandidatePair(commands.get(column), "idle" + column, log(module))) {
+    List<String> cells = new ArrayList<>();
+    for (var command :
+        List.of(CoordinatorTimes.elector(server), candidate(server, 1), candidate(server, 100))) {
+      try (var pair = new CandidatePair(command, "idle" + cells.size(), log("kubernetes"))) {
         resources.add(pair);
-        cells[column] = count(pair, requests);
+        cells.add(count(pair, server));
         resources.remove(pair);
       }
     }
-    return "| " + title + " | " + String.join(" | ", cells) + " |";
+    System.out.println(
+        "\n| requests/min of two replicas | fabric8 | Incumbent | in 100 elections |");
+    System.out.println("|---|---|---|---|");
+    System.out.println("| Kubernetes | " + String.join(" | ", cells) + " |");
   }
 
-  private String count(CandidatePair pair, Callable<Long> requests) throws Exception {
+  private String count(CandidatePair pair, CoordinatorServer server) throws Exception {
     TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
-    long before = requests.call();
+    long before = RequestCounts.ofKubernetes(server);
     long startNanos = System.nanoTime();
     TimeUnit.SECONDS.sleep(seconds);
-    double count = requests.call() - before;
+    double count = RequestCounts.ofKubernetes(server) - before;
     long perMinute = Math.round(count * 60e9 / (System.nanoTime() - startNanos));
     return pair.isUnchanged() ? Long.toString(perMinute) : "not idle: the leader changed";
   }
 
-  private static CandidatePair.Command incumbent(
-      String module, CoordinatorServer server, int elections) {
+  private static CandidatePair.Command candidate(CoordinatorServer server, int elections) {
     return (election, name) ->
         CoordinatorServer.java(
-            "coordinators/" + module,
+            "coordinators/kubernetes",
             IncumbentCandidate.class.getName(),
             server.url(),
             name,
@@ -156,15 +207,15 @@ final class IdleRequests {
             Integer.toString(elections));
   }
 
-  private static Path log(String module) {
-    return DIRECTORY.resolve("idle-" + module + ".log");
+  private static Path log(String name) {
+    return DIRECTORY.resolve("idle-" + name + ".log");
   }
 
   /** Closes the candidates before their servers. */
-  private void closeAll() {
-    for (int i = resources.size() - 1; i >= 0; i--) {
+  private synchronized void closeAll() {
+    while (!resources.isEmpty()) {
       try {
-        resources.get(i).close();
+        resources.remove(resources.size() - 1).close();
       } catch (Exception e) {
         System.err.println("something may still run: " + e);
       }

@@ -17,6 +17,8 @@ import java.util.function.IntFunction;
 
 /** An Incumbent candidate on any coordinator, with that coordinator's default TTL. */
 final class IncumbentCandidate implements LeaderTask {
+  static final boolean SHARES_RENEWALS = "true".equals(System.getenv("SHARED_RENEWALS"));
+
   private final PeerCommands commands;
   private volatile boolean keepRunning = true;
 
@@ -33,6 +35,9 @@ final class IncumbentCandidate implements LeaderTask {
     CampaignConfig campaign =
         CampaignConfig.of(new ElectionName(args[2]), new CandidateName(args[1])).build();
     ClientConfig client = ClientConfig.of(args[1]).withDefaultTtl(Coordinators.defaultTtl(args[0]));
+    if (SHARES_RENEWALS) {
+      client = client.withSharedRenewals();
+    }
     try (Coordinator coordinator = Coordinators.connect(args[0], client)) {
       for (int i = 1; args.length > 3 && i < Integer.parseInt(args[3]); i++) {
         ElectionName other = new ElectionName(args[2] + "-" + i);

@@ -15,7 +15,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.zookeeper.client.FourLetterWordMain;
 
-/** Reads how many requests a server has received so far, from its own counters. */
+/** Reads a server's own counters. */
 final class RequestCounts {
   /** Kept, because the logging framework forgets the level of a logger that is unreachable. */
   private static final Logger ZOOKEEPER_LOG = Logger.getLogger("org.apache.zookeeper");
@@ -26,17 +26,13 @@ final class RequestCounts {
 
   private RequestCounts() {}
 
-  /** Counts messages, because a lease's keep-alives share one gRPC call. */
-  static long ofEtcd(CoordinatorServer server) throws IOException, InterruptedException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + server.address() + "/metrics"));
-    return sum(get(HttpClient.newBuilder(), request), "grpc_server_msg_received_total\\{.*");
+  static String metricsOfEtcd(int port) throws IOException, InterruptedException {
+    URI metrics = URI.create("http://127.0.0.1:" + port + "/metrics");
+    return get(HttpClient.newBuilder(), HttpRequest.newBuilder(metrics));
   }
 
-  /** Includes the sessions' pings. */
-  static long ofZooKeeper(CoordinatorServer server) throws Exception {
-    return sum(
-        FourLetterWordMain.send4LetterWord("127.0.0.1", server.port(), "srvr"), "Received: .*");
+  static String statusOfZooKeeper(int port) throws Exception {
+    return FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr");
   }
 
   /** Counts requests for Leases, except {@code PUT}, with which the server renews its own. */
@@ -64,7 +60,7 @@ final class RequestCounts {
   }
 
   /** Adds up the last field of each matching line. */
-  private static long sum(String text, String pattern) {
+  static long sum(String text, String pattern) {
     List<String> lines = text.lines().filter(it -> it.matches(pattern)).toList();
     if (lines.isEmpty()) {
       throw new IllegalStateException("the server reports no counter that matches " + pattern);
