@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The seeded run. It takes the properties {@code seed}, {@code setup} and {@code faults}.
+ * The seeded run. It takes the properties {@code seed}, {@code setup}, {@code faults} and {@code
+ * sharedRenewals}.
  *
  * <p>To see it fail, empty {@code FailoverWatch.add} and inject {@code BLACK_HOLE:5}, or reduce
  * {@code StoreDialect.needsNewConnection} to {@code isReadOnly} and inject {@code ROTATED_USER:10}.

@@ -112,6 +112,7 @@ final class Deployment implements AutoCloseable {
             "--spring.datasource.username=" + user(),
             "--spring.datasource.password=" + Database.PASSWORD,
             "--incumbent.coordinator=" + coordinator,
+            "--incumbent.shared-renewals=" + Boolean.getBoolean("sharedRenewals"),
             "--incumbent.shards." + Shop.GROUP + ".count=" + Shop.SHARDS);
     Replica replica = new Replica(process, address);
     replicas.add(replica);

@@ -31,12 +31,16 @@ abstract class CoordinatorFixture extends KitWaits {
   /** Long enough that no check can pass by waiting for it to expire. */
   private static final Duration LONG_LEASE = Duration.ofSeconds(30);
 
+  /** With shared renewals, this makes a record quiescent soon, whatever its TTL. */
+  private static final Duration FAST_RENEWAL = Duration.ofMillis(150);
+
   private final List<Coordinator> clients = new ArrayList<>();
   private final List<WorkGate> gates = new ArrayList<>();
   private final List<Step> reconnects = new ArrayList<>();
   private final ElectionName election = new ElectionName("kit-" + UUID.randomUUID());
 
   private CoordinatorUnderTest backend;
+  private Optional<QuiescenceProbe> probe = Optional.empty();
 
   /** Returns the backend to test. Called once per check; all checks may share one backend. */
   protected abstract CoordinatorUnderTest backend() throws Exception;
@@ -44,6 +48,9 @@ abstract class CoordinatorFixture extends KitWaits {
   @BeforeEach
   public final void openBackend() throws Exception {
     backend = backend();
+    if (backend.hasSharedRenewals()) {
+      probe = Optional.of(new QuiescenceProbe(client("probe"), FAST_RENEWAL, backend.patience()));
+    }
   }
 
   @AfterEach
@@ -90,9 +97,14 @@ abstract class CoordinatorFixture extends KitWaits {
   }
 
   private Coordinator connect(String label, Duration ttl) throws Exception {
-    ClientConfig config =
-        new ClientConfig(LeaseTimings.ofTtl(ttl), label, Optional.of(Duration.ofSeconds(10)));
-    Coordinator client = backend.connect(config);
+    LeaseTimings timings = LeaseTimings.ofTtl(ttl);
+    Optional<Duration> timeout = Optional.of(Duration.ofSeconds(10));
+    Coordinator client =
+        backend.connect(
+            backend.hasSharedRenewals()
+                ? new ClientConfig(timings.withRenewal(FAST_RENEWAL), label, timeout)
+                    .withSharedRenewals()
+                : new ClientConfig(timings, label, timeout));
     clients.add(client);
     return client;
   }
@@ -187,7 +199,9 @@ abstract class CoordinatorFixture extends KitWaits {
   /** Campaigns, and waits until the work runs. */
   final Leadership lead(Coordinator client, Contender contender) {
     campaign(client, contender);
-    return awaitLead(contender, 1);
+    Leadership leadership = awaitLead(contender, 1);
+    probe.ifPresent(it -> it.await(election));
+    return leadership;
   }
 
   /** Campaigns while another candidate leads, and waits until this one is in the queue. */
@@ -207,6 +221,7 @@ abstract class CoordinatorFixture extends KitWaits {
       Coordinator client, Contender contender, Consumer<CampaignConfig.Builder> options) {
     Candidacy candidacy = campaign(client, contender, options);
     awaitQueued(client, contender);
+    probe.ifPresent(it -> it.await(election));
     return candidacy;
   }
 

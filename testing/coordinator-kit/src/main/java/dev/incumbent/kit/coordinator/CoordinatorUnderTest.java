@@ -50,6 +50,7 @@ public final class CoordinatorUnderTest {
   private Optional<Step> restart = Optional.empty();
   private Optional<Loss> quorumLoss = Optional.empty();
   private boolean signalsEveryEnd;
+  private boolean sharesRenewals;
   private Duration patience = PATIENCE;
   private LongSupplier clock = System::nanoTime;
   private Step close = () -> {};
@@ -102,6 +103,15 @@ public final class CoordinatorUnderTest {
     return this;
   }
 
+  /**
+   * Connects every client {@linkplain ClientConfig#withSharedRenewals with shared renewals}. After
+   * a candidate is elected or queued, a check then waits until the record is quiescent.
+   */
+  public CoordinatorUnderTest sharesRenewals() {
+    sharesRenewals = true;
+    return this;
+  }
+
   /** Sets how long the checks wait for an expected event. Default: 30 s. */
   public CoordinatorUnderTest patience(Duration value) {
     patience = value;
@@ -149,6 +159,10 @@ public final class CoordinatorUnderTest {
 
   boolean isEveryEndSignalled() {
     return signalsEveryEnd;
+  }
+
+  boolean hasSharedRenewals() {
+    return sharesRenewals;
   }
 
   Duration patience() {

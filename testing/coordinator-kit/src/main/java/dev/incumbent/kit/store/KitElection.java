@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.Patience;
+import dev.incumbent.kit.coordinator.QuiescenceProbe;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +47,8 @@ final class KitElection implements AutoCloseable {
     LeaseTimings timings = LeaseTimings.ofTtl(underTest.lease());
     for (String name : NAMES) {
       ClientConfig config = new ClientConfig(timings, name, Optional.of(underTest.patience()));
-      Coordinator client = clients.connect(config);
+      Coordinator client =
+          clients.connect(underTest.hasSharedRenewals() ? config.withSharedRenewals() : config);
       candidates.add(new KitCandidate(name, election, client, fence, timeline));
     }
     Thread observer = new Thread(this::observe, "leadership-observer");
@@ -71,7 +74,20 @@ final class KitElection implements AutoCloseable {
 
   /** Waits until any candidate leads, and returns its leadership. */
   SampledLeadership awaitLeader() {
-    return await("a leader is elected", Long.MIN_VALUE / 2 + System.nanoTime());
+    long longAgo = Long.MIN_VALUE / 2 + System.nanoTime();
+    var unused = await("a leader is elected", longAgo);
+    awaitQuiescence();
+    return await("a leader is elected", longAgo);
+  }
+
+  private void awaitQuiescence() {
+    if (underTest.hasSharedRenewals()) {
+      Duration renewal = LeaseTimings.ofTtl(underTest.lease()).renewal();
+      try (Coordinator probe =
+          Coordinators.connect(underTest.server().url(), ClientConfig.of("probe"))) {
+        new QuiescenceProbe(probe, renewal, underTest.patience()).await(election);
+      }
+    }
   }
 
   /** Makes the current leader resign, and waits for a new leadership. */
@@ -102,6 +118,7 @@ final class KitElection implements AutoCloseable {
     until(
         "all candidates have observed " + leader,
         () -> !leader.isValid() || candidates.stream().allMatch(it -> it.knows(leader)));
+    awaitQuiescence();
   }
 
   private void until(String what, BooleanSupplier condition) {

@@ -30,6 +30,7 @@ public final class StoreUnderFaults {
   private Optional<Step> failover = Optional.empty();
   private Optional<Deletion> deletion = Optional.empty();
   private Optional<Backup> backup = Optional.empty();
+  private boolean sharesRenewals;
   private Duration patience = PATIENCE;
   private Step close = () -> {};
 
@@ -66,6 +67,15 @@ public final class StoreUnderFaults {
     return this;
   }
 
+  /**
+   * Connects every client {@linkplain dev.incumbent.spi.ClientConfig#withSharedRenewals with shared
+   * renewals}. A check then waits until the record is quiescent before its first fault.
+   */
+  public StoreUnderFaults sharesRenewals() {
+    sharesRenewals = true;
+    return this;
+  }
+
   /** Sets how long the checks wait for a new leader after a fault has ended. Default: 60 s. */
   public StoreUnderFaults patience(Duration value) {
     patience = value;
@@ -96,6 +106,10 @@ public final class StoreUnderFaults {
 
   Optional<Backup> backup() {
     return backup;
+  }
+
+  boolean hasSharedRenewals() {
+    return sharesRenewals;
   }
 
   Duration patience() {

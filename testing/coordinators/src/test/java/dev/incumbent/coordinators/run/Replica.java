@@ -17,11 +17,14 @@ record Replica(String name, Process process, Path log, TcpProxy wire) implements
     return start(RunnableJar.JAR, jobs, name, server);
   }
 
-  static Replica start(Path jar, JobLog jobs, String name, StoreServer server) throws IOException {
+  static Replica start(Path jar, JobLog jobs, String name, StoreServer server, String... options)
+      throws IOException {
     TcpProxy wire = new TcpProxy(server.port());
     String run = "run nightly --ttl 6s --grace 500ms --as " + name + " --coordinator";
     List<String> command = new ArrayList<>(List.of(run.split(" ", -1)));
-    command.addAll(List.of(server.url(wire.port()), "--", "sh", "-c", JOB));
+    command.add(server.url(wire.port()));
+    command.addAll(List.of(options));
+    command.addAll(List.of("--", "sh", "-c", JOB));
     Path log = jobs.folder().resolve(name + ".log");
     Process process =
         new ProcessBuilder(RunnableJar.line(jar, List.of(), command))

@@ -1,0 +1,37 @@
+package dev.incumbent.coordinators.zookeeper;
+
+import dev.incumbent.kit.coordinator.SideBySide;
+import dev.incumbent.kit.store.StoreFaultsKit;
+import dev.incumbent.kit.store.StoreUnderFaults;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The faults of {@link ZooKeeperFaultsTest}, with shared renewals. */
+@Tag("zookeeper")
+@SideBySide
+@Tag("long")
+@Isolated
+final class ZooKeeperQuiescentFaultsTest extends StoreFaultsKit {
+  private static ZooKeeperServer server;
+
+  @BeforeAll
+  static void startServers() throws Exception {
+    server = ZooKeeperServer.begin();
+  }
+
+  @AfterAll
+  static void stopServers() throws Exception {
+    server.close();
+  }
+
+  @Override
+  protected StoreUnderFaults store() {
+    return StoreUnderFaults.of(server, Duration.ofSeconds(3))
+        .sharesRenewals()
+        .deletedBy(election -> server.delete("/incumbent", election))
+        .restoredBy(election -> server.backUp());
+  }
+}

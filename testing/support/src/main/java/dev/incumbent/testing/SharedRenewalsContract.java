@@ -1,0 +1,176 @@
+package dev.incumbent.testing;
+
+import static dev.incumbent.testing.Leading.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.kit.coordinator.QuiescenceProbe;
+import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.kit.store.TcpProxy;
+import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Shared renewals on a real server. */
+@Timeout(300)
+public abstract class SharedRenewalsContract {
+  protected static final Duration TTL = Duration.ofSeconds(8);
+
+  /** Short, so that a record is soon quiescent. */
+  private static final Duration RENEWAL = Duration.ofMillis(400);
+
+  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+  private StoreServer server;
+  private QuiescenceProbe probe;
+
+  /** Starts a server, which the test stops. */
+  protected abstract StoreServer begin() throws Exception;
+
+  @BeforeEach
+  public final void startServer() throws Exception {
+    server = begin();
+    resources.push(server::stop);
+    probe = new QuiescenceProbe(connect(server.port(), false), RENEWAL, Duration.ofMinutes(2));
+  }
+
+  @AfterEach
+  public final void closeAll() throws Exception {
+    for (AutoCloseable resource : resources) {
+      resource.close();
+    }
+  }
+
+  protected final QuiescenceProbe probe() {
+    return probe;
+  }
+
+  protected final <T extends AutoCloseable> T closedLater(T resource) {
+    resources.push(resource);
+    return resource;
+  }
+
+  protected final TcpProxy proxy() throws IOException {
+    return closedLater(new TcpProxy(server.port()));
+  }
+
+  protected final Coordinator connect(int port, boolean sharesRenewals) {
+    LeaseTimings timings = LeaseTimings.ofTtl(TTL).withRenewal(RENEWAL);
+    var config = new ClientConfig(timings, "test", Optional.of(Duration.ofSeconds(20)));
+    return closedLater(
+        Coordinators.connect(
+            server.url(port), sharesRenewals ? config.withSharedRenewals() : config));
+  }
+
+  private static CompletableFuture<Leadership> lead(
+      Coordinator client, ElectionName election, String candidate) {
+    CompletableFuture<Leadership> first = new CompletableFuture<>();
+    var unused =
+        client.campaign(
+            CampaignConfig.of(election, new CandidateName(candidate)).build(),
+            leadership -> {
+              first.complete(leadership);
+              leadership.stopSignal().await();
+            });
+    return first;
+  }
+
+  /** Campaigns, and returns how long the leader is still valid when its successor starts. */
+  protected static CompletableFuture<Duration> overlapWith(Leadership leader, Coordinator standby) {
+    CompletableFuture<Duration> overlap = new CompletableFuture<>();
+    var unused =
+        standby.campaign(
+            CampaignConfig.of(leader.election(), new CandidateName("standby")).build(),
+            leadership -> {
+              overlap.complete(leader.remaining());
+              leadership.stopSignal().await();
+            });
+    return overlap;
+  }
+
+  /** Waits until heartbeats alone have renewed the leadership for longer than a TTL. */
+  protected final void awaitQuiescentTtl(Leadership leader) {
+    Await.until(
+        "the record is unchanged for a TTL",
+        () -> {
+          long index = probe.index(leader.election());
+          long startNanos = System.nanoTime();
+          while (probe.index(leader.election()) == index) {
+            if (System.nanoTime() - startNanos > TTL.toNanos()) {
+              return true;
+            }
+            Leading.awaitRenewal(leader);
+          }
+          return false;
+        });
+  }
+
+  /** The standby lacks the setting, and does not wait for the stored TTL of ten minutes. */
+  @Test
+  public final void s2_standbyTakesOverQuiescentRecordsOnlyAfterTheHeartbeatsStop()
+      throws Exception {
+    TcpProxy proxy = proxy();
+    Coordinator holder = connect(proxy.port(), true);
+    Coordinator standby = connect(server.port(), false);
+    List<Leadership> leaders = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      leaders.add(Leading.within(lead(holder, new ElectionName("idle-" + i), "holder")));
+    }
+    var overlaps = leaders.stream().map(it -> overlapWith(it, standby)).toList();
+    awaitQuiescentTtl(leaders.get(leaders.size() - 1));
+    assertThat(leaders).allMatch(it -> !it.remaining().isZero());
+    assertThat(overlaps).noneMatch(CompletableFuture::isDone);
+
+    proxy.fallSilent();
+
+    for (CompletableFuture<Duration> overlap : overlaps) {
+      assertThat(Await.answer(overlap)).isZero();
+    }
+    proxy.mend();
+  }
+
+  /** A notification may have been lost while the holder's subscription was restarted. */
+  @Test
+  public final void rewritesAQuiescentRecordAfterItsConnectionsAreReset() throws Exception {
+    TcpProxy proxy = proxy();
+    Leadership leader = Leading.within(Leading.lead(connect(proxy.port(), true), "holder"));
+    probe.await(ORDERS);
+    long index = probe.index(ORDERS);
+
+    proxy.reset();
+
+    Await.until("the record is rewritten", () -> probe.index(ORDERS) > index);
+    probe.await(ORDERS);
+    Leading.awaitRenewal(leader);
+  }
+
+  @Test
+  public final void rewritesEveryRecordWithoutTheSetting() throws Exception {
+    assertIsAlwaysRewritten(Leading.within(Leading.lead(connect(server.port(), false), "holder")));
+  }
+
+  /** Asserts that a write accompanies each renewal, well after the record could be quiescent. */
+  protected final void assertIsAlwaysRewritten(Leadership leader) {
+    long index = probe.index(leader.election());
+    int renewals = 20;
+    for (int i = 0; i < renewals; i++) {
+      Leading.awaitRenewal(leader);
+    }
+    assertThat(probe.index(leader.election()) - index).isGreaterThanOrEqualTo(renewals - 1);
+  }
+}
