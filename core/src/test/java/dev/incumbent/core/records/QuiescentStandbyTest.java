@@ -267,13 +267,15 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     return running;
   }
 
+  /** The delay shifts the standby's polls, so that none falls between restore and takeover. */
   @ParameterizedTest
-  @ValueSource(ints = {10, 30, 50, 70, 90})
-  void checksTheEndOfTheChainAgainOnceTheLeaseHasExpired(int earlyMillis) {
+  @ValueSource(ints = {0, 33, 66})
+  void checksTheEndOfTheChainAgainOnceTheLeaseHasExpired(int delayMillis) {
     StoreClient standby = standby("standby");
     quiesce();
+    world.run(delayMillis);
     Optional<StoredRecord> running = endChainEarly(standby);
-    world.run(TTL_MILLIS - SINCE_MILLIS - 20 - earlyMillis);
+    world.run(TTL_MILLIS - SINCE_MILLIS - delayMillis - 30);
     world.put(SLOT, running);
     holder.renew();
 

@@ -366,7 +366,7 @@ class StoreMutationsTest {
             "S-2: keeps timing the heartbeats across a gap",
             standby,
             mutation(standby, "HeartbeatWatch", "if (!isSteady || counted", "if (counted"),
-            "aGapInTheReadsOfTheHeartbeatRestartsTheTimer"),
+            "aPauseOfTheStandbyRestartsTheTimer"),
         arguments(
             "S-2: renews a record that may have changed by a heartbeat",
             holder,
