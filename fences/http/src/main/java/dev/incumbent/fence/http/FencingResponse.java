@@ -13,7 +13,8 @@ import java.util.Map;
  * <p>For status 400 it starts with {@code REJECTED}, for 503 with {@code UNAVAILABLE}, and for 500
  * with {@code OUTCOME_UNKNOWN}. For 409 it starts with {@code STALE_TOKEN} if a successor has
  * claimed the fence, {@code LEADERSHIP_LOST} if the fence is below the token, and {@code REJECTED}
- * if it is missing or belongs to another election.
+ * if it is missing or belongs to another election. The first two name the token that they concern,
+ * if the exception does, so that the caller can tell its own from that of the service's lock.
  *
  * @param body plain text, to be sent as UTF-8; empty for status 204
  */

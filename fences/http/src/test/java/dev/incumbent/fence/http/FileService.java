@@ -167,6 +167,30 @@ final class FileService implements AutoCloseable {
         .endsStaleLeaderships(
             (leader, effect, callback) ->
                 fence.send(leader, post("/fenced", effect, new byte[1]), BodyHandlers.discarding()))
+        .endsLeadershipsOnlyByItsOwnCheck()
+        .writesLastCheckpoints(
+            (leader, effect, callback) ->
+                fence.send(
+                    WriterIdentity.of(leader),
+                    post("/fenced", effect, new byte[1]),
+                    BodyHandlers.discarding()))
+        .waitsForSlowWrites(
+            (claim, effect) -> {
+              gate =
+                  new CompletableFuture<Boolean>()
+                      .completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
+              write("/fenced", claim, effect);
+            })
+        .abandonsUnansweredWrites(
+            (claim, effect) -> {
+              gate = new CompletableFuture<>();
+              write("/fenced", claim, effect);
+            })
+        .misconfiguredBy(
+            () -> {
+              route("/private", exchange -> new FencingResponse(401, Map.of(), ""));
+              return HttpFence.of(CLIENT, uri("/private"));
+            })
         .splitWrites((claim, effect) -> write("/split", claim, effect))
         .refusesWithoutToken(
             (claim, effect) -> {
@@ -228,6 +252,7 @@ final class FileService implements AutoCloseable {
 
   @Override
   public void close() {
+    gate.complete(true);
     server.stop(0);
     threads.shutdown();
     Await.until(threads::isTerminated);
