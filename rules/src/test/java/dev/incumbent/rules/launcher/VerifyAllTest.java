@@ -10,6 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of {@code ./verify --all}, in a checkout without git unless a test adds it. */
@@ -65,6 +67,20 @@ class VerifyAllTest {
 
     assertThat(Files.readAllLines(tagged)).containsExactly("**/*$*", "a/WholeTest.java");
     assertThat(checkout.builds().get(0)).contains("-Dsurefire.excludesFile=" + tagged);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void installsTheServersOfANamedBenchmarkAndPrintsItsOutput() throws Exception {
+    Files.writeString(checkout.write("core/src/test/D.java"), "@Tag(\"bench\")");
+    Files.writeString(checkout.write("bin/servers.sh"), "need_servers() { echo \"needs $1\"; }");
+
+    assertThat(verify("--bench", "-Dtest=D").out()).contains("needs redis", "needs kubernetes");
+    assertThat(checkout.builds())
+        .singleElement()
+        .asString()
+        .contains("-pl core ", "only=bench ", "-Dtest=D")
+        .contains("failIfNoSpecifiedTests=false", "redirectTestOutputToFile=false");
   }
 
   @Test

@@ -97,6 +97,10 @@ final class ConsulServer implements StoreServer {
     return servers;
   }
 
+  Path data() {
+    return directory.resolve("data");
+  }
+
   @Override
   public int port() {
     return port;

@@ -100,6 +100,10 @@ final class ApiServer implements StoreServer {
         .formatted(port, directory.resolve("apiserver.crt"), TOKEN);
   }
 
+  int etcdPort() {
+    return etcdPort;
+  }
+
   @Override
   public int port() {
     return port;

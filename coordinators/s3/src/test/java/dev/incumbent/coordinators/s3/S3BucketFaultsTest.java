@@ -189,6 +189,13 @@ final class S3BucketFaultsTest {
   }
 
   @Test
+  void namesVersioningInItsReport() {
+    try (S3LeaseStore candidate = open("candidate", server.port())) {
+      assertThat(candidate.inspect().remedy()).contains("versioning", "expire noncurrent versions");
+    }
+  }
+
+  @Test
   void probesAtomicityAndLeavesNoObjectBehind() {
     try (S3LeaseStore candidate = open("candidate", server.port());
         S3LeaseStore observer = open("observer", server.port())) {

@@ -71,6 +71,13 @@ final class ZooKeeperRecordsTest {
   }
 
   @Test
+  void namesAutopurgeInItsReport() {
+    try (ZooKeeperLeaseStore store = open()) {
+      assertThat(store.inspect().remedy()).contains("autopurge.purgeInterval=1");
+    }
+  }
+
+  @Test
   void keepsARecordAsAPersonCanReadIt() throws Exception {
     try (ZooKeeperLeaseStore store = open()) {
       assertThat(store.compareAndSet(ORDERS, 0, record(7))).isTrue();

@@ -62,6 +62,10 @@ public final class ZooKeeperServer implements StoreServer, AutoCloseable {
     };
   }
 
+  Path data() {
+    return data;
+  }
+
   @Override
   public int port() {
     return port;
