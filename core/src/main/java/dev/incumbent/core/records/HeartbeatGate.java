@@ -44,6 +44,9 @@ final class HeartbeatGate {
   /** An end of the chain that was seen before this time may have been rolled back. */
   private OptionalLong fromNanos = OptionalLong.empty();
 
+  /** The timeout that the last write to be offered was based on; empty if there was none. */
+  private OptionalLong timedOutNanos = OptionalLong.empty();
+
   private boolean isNeeded;
   private boolean wasRefused;
 
@@ -133,13 +136,24 @@ final class HeartbeatGate {
   Optional<PendingWrite> admit(
       Optional<PendingWrite> due, RecordState state, ObservedDeadlines deadlines) {
     if (isNeeded && lost.isEmpty()) {
-      fromNanos = deadlines.timedOutNanos(state, step.nanos());
+      timedOutNanos = deadlines.timedOutNanos(state, step.nanos());
+      fromNanos = timedOutNanos;
     }
     wasRefused = due.isPresent() && isShut();
     if (wasRefused) {
       watch.ifPresentOrElse(it -> it.end(fromNanos), follower::touched);
     }
     return due.filter(it -> !wasRefused);
+  }
+
+  /**
+   * Continues to end the chain for a refused write, unless its timer has restarted. The record and
+   * the heartbeat are polled separately, and on a slow store they may never be idle together.
+   */
+  void retry(RecordState state, ObservedDeadlines deadlines) {
+    if (wasRefused && timedOutNanos.equals(deadlines.timedOutNanos(state, step.nanos()))) {
+      watch.ifPresent(it -> it.end(timedOutNanos));
+    }
   }
 
   /** See {@link HeartbeatWatch#replacesPollsOf}. Other timers than the lease's need the polls. */

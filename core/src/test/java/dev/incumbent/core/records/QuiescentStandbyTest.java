@@ -18,6 +18,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.session.SessionId;
 import dev.incumbent.store.StoredRecord;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +93,32 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     holder.stop();
 
     assertThat(takeoverMillis(standby)).isLessThan(TTL_MILLIS + 110);
+  }
+
+  /** A call outlasts the poll interval, so the record and its heartbeat can be read in turns. */
+  @ParameterizedTest
+  @ValueSource(ints = {110, 130, 150, 170, 190, 210, 230})
+  void takesOverAlthoughOneOfItsPollsIsAlwaysInFlight(int callMillis) {
+    StoreClient standby = open("standby");
+    join(standby, ELECTION);
+    quiesce();
+    standby.callsTake(callMillis);
+    world.run(TTL_MILLIS);
+    holder.stop();
+
+    assertThat(takeoverMillis(standby)).isLessThan(TTL_MILLIS + 5L * callMillis);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {110, 130, 150, 170})
+  void revokesAlthoughOneOfItsPollsIsAlwaysInFlight(int callMillis) {
+    quiesce();
+    StoreClient operator = open("operator");
+    operator.misses(name -> true);
+    operator.callsTake(callMillis);
+    operator.request(revocation());
+
+    assertThat(millisUntil(() -> holder.withdrawn().isPresent())).isLessThan(TTL_MILLIS);
   }
 
   @Test
@@ -199,6 +226,44 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     standby.resume();
 
     assertThat(takeoverMillis(standby)).isBetween(TTL_MILLIS, TTL_MILLIS + 120);
+  }
+
+  @Test
+  void aPauseOfTheStandbyDoesNotEndALiveChain() {
+    StoreClient standby = standby("standby");
+    quiesce();
+    long epoch = heartbeat().epoch();
+    standby.misses(name -> true);
+    standby.stop();
+    world.run(2 * TTL_MILLIS);
+    standby.resume();
+    world.run(2 * TTL_MILLIS);
+
+    assertThat(record(ELECTION).quiescentHint().orElseThrow().epoch()).isEqualTo(epoch);
+  }
+
+  @Test
+  void theHoldersNextSessionEndsItsFormerChainAndWaitsATtl() {
+    quiesce();
+    holder.renewEvery(0);
+    SessionId next = new SessionId(1, 2);
+    holder.send(new ClientMessage.Open(next, 1, TTL_MILLIS, "holder"));
+    var campaign =
+        new Operation.Campaign(
+            ELECTION,
+            new CandidateName("next"),
+            0,
+            Revocation.AFTER_LEASE,
+            List.of(),
+            "",
+            Bytes.EMPTY,
+            false,
+            0);
+    holder.send(new ClientMessage.Request(next, 1, 0, campaign));
+
+    assertThat(millisUntil(() -> record(ELECTION).isLeasedTo(next)))
+        .isBetween(TTL_MILLIS, TTL_MILLIS + 20);
+    assertThat(heartbeat().ended()).isTrue();
   }
 
   @Test
