@@ -132,6 +132,7 @@ need_servers() {
       s3)
         from_conda INCUMBENT_TEST_WEED weed seaweedfs=4.18
         from_conda INCUMBENT_TEST_OLD_WEED weed seaweedfs=4.09 seaweedfs-old
+        from_conda INCUMBENT_TEST_MINIO minio minio-server=2025.01.20.14.49.07
         ;;
       browser)
         from_debian chromium chromium

@@ -22,6 +22,7 @@ public enum ServerProgram {
   WEED("weed", "INCUMBENT_TEST_WEED", "s3"),
   /** SeaweedFS 4.09, whose conditional writes are not atomic. */
   OLD_WEED("weed", "INCUMBENT_TEST_OLD_WEED", "s3"),
+  MINIO("minio", "INCUMBENT_TEST_MINIO", "s3"),
   DYNALITE("dynalite", "INCUMBENT_TEST_DYNALITE", "dynamodb"),
   CHROMIUM("chromium", "INCUMBENT_TEST_CHROMIUM", "browser"),
   NODE("node", "INCUMBENT_TEST_NODE", "browser"),

@@ -25,6 +25,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
  * @param path a key or a key prefix, without a slash at either end; empty if the URI has none
  * @param endpoint empty for AWS
  * @param credentials follows rotated files; empty to use the SDK's default chain
+ * @param putHeaders the headers that request server-side encryption; empty for the bucket's default
  */
 @ApiStatus.Internal
 public record S3Address(
@@ -32,10 +33,12 @@ public record S3Address(
     String path,
     String region,
     Optional<URI> endpoint,
-    Optional<AwsCredentialsProvider> credentials) {
+    Optional<AwsCredentialsProvider> credentials,
+    Map<String, String> putHeaders) {
   private static final Pattern FORM = Pattern.compile("s3://([^/?#]*)/?([^?#]*?)/?(?:\\?([^#]*))?");
   private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
   private static final Pattern REGION = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]{0,62}");
+  private static final String SSE = "x-amz-server-side-encryption";
 
   /** Leaves room for an election's name in a key of 1,024 bytes. */
   private static final int MAX_PATH_BYTES = 700;
@@ -65,7 +68,8 @@ public record S3Address(
               .formatted(MAX_PATH_BYTES));
     }
     Map<String, String> options =
-        UriSettings.parse(form.group(3), why -> invalid(uri, why), "region", "endpoint");
+        UriSettings.parse(
+            form.group(3), why -> invalid(uri, why), "region", "endpoint", "sse", "kms-key");
     Optional<URI> endpoint =
         Optional.ofNullable(options.get("endpoint")).map(it -> endpoint(uri, it));
     String region =
@@ -85,7 +89,25 @@ public record S3Address(
     var keys = new Reloading<>(files, () -> credentials(uri, environment));
     Optional<AwsCredentialsProvider> provider =
         keys.get().map(first -> () -> keys.get().orElse(first));
-    return new S3Address(form.group(1), path, region, endpoint, provider);
+    return new S3Address(form.group(1), path, region, endpoint, provider, encryption(uri, options));
+  }
+
+  private static Map<String, String> encryption(CoordinatorUri uri, Map<String, String> options) {
+    String sse = options.getOrDefault("sse", "aws:kms");
+    String key = options.get("kms-key");
+    if (!sse.matches("AES256|aws:kms|aws:kms:dsse")) {
+      throw invalid(uri, "its sse must be AES256, aws:kms or aws:kms:dsse");
+    }
+    if (key == null) {
+      return options.containsKey("sse") ? Map.of(SSE, sse) : Map.of();
+    }
+    if (sse.equals("AES256")) {
+      throw invalid(uri, "sse=AES256 uses no KMS key. Remove kms-key, or use sse=aws:kms");
+    }
+    if (!key.matches("[\\w:/.-]{1,2048}")) {
+      throw invalid(uri, "its kms-key must be the id, alias or ARN of a KMS key");
+    }
+    return Map.of(SSE, sse, SSE + "-aws-kms-key-id", key);
   }
 
   /** Servers and proxies normalize other paths, so two different keys could be one object. */

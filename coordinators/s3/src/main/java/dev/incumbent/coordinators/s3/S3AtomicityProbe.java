@@ -52,6 +52,7 @@ final class S3AtomicityProbe {
   }
 
   Atomicity run() {
+    bucket.closeAfterEachPut();
     String ownPrefix = prefix + UUID.randomUUID() + "-";
     ExecutorService threads = Executors.newCachedThreadPool(S3AtomicityProbe::daemon);
     try {
@@ -99,7 +100,7 @@ final class S3AtomicityProbe {
   /** Runs one race, and retries it if throttling prevented every writer from winning. */
   private int race(String key, ExecutorService threads) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
-      Optional<String> etag = bucket.get(key, 1, TIMEOUT).map(S3Bucket.Download::etag);
+      Optional<String> etag = bucket.get(key, 1, () -> TIMEOUT).map(S3Bucket.Download::etag);
       CyclicBarrier start = new CyclicBarrier(WRITERS);
       Queue<StoreThrottledException> throttled = new ConcurrentLinkedQueue<>();
       Callable<Boolean> writer =

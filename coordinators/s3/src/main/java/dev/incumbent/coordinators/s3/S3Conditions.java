@@ -100,7 +100,7 @@ public final class S3Conditions {
     if (passed.contains(probe) || waived.get()) {
       return;
     }
-    lock(timeLeft.get());
+    lock(timeLeft);
     try {
       failed = failed.filter(it -> System.nanoTime() - failedNanos < REJECTED_FOR.toNanos());
       // Probe twice: the first PUT may have created the scratch object.
@@ -123,15 +123,17 @@ public final class S3Conditions {
   }
 
   /** Serializes probes, because servers delay or throttle concurrent PUTs to one key. */
-  private void lock(Duration timeout) {
+  private void lock(Supplier<Duration> timeLeft) {
     try {
-      if (probing.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-        return;
+      boolean isLocked = false;
+      while (!isLocked) {
+        long nanos = Math.min(timeLeft.get().toNanos(), COLLISION_PAUSE_NANOS);
+        isLocked = probing.tryLock(nanos, TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      throw unverified("the thread was interrupted");
     }
-    throw unverified("another thread's check is still running");
   }
 
   private boolean lands(Probe probe, Supplier<Duration> timeLeft) {
@@ -153,7 +155,7 @@ public final class S3Conditions {
   private PutResult send(Probe probe, Supplier<Duration> timeLeft) {
     S3Document document = S3Document.of("incumbent-probe/1", Map.of(), new byte[0]);
     for (int collisions = 1; ; collisions++) {
-      PutResult result = bucket.put(scratch, probe.etag, document, timeLeft.get());
+      PutResult result = bucket.put(scratch, probe.etag, document, timeLeft);
       if (result != PutResult.CONFLICT) {
         return result;
       }
@@ -180,7 +182,7 @@ public final class S3Conditions {
     EtagForm used = form;
     Optional<String> unquoted = etag.map(it -> it.replace("\"", ""));
     PutResult result =
-        bucket.put(key, used == EtagForm.UNQUOTED ? unquoted : etag, document, timeLeft.get());
+        bucket.put(key, used == EtagForm.UNQUOTED ? unquoted : etag, document, timeLeft);
     // DigitalOcean Spaces and some versions of Ceph match only an ETag without its quotes.
     if (used == EtagForm.UNKNOWN
         && result == PutResult.MISMATCH
@@ -188,7 +190,7 @@ public final class S3Conditions {
         && stillHas(key, etag, timeLeft)) {
       require(Probe.UNQUOTED, timeLeft);
       used = EtagForm.UNQUOTED;
-      result = bucket.put(key, unquoted, document, timeLeft.get());
+      result = bucket.put(key, unquoted, document, timeLeft);
     }
     if (result != PutResult.WRITTEN) {
       return false;
@@ -202,7 +204,7 @@ public final class S3Conditions {
 
   private boolean stillHas(String key, Optional<String> etag, Supplier<Duration> timeLeft) {
     try {
-      return bucket.get(key, 1, timeLeft.get()).map(S3Bucket.Download::etag).equals(etag);
+      return bucket.get(key, 1, timeLeft).map(S3Bucket.Download::etag).equals(etag);
     } catch (IncumbentException e) {
       // The caller reads the object after a conflict, and reports the failure.
       return false;

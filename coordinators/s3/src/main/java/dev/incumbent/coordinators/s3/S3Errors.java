@@ -31,6 +31,13 @@ final class S3Errors {
     return Optional.ofNullable(e.awsErrorDetails()).map(AwsErrorDetails::errorCode).orElse("");
   }
 
+  static boolean isFromMinio(AwsServiceException e) {
+    return Optional.ofNullable(e.awsErrorDetails())
+        .map(AwsErrorDetails::sdkHttpResponse)
+        .filter(it -> it.firstMatchingHeader("Server").orElse("").startsWith("MinIO"))
+        .isPresent();
+  }
+
   /**
    * Returns the exception to throw for a failed request.
    *
@@ -66,8 +73,12 @@ final class S3Errors {
     String message =
         (request + " failed with HTTP " + status + " " + code.replaceAll("\\W", "")).strip();
     if (status == 401 || status == 403 || BAD_LOGIN.contains(code)) {
+      String policy = isWrite ? ". If the bucket demands encryption, set sse in the URI" : "";
       return new StoreDeniedException(
-          message + ": check the credentials, their privileges and this host's clock");
+          message + ": check the credentials, their privileges and this host's clock" + policy);
+    }
+    if (code.matches("KMS\\.(NotFound|Disabled)Exception")) {
+      return new StoreDeniedException(message + ": enable the KMS key, or correct kms-key");
     }
     if (status == 301 || WRONG_REGION.contains(code)) {
       return new StoreDeniedException(message + ": specify the bucket's region");
@@ -76,16 +87,20 @@ final class S3Errors {
       return new StoreDeniedException(message + ": create the bucket, or correct its name");
     }
     if (status == 501) {
-      return new StoreDeniedException(message + ": use a server that supports conditional writes");
+      return new StoreDeniedException(
+          message + ": use a server that supports conditional writes, and sse if the URI sets it");
     }
     // Some servers also send SlowDown after a write that reached only some of their disks.
-    if (status == 429 || (!isWrite && code.startsWith("SlowDown"))) {
+    // RequestTimeout means that the body arrived too slowly, and was discarded.
+    if (status == 429
+        || (status == 400 && code.equals("RequestTimeout"))
+        || (!isWrite && code.startsWith("SlowDown"))) {
       return new StoreThrottledException(message, THROTTLE_PAUSE);
     }
     return failed(message, isWrite && (status >= 500 || status < 300), e);
   }
 
-  private static IncumbentException failed(String message, boolean unknown, Throwable cause) {
+  static IncumbentException failed(String message, boolean unknown, Throwable cause) {
     return unknown
         ? unknown(message, cause)
         : new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), cause);

@@ -93,7 +93,7 @@ final class S3LeaseStore implements LeaseStore {
     // Use a separate client, because the losers of a race can exceed the call timeout.
     try (S3Bucket patient = S3Bucket.open(address, S3AtomicityProbe.TIMEOUT)) {
       // Also loads the SDK, which can take longer than a call on a busy host.
-      var unused = patient.get(idKey, 1, call.multipliedBy(2));
+      var unused = patient.get(idKey, 1, () -> call.multipliedBy(2));
       BackendReport.Atomicity atomicity = new S3AtomicityProbe(patient, prefix).run();
       // A server that is not atomic can create two ids, and that error would hide the cause.
       if (atomicity.atomic().orElse(true)) {
@@ -190,7 +190,7 @@ final class S3LeaseStore implements LeaseStore {
 
   private <T> Optional<T> get(
       String key, Supplier<Duration> timeLeft, Function<S3Bucket.Download, T> parser) {
-    Optional<S3Bucket.Download> object = bucket.get(key, MAX_OBJECT_BYTES, timeLeft.get());
+    Optional<S3Bucket.Download> object = bucket.get(key, MAX_OBJECT_BYTES, timeLeft);
     try {
       return object.map(parser);
     } catch (IllegalArgumentException e) {

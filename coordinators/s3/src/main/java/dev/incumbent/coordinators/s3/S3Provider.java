@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /**
  * Provides elections in an S3 bucket, for the URI {@code
- * s3://BUCKET[/PREFIX][?region=REGION][&endpoint=URL]}.
+ * s3://BUCKET[/PREFIX][?region=REGION][&endpoint=URL][&sse=ALGORITHM][&kms-key=KEY]}.
  *
  * <p>Every request is billed, so the default TTL is 30 s, and clients poll in proportion to it.
  *

@@ -10,10 +10,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ServerSocketFactory;
 
 /** An HTTP proxy to a loopback port, which records requests and can disturb the next one. */
 public final class RequestProxy implements AutoCloseable {
@@ -55,7 +57,9 @@ public final class RequestProxy implements AutoCloseable {
           "HTTP/1.1 500 Internal Server Error\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
               .getBytes(ISO_8859_1);
 
-  private final ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+  private final ServerSocket listener;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final AtomicReference<Runnable> nextStall = new AtomicReference<>();
   private final int target;
   private final Quirk quirk;
   private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -67,6 +71,12 @@ public final class RequestProxy implements AutoCloseable {
   }
 
   public RequestProxy(int target, Quirk quirk) throws IOException {
+    this(target, quirk, ServerSocketFactory.getDefault());
+  }
+
+  /** With a factory that can add TLS. */
+  public RequestProxy(int target, Quirk quirk, ServerSocketFactory sockets) throws IOException {
+    this.listener = sockets.createServerSocket(0, 100, InetAddress.getLoopbackAddress());
     this.quirk = quirk;
     this.target = target;
     start(this::accept);
@@ -83,6 +93,11 @@ public final class RequestProxy implements AutoCloseable {
 
   public void onNextPut(PutFault fault) {
     nextPut.set(fault);
+  }
+
+  /** Reads only the head of the next PUT, and then runs the action. */
+  public void stallNextPut(Runnable action) {
+    nextStall.set(action);
   }
 
   public void failNextRead() {
@@ -104,6 +119,12 @@ public final class RequestProxy implements AutoCloseable {
     try (client) {
       InputStream in = new BufferedInputStream(client.getInputStream());
       String head = readHead(in);
+      Runnable stall = head.startsWith("PUT") ? nextStall.getAndSet(null) : null;
+      if (stall != null) {
+        stall.run();
+        closed.join();
+        return;
+      }
       Matcher length = LENGTH.matcher(head);
       byte[] body = in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
       requests.add(head.substring(0, head.indexOf(" HTTP/")));
@@ -189,6 +210,7 @@ public final class RequestProxy implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    closed.complete(null);
     listener.close();
   }
 }

@@ -41,6 +41,16 @@ final class S3AddressTest {
         .contains(AwsBasicCredentials.create("me", "a/b+c"));
   }
 
+  @Test
+  void acceptsTheArnOfAKmsKey() {
+    String arn = "arn:aws:kms:eu-west-1:111122223333:alias/my_key-1";
+    var uri = CoordinatorUri.of("s3://bucket?sse=aws:kms:dsse&kms-key=" + arn);
+    assertThat(S3Address.of(uri, SESSION).putHeaders())
+        .containsOnly(
+            Map.entry("x-amz-server-side-encryption", "aws:kms:dsse"),
+            Map.entry("x-amz-server-side-encryption-aws-kms-key-id", arn));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "s3:bucket, expected s3://BUCKET",
@@ -55,6 +65,9 @@ final class S3AddressTest {
     "s3://bucket/a?secret=hidden, unknown setting",
     "s3://bucket/a?endpoint=127.0.0.1:9000, its endpoint",
     "s3://bucket/a?endpoint=http://me:hidden@127.0.0.1, its endpoint",
+    "s3://bucket/a?region=x&sse=hidden, its sse must be AES256",
+    "s3://bucket/a?region=x&sse=AES256&kms-key=hidden, Remove kms-key",
+    "s3://bucket/a?region=x&kms-key=hidden%0D%0Aa, its kms-key",
     "s3://me@bucket/a?region=x, incomplete",
     "s3://me:hidden/hidden@bucket/a?region=x, unescaped"
   })

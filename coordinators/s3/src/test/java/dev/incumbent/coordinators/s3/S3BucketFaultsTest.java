@@ -89,7 +89,8 @@ final class S3BucketFaultsTest {
             Map.of());
     try (S3Client client =
         SeaweedServer.client("admin", server.port()).credentialsProvider(none).build()) {
-      assertThatThrownBy(() -> S3Bucket.using(client, SeaweedServer.BUCKET).get("ready", 1, CALL))
+      assertThatThrownBy(
+              () -> S3Bucket.using(client, SeaweedServer.BUCKET).get("ready", 1, () -> CALL))
           .isInstanceOf(StoreDeniedException.class)
           .hasMessageContaining("set AWS_ACCESS_KEY_ID");
     }
@@ -109,7 +110,7 @@ final class S3BucketFaultsTest {
     try (S3Client client =
         SeaweedServer.client("admin", server.port()).credentialsProvider(instance).build()) {
       S3Bucket bucket = S3Bucket.using(client, SeaweedServer.BUCKET);
-      assertThat(bucket.get("ready", 1, CALL)).isPresent();
+      assertThat(bucket.get("ready", 1, () -> CALL)).isPresent();
       for (RuntimeException outage :
           List.of(
               SdkClientException.create("timed out"),

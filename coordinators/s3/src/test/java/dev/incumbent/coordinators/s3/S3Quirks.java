@@ -60,7 +60,7 @@ public final class S3Quirks {
     };
   }
 
-  static Quirk answers(Predicate<String> heads, int status, String code) {
+  public static Quirk answers(Predicate<String> heads, int status, String code) {
     String body = code.isEmpty() ? "" : "<Error><Code>" + code + "</Code></Error>";
     String response =
         "HTTP/1.1 %s X\r\nContent-Length: %s\r\nConnection: close\r\n\r\n%s"

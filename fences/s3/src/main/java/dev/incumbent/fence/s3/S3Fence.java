@@ -4,8 +4,9 @@ import dev.incumbent.coordinators.s3.S3Address;
 import dev.incumbent.coordinators.s3.S3Bucket;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fence.s3.S3FenceObject.Part;
 import dev.incumbent.fence.s3.S3FenceObject.Version;
 import dev.incumbent.fencing.Claim;
@@ -64,7 +65,8 @@ public final class S3Fence implements ContentFence {
   /**
    * Returns the fence at {@code s3://BUCKET/KEY[?region=REGION][&endpoint=URL]}, without contacting
    * the server. It has a client of its own, which {@link #close} closes. Its name is {@code s3:}
-   * followed by the key. Each request times out after 30 s, or with the leadership.
+   * followed by the key. Its timeout is 30 s. The settings {@code sse} and {@code kms-key} request
+   * server-side encryption.
    *
    * @throws IllegalArgumentException if the URI is invalid, or the key exceeds 252 bytes
    */
@@ -82,7 +84,7 @@ public final class S3Fence implements ContentFence {
 
   /**
    * Like {@link #of(URI)}, with your client, which stays open. The fence disables the client's
-   * retries and replaces its call timeout, for its own requests only.
+   * retries and replaces its call timeout, for its own requests only. They run on other threads.
    *
    * @throws IllegalArgumentException if the client has a legacy {@code RetryPolicy}, which cannot
    *     be disabled for one request
@@ -108,6 +110,8 @@ public final class S3Fence implements ContentFence {
 
   /**
    * Returns access for a writer whose leadership is held elsewhere, such as in a parent process.
+   * With {@link WriterIdentity#of(Leadership)}, it also works after the stop signal, while the
+   * lease is valid. Its writes do not delay the release.
    */
   public FencedObject as(WriterIdentity writer) {
     return new FencedObject(object, writer, Optional.empty());
@@ -115,7 +119,7 @@ public final class S3Fence implements ContentFence {
 
   /** Reads the content without a leadership. It may be out of date on return. */
   public byte[] read() {
-    return object.require(Part.ALL, object.timeout()).document().content();
+    return object.require(Part.ALL, object.start()).document().content();
   }
 
   /**
@@ -151,43 +155,38 @@ public final class S3Fence implements ContentFence {
 
   @Override
   public Optional<FenceState> findState() {
-    return object.find(Part.HEADER, object.timeout()).map(Version::state);
+    return object.find(Part.HEADER, object.start()).map(Version::state);
   }
 
   @Override
   public void claim(Claim claim) {
     WriterIdentity claimant = WriterIdentity.of(claim);
     FenceState claimed = state(claim.space(), claim.token().value(), claim.grant().toString());
-    Supplier<Duration> timeLeft =
-        () -> Duration.ofMillis(claimant.requireMillisLeft("the fence was not claimed"));
-    object.verifyServer(timeLeft);
-    var unused =
-        object.change(
-            Part.ALL,
-            timeLeft,
-            current ->
-                current.state().mustRaise(claim)
-                    ? Optional.of(S3FenceObject.document(claimed, current.document().content()))
-                    : Optional.empty());
+    // The claim's own time ends first: it is renewed with the lease, up to about one TTL (S-4).
+    Duration atMost = object.timeout().plus(claim.remaining().get().multipliedBy(2));
+    S3Operation operation = object.start(atMost, claimant, "the fence was not claimed");
+    try {
+      object.verifyServer(operation);
+      var unused =
+          object.change(
+              Part.ALL,
+              operation,
+              current ->
+                  current.state().mustRaise(claim)
+                      ? Optional.of(S3FenceObject.document(claimed, current.document().content()))
+                      : Optional.empty());
+    } catch (UnavailableException | OutcomeUnknownException | LeadershipLostException e) {
+      throw object.cost().explain(operation, e);
+    }
   }
 
   @Override
   public long move(TokenSpace to, OptionalLong floor, Duration atMost) {
     Names.require("cluster id", to.cluster());
-    long startNanos = System.nanoTime();
-    Supplier<Duration> timeLeft =
-        () -> {
-          Duration left = atMost.minusNanos(System.nanoTime() - startNanos);
-          if (left.toMillis() < 1) {
-            String message = scope() + " was not moved within " + atMost.toMillis() + " ms";
-            throw Failure.of(FailureCode.UNAVAILABLE, message).toException();
-          }
-          return left;
-        };
     Version before =
         object.change(
             Part.ALL,
-            timeLeft,
+            new S3Operation(scope(), atMost, () -> {}),
             current -> {
               if (floor.isPresent() && current.state().isMovedTo(to, floor.getAsLong())) {
                 return Optional.empty();
@@ -205,10 +204,10 @@ public final class S3Fence implements ContentFence {
   /** Checks that the fence exists and that the server enforces conditions, and loads the SDK. */
   @Override
   public void rehearse() {
-    var unused = object.require(Part.HEADER, object.timeout());
+    var unused = object.require(Part.HEADER, object.start());
     // A waiting candidate repeats this, and a probe that was denied would be repeated with it.
     if (!probed) {
-      object.verifyServer(object::timeout);
+      object.verifyServer(object.start());
       probed = true;
     }
   }

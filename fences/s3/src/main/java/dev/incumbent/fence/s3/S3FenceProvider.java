@@ -6,7 +6,7 @@ import dev.incumbent.spi.FenceProvider;
 import dev.incumbent.spi.FenceSettings;
 import java.util.Set;
 
-/** Opens an {@link S3Fence} by the URI {@code s3://BUCKET/KEY[?region=REGION][&endpoint=URL]}. */
+/** Opens an {@link S3Fence} by {@linkplain S3Fence#of(java.net.URI) its URI}. */
 public final class S3FenceProvider implements FenceProvider {
   @Override
   public Set<String> schemes() {

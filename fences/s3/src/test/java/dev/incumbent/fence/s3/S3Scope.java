@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.incumbent.coordinators.s3.RequestProxy;
+import dev.incumbent.coordinators.s3.S3Server;
 import dev.incumbent.coordinators.s3.SeaweedServer;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.WriterIdentity;
@@ -26,17 +27,25 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 
-/** A new fence in the shared server. Its content has one line for each applied write. */
+/** A new fence in a shared server. Its content has one line for each applied write. */
 final class S3Scope implements AutoCloseable {
-  final SeaweedServer server = SeaweedServer.shared();
+  final S3Server server;
   final String key = UUID.randomUUID() + "/state";
   private final Queue<AutoCloseable> opened = new ConcurrentLinkedQueue<>();
-  private final TcpProxy wire = closedLater(new TcpProxy(server.port()));
-  final S3Fence fence = open("candidate", server.port());
+  private final TcpProxy wire;
+  final S3Fence fence;
 
-  S3Scope() throws IOException {}
+  S3Scope() throws IOException {
+    this(SeaweedServer.shared());
+  }
 
-  private <T extends AutoCloseable> T closedLater(T resource) {
+  S3Scope(S3Server server) throws IOException {
+    this.server = server;
+    this.wire = closedLater(new TcpProxy(server.port()));
+    this.fence = open("candidate", server.port());
+  }
+
+  <T extends AutoCloseable> T closedLater(T resource) {
     opened.add(resource);
     return resource;
   }
@@ -70,6 +79,26 @@ final class S3Scope implements AutoCloseable {
                           callback.run();
                           return with(content, effect);
                         }))
+        .endsLeadershipsOnlyByItsOwnCheck()
+        .writesLastCheckpoints(
+            (leader, effect, callback) ->
+                fence.as(WriterIdentity.of(leader)).update(content -> with(content, effect)))
+        .waitsForSlowWrites(
+            (writer, effect) -> {
+              wire.delayBy(Duration.ofMillis(100));
+              append(claims, writer, effect);
+            })
+        .abandonsUnansweredWrites(
+            (writer, effect) -> {
+              RequestProxy silent = closedLater(new RequestProxy(server.port()));
+              silent.stallNextPut(() -> {});
+              append(open("candidate", silent.port()), writer, effect);
+            })
+        .misconfiguredBy(
+            () -> {
+              server.delete(key);
+              return fence;
+            })
         .halfWrites(PassedWrites.ENDED, this::holdPut)
         .lostBy(() -> server.delete(key))
         .obstructedBy(
@@ -111,7 +140,7 @@ final class S3Scope implements AutoCloseable {
   private Step holdPut(Claim writer, String effect) throws Exception {
     CompletableFuture<Void> checked = new CompletableFuture<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
-    // The kit's lease of 20 ms would be the timeout of each request.
+    // The kit's lease of 20 ms would end the wait for each request.
     WriterIdentity patient =
         new WriterIdentity(
             writer.space(), writer.token(), writer.grant(), TestClaims.of(1).remaining());

@@ -1,0 +1,103 @@
+package dev.incumbent.fence.s3;
+
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.StoreThrottledException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * The time of one read, write, claim or move. One timeout covers all of its requests and pauses.
+ * The lease is checked throughout but shortens no request's limit, because renewals extend it.
+ *
+ * <p>Used only by the caller's thread, except for {@link #setBytes}.
+ */
+final class S3Operation {
+  private final String uri;
+  private final Duration timeout;
+  private final Runnable leaseCheck;
+  private long startNanos = System.nanoTime();
+  private long slowestNanos;
+  private volatile long bytes;
+
+  /**
+   * Starts the timeout.
+   *
+   * @param leaseCheck throws once the lease has ended
+   */
+  S3Operation(String uri, Duration timeout, Runnable leaseCheck) {
+    this.uri = uri;
+    this.timeout = timeout;
+    this.leaseCheck = leaseCheck;
+  }
+
+  /** Returns the limit for a request, or throws if the timeout or the lease has ended. */
+  Duration timeLeft() {
+    leaseCheck.run();
+    Duration left = timeoutLeft();
+    if (left.toMillis() < 1) {
+      String message = "%s was not read or changed within %s ms".formatted(uri, timeout.toMillis());
+      throw Failure.of(FailureCode.UNAVAILABLE, message).toException();
+    }
+    return left;
+  }
+
+  private Duration timeoutLeft() {
+    return timeout.minusNanos(System.nanoTime() - startNanos);
+  }
+
+  /** Runs the application's code, whose time does not count. */
+  <T> T excluding(Supplier<T> callback) {
+    long beforeNanos = System.nanoTime();
+    T result = callback.get();
+    startNanos += System.nanoTime() - beforeNanos;
+    return result;
+  }
+
+  /**
+   * Sends a request, and repeats it while the server asks for that and applies nothing. Some
+   * services accept one write of a key per second, and a claim is such a write.
+   */
+  <T> T send(Supplier<T> request) {
+    while (true) {
+      try {
+        return measured(request);
+      } catch (StoreThrottledException e) {
+        pause(e.retryAfter(), e);
+      }
+    }
+  }
+
+  private <T> T measured(Supplier<T> request) {
+    long sentNanos = System.nanoTime();
+    try {
+      return request.get();
+    } finally {
+      slowestNanos = Math.max(slowestNanos, System.nanoTime() - sentNanos);
+    }
+  }
+
+  /** Pauses before a repeat, or throws the failure if that would leave too little time. */
+  void pause(Duration pause, IncumbentException failure) {
+    if (timeoutLeft().compareTo(pause.multipliedBy(2)) < 0) {
+      throw failure;
+    }
+    LockSupport.parkNanos(pause.toNanos());
+  }
+
+  /** Returns the time of the slowest request so far, whether or not it finished. */
+  Duration slowest() {
+    return Duration.ofNanos(slowestNanos);
+  }
+
+  /** Returns the size of the object that was last downloaded or uploaded; 0 if it is unknown. */
+  long bytes() {
+    return bytes;
+  }
+
+  void setBytes(long size) {
+    bytes = size;
+  }
+}
