@@ -127,7 +127,7 @@ final class QuiescentLeaderTest {
     assertThat(command("delete-election " + SLOT).exitCode()).isNotZero();
     assertThat(command("doctor").exitCode()).isZero();
     assertThat(awaitPage(exporter, "/metrics", "election_has_leader\\{[^}]*orders[^}]*} 1"))
-        .doesNotContain(SLOT, "problem=");
+        .doesNotContain(SLOT, "no-leader");
     assertThat(awaitPage(dashboard, "/data/elections", "\"renewalAgeMillis\":[0-7]?[0-9]{1,3}[,}]"))
         .doesNotContain(SLOT);
     assertThat(awaitPage(agent, "/v1/elections/orders", "\"a\"")).doesNotContain("600000");
