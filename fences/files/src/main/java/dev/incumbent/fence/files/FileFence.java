@@ -88,8 +88,9 @@ public final class FileFence implements ContentFence {
   }
 
   /**
-   * Returns access for a writer whose leadership is held elsewhere, such as in a parent process. If
-   * it appends, call {@link #release} or {@link #close} afterwards.
+   * Returns access for a writer whose leadership is held elsewhere, such as in a parent process, or
+   * {@linkplain WriterIdentity#of(Leadership) was asked to stop}. If it appends, call {@link
+   * #release} or {@link #close} afterwards.
    */
   public FencedDirectory as(WriterIdentity writer) {
     return new FencedDirectory(this, directory, writer, Optional.empty());

@@ -16,16 +16,20 @@ import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +71,60 @@ class FileFenceTest {
 
   private Path segment() throws IOException {
     return LocalFiles.list(layout.logs().resolve(LOG)).get(0);
+  }
+
+  @Test
+  void aClaimRefreshesTheDatesOfTheFencesFiles() throws IOException {
+    FileTime old = FileTime.from(Instant.now().minus(Duration.ofDays(8)));
+    for (Path file : regularFiles()) {
+      Files.setLastModifiedTime(file, old);
+    }
+
+    lead(6);
+
+    assertThat(regularFiles())
+        .hasSize(2)
+        .allSatisfy(
+            file ->
+                assertThat(Files.getLastModifiedTime(file).toInstant())
+                    .isAfter(old.toInstant().plus(Duration.ofDays(7))));
+    assertThat(fence.findState().orElseThrow().space()).isEqualTo(SPACE);
+  }
+
+  @Test
+  void refreshingTheDatesNeverRecreatesAFormerHead() throws IOException {
+    lead(6);
+
+    layout.touch(FenceDirectory.headName(WriterIdentity.of(claim(5))), SPACE);
+
+    assertThat(LocalFiles.list(layout.heads())).hasSize(1);
+  }
+
+  private List<Path> regularFiles() throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  /** A closed file stands for a full disk: each write to it fails. */
+  @Test
+  void aWriteErrorThatAPrintWriterHidesKeepsTheOldFile() throws IOException {
+    five.replace("report", bytes("old"));
+
+    assertThatThrownBy(
+            () ->
+                five.replace(
+                    "report",
+                    out -> {
+                      out.write(bytes("first half"));
+                      out.close();
+                      PrintWriter hiding = new PrintWriter(out, false, UTF_8);
+                      hiding.print("second half");
+                      hiding.flush();
+                    }))
+        .isInstanceOf(IOException.class);
+
+    assertThat(root.resolve("report")).hasContent("old");
   }
 
   @ParameterizedTest

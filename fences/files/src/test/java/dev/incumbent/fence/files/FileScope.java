@@ -56,7 +56,13 @@ final class FileScope {
     return FenceUnderTest.of(SPACE, () -> fence, this::write, this::effects)
         .halfWrites(PassedWrites.ENDED, this::beginWrite)
         .pausesClaims((claim, betweenSteps) -> fence.claim(observed(claim, betweenSteps)))
-        .endsStaleLeaderships((leader, effect, callback) -> write(fence.as(leader), effect))
+        .endsStaleLeaderships(
+            (leader, effect, callback) -> write(fence.as(leader), effect, callback))
+        .endsLeadershipsOnlyByItsOwnCheck()
+        .writesLastCheckpoints(
+            (leader, effect, callback) ->
+                write(fence.as(WriterIdentity.of(leader)), effect, callback))
+        .misconfiguredBy(() -> FileFence.of(directory.root().resolve("missing")))
         .splitWrites(this::checkThenWrite)
         .lostBy(() -> Files.delete(LocalFiles.list(directory.heads()).get(0)))
         .clearedBy(this::clear)
@@ -64,14 +70,19 @@ final class FileScope {
   }
 
   private void write(Claim writer, String effect) throws IOException {
-    write(fence.as(WriterIdentity.of(writer)), effect);
+    write(fence.as(WriterIdentity.of(writer)), effect, () -> {});
   }
 
-  private void write(FencedDirectory fenced, String effect) throws IOException {
+  private void write(FencedDirectory fenced, String effect, Runnable callback) throws IOException {
     if (appends) {
       fenced.append(LOG, effect.getBytes(UTF_8));
     } else {
-      fenced.replace(effect, new byte[] {1});
+      fenced.replace(
+          effect,
+          out -> {
+            callback.run();
+            out.write(1);
+          });
     }
   }
 
