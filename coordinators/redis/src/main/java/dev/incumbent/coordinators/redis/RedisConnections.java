@@ -3,6 +3,8 @@ package dev.incumbent.coordinators.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fencing.internal.WriteDeadline;
+import dev.incumbent.threads.internal.CallWatch;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -73,6 +75,19 @@ public final class RedisConnections implements AutoCloseable {
    */
   public List<?> run(
       LuaScript script, List<?> keys, List<?> arguments, Supplier<Duration> timeout) {
+    return run(script, keys, arguments, timeout, Optional.empty());
+  }
+
+  /**
+   * Like the other {@code run}. At a fenced write's deadline, it also closes the connection, which
+   * ends a blocked read or a blocked upload.
+   */
+  public List<?> run(
+      LuaScript script,
+      List<?> keys,
+      List<?> arguments,
+      Supplier<Duration> timeout,
+      Optional<WriteDeadline> write) {
     long deadlineNanos = RedisLink.deadlineAfter(timeout.get());
     List<Object> request = new ArrayList<>(List.of(script.digest(), keys.size()));
     request.addAll(keys);
@@ -90,13 +105,17 @@ public final class RedisConnections implements AutoCloseable {
             return link.send(deadlineNanos, "EVAL", request);
           }
         };
-    return (List<?>) use(script.writes(), deadlineNanos, evaluate);
+    return (List<?>) use(script.writes(), deadlineNanos, write, evaluate);
   }
 
   /** Runs a command that changes nothing. */
   Object read(Duration timeout, String command, Object... arguments) {
     long deadlineNanos = RedisLink.deadlineAfter(timeout);
-    return use(false, deadlineNanos, link -> link.send(deadlineNanos, command, List.of(arguments)));
+    return use(
+        false,
+        deadlineNanos,
+        Optional.empty(),
+        link -> link.send(deadlineNanos, command, List.of(arguments)));
   }
 
   /** Translates an error that a script caught from a command, and returned as text. */
@@ -108,15 +127,19 @@ public final class RedisConnections implements AutoCloseable {
     return sentinels.map(it -> it.primary(deadlineNanos)).orElse(address.hosts().get(0));
   }
 
-  private Object use(boolean writes, long deadlineNanos, Function<RedisLink, Object> request) {
-    Checked connection = borrow(deadlineNanos);
+  private Object use(
+      boolean writes,
+      long deadlineNanos,
+      Optional<WriteDeadline> write,
+      Function<RedisLink, Object> request) {
+    Checked connection = borrow(deadlineNanos, write);
     boolean reusable = false;
     try {
       if (deadlineNanos - System.nanoTime() <= 0) {
         reusable = true;
         throw RedisErrors.unavailable(address, "connecting took too long; nothing was sent");
       }
-      Object reply = request.apply(connection.link());
+      Object reply = watched(connection.link(), write, request);
       reusable = true;
       return reply;
     } catch (JedisDataException e) {
@@ -132,7 +155,16 @@ public final class RedisConnections implements AutoCloseable {
     }
   }
 
-  private Checked borrow(long deadlineNanos) {
+  private <T> T watched(
+      RedisLink link, Optional<WriteDeadline> write, Function<RedisLink, T> request) {
+    var watch =
+        write.map(it -> CallWatch.aborting(it::hasPassed, () -> discard(link))).orElse(null);
+    try (watch) {
+      return request.apply(link);
+    }
+  }
+
+  private Checked borrow(long deadlineNanos, Optional<WriteDeadline> write) {
     InetSocketAddress primary = primary(deadlineNanos);
     Optional<Checked> kept = poll();
     if (kept.isPresent()) {
@@ -140,7 +172,7 @@ public final class RedisConnections implements AutoCloseable {
       try {
         if (link.server().equals(primary)) {
           boolean due = System.nanoTime() - kept.get().untilNanos() >= 0;
-          return due ? check(link, deadlineNanos) : kept.get();
+          return due ? watched(link, write, it -> check(it, deadlineNanos)) : kept.get();
         }
       } catch (JedisException | IncumbentException e) {
         // A new connection reports the problem, if it persists.
@@ -148,11 +180,10 @@ public final class RedisConnections implements AutoCloseable {
       discard(link);
       discardIdle();
     }
-    return connect(primary, deadlineNanos);
+    return watched(register(new RedisLink(primary)), write, it -> connect(it, deadlineNanos));
   }
 
-  private Checked connect(InetSocketAddress primary, long deadlineNanos) {
-    RedisLink link = register(new RedisLink(primary));
+  private Checked connect(RedisLink link, long deadlineNanos) {
     try {
       link.open(address, address.login(), deadlineNanos);
       Checked checked = check(link, deadlineNanos);
@@ -196,7 +227,9 @@ public final class RedisConnections implements AutoCloseable {
   }
 
   private synchronized boolean offer(Checked connection) {
-    return !closed && idle.size() < MAX_IDLE && idle.offerFirst(connection);
+    return open.contains(connection.link())
+        && idle.size() < MAX_IDLE
+        && idle.offerFirst(connection);
   }
 
   private synchronized void discard(RedisLink link) {

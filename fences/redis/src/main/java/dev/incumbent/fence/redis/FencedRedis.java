@@ -14,7 +14,8 @@ import java.util.function.Function;
 
 /**
  * One leadership's access to Redis. Each call checks the fence and runs in the same Lua script
- * (S-3). It is sent once, and waits for no longer than the leadership has left.
+ * (S-3). It is sent once, and waits for the fence's timeout, by default 5 s, but only while the
+ * lease is valid.
  *
  * <p>A key or argument is a {@code String}, a {@code byte[]} or a {@code Number}.
  *
@@ -99,16 +100,10 @@ public final class FencedRedis {
   }
 
   private Failure rejection(List<?> reply) {
-    Failure failure =
-        record
-            .requireState(reply)
-            .findRejection(writer)
-            .orElseGet(() -> record.serverChanged(writer));
-    if (failure.code() == FailureCode.LEADERSHIP_LOST) {
-      // Work that catches the exception would otherwise keep the election without ever writing.
-      leadership.ifPresent(it -> it.giveUp(failure.message()));
-    }
-    return failure;
+    return record
+        .requireState(reply)
+        .findRejection(writer)
+        .orElseGet(() -> record.serverChanged(writer));
   }
 
   private static void requireArgument(Object value) {
@@ -121,10 +116,10 @@ public final class FencedRedis {
 
   private List<?> whileLeading(LuaScript script, List<?> keys, List<?> arguments) {
     if (leadership.isEmpty()) {
-      return record.run(script, writer, keys, arguments);
+      return record.write(script, writer, keys, arguments);
     }
     try {
-      return leadership.get().call(() -> record.run(script, writer, keys, arguments));
+      return leadership.get().call(() -> record.write(script, writer, keys, arguments));
     } catch (RuntimeException e) {
       throw e;
     } catch (Exception e) {

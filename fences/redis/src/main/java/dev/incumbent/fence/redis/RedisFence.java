@@ -6,7 +6,6 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
-import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.ContentFence;
 import dev.incumbent.fencing.FenceState;
@@ -18,11 +17,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 
 /**
  * A fence in Redis or Valkey. A leader runs commands and scripts through {@link #as(Leadership)}.
@@ -49,7 +46,7 @@ public final class RedisFence implements ContentFence {
     this.scope = RedisAddress.requireName(scope);
     this.timeout = timeout;
     this.connections = new RedisConnections(address);
-    this.record = new RedisFenceRecord(connections, scope);
+    this.record = new RedisFenceRecord(connections, scope, timeout);
   }
 
   /**
@@ -94,7 +91,10 @@ public final class RedisFence implements ContentFence {
     return new FencedRedis(record, WriterIdentity.of(leadership), Optional.of(leadership));
   }
 
-  /** Returns access for a writer whose leadership is held elsewhere, such as in another process. */
+  /**
+   * Returns access for a writer whose leadership is held elsewhere, such as in another process, or
+   * {@linkplain WriterIdentity#of(Leadership) was asked to stop}.
+   */
   public FencedRedis as(WriterIdentity writer) {
     return new FencedRedis(record, writer, Optional.empty());
   }
@@ -113,15 +113,7 @@ public final class RedisFence implements ContentFence {
     if (value.length > MAX_CONTENT_BYTES) {
       throw new IllegalArgumentException("the content is too large: the maximum is 16 MiB");
     }
-    Supplier<Duration> limit = () -> Collections.min(List.of(writer.remaining().get(), timeout));
-    try {
-      var unused =
-          as(new WriterIdentity(writer.space(), writer.token(), writer.grant(), limit))
-              .call("SET", name, value);
-    } catch (StaleTokenException e) {
-      // The copy with the time limit does not know the writer's leadership.
-      throw writer.rejected(e.failure());
-    }
+    var unused = as(writer).call("SET", name, value);
   }
 
   @Override
@@ -146,7 +138,7 @@ public final class RedisFence implements ContentFence {
   @Override
   public void claim(Claim claim) {
     WriterIdentity writer = WriterIdentity.of(claim);
-    List<?> before = record.run(RedisFenceRecord.CLAIM, writer, List.of(), List.of());
+    List<?> before = record.claim(writer);
     boolean raised = record.requireState(before).mustRaise(claim);
     if (!raised && !RedisFenceRecord.isClaimedHere(before)) {
       throw record.serverChanged(writer).toException();

@@ -12,6 +12,7 @@ import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.fencing.internal.RefusedLogin;
+import dev.incumbent.fencing.internal.WriteDeadline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ final class RedisFenceRecord {
               """);
 
   /** A repeated claim must not store the replication id again: it would undo {@link #CHECK}. */
-  static final LuaScript CLAIM =
+  private static final LuaScript CLAIM =
       LuaScript.essential(
           LOAD
               + """
@@ -100,8 +101,10 @@ final class RedisFenceRecord {
   private final RedisConnections connections;
   private final String scope;
   private final String key;
+  private final Duration writeTimeout;
 
-  RedisFenceRecord(RedisConnections connections, String scope) {
+  RedisFenceRecord(RedisConnections connections, String scope, Duration writeTimeout) {
+    this.writeTimeout = writeTimeout;
     this.connections = connections;
     this.scope = scope;
     this.key = scope + KEY_SUFFIX;
@@ -117,24 +120,43 @@ final class RedisFenceRecord {
     return List.of(space.cluster(), space.election().value(), token, grant);
   }
 
-  /** Runs a script for a writer, within the time that it has left. */
-  List<?> run(LuaScript script, WriterIdentity writer, List<?> keys, List<?> arguments) {
+  private static List<Object> identity(WriterIdentity writer) {
+    return identity(writer.space(), writer.token().value(), writer.grant().toString());
+  }
+
+  /** Claims, within the time that the claim has left. */
+  List<?> claim(WriterIdentity writer) {
+    Supplier<Duration> left = () -> Duration.ofMillis(writer.requireMillisLeft("nothing was sent"));
+    return run(CLAIM, List.of(), identity(writer), left, Optional.empty());
+  }
+
+  /** Runs a writer's script, and waits for the fence's timeout while its lease is valid. */
+  List<?> write(LuaScript script, WriterIdentity writer, List<?> keys, List<?> arguments) {
     List<Object> all = new ArrayList<>(arguments);
-    all.addAll(identity(writer.space(), writer.token().value(), writer.grant().toString()));
+    all.addAll(identity(writer));
+    Supplier<Duration> limit =
+        () -> {
+          var unused = writer.requireMillisLeft("nothing was sent");
+          return writeTimeout;
+        };
     return run(
-        script, keys, all, () -> Duration.ofMillis(writer.requireMillisLeft("nothing was sent")));
+        script, keys, all, limit, Optional.of(new WriteDeadline(writeTimeout, writer.remaining())));
   }
 
   List<?> run(LuaScript script, List<?> arguments, Duration timeout) {
-    return run(script, List.of(), arguments, () -> timeout);
+    return run(script, List.of(), arguments, () -> timeout, Optional.empty());
   }
 
   private List<?> run(
-      LuaScript script, List<?> keys, List<?> arguments, Supplier<Duration> timeout) {
+      LuaScript script,
+      List<?> keys,
+      List<?> arguments,
+      Supplier<Duration> timeout,
+      Optional<WriteDeadline> write) {
     List<Object> allKeys = new ArrayList<>(keys);
     allKeys.add(key);
     try {
-      return connections.run(script, allKeys, arguments, timeout);
+      return connections.run(script, allKeys, arguments, timeout, write);
     } catch (StoreDeniedException e) {
       throw asRejection(e);
     }

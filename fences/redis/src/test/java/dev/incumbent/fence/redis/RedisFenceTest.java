@@ -17,6 +17,7 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.ManagedFence;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
 import dev.incumbent.testing.Await;
@@ -28,8 +29,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @Tag("redis")
 final class RedisFenceTest {
@@ -94,6 +97,24 @@ final class RedisFenceTest {
       assertThatThrownBy(() -> redis.call("SET", "a", List.of())).hasMessageContaining("a String");
       assertThatThrownBy(() -> redis.call("DEL", Collections.nCopies(3_001, "x").toArray()))
           .hasMessageContaining("at most 3000");
+    }
+  }
+
+  /** A socket's timeout covers only reads. */
+  @OnRedisAndValkey
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aStalledUploadEndsAtTheFencesTimeout(ServerProgram program) throws Exception {
+    var settings = new FenceSettings(Map.of(), Map.of(), Duration.ofSeconds(3));
+    try (RedisServer server = RedisServer.started(program);
+        RedisFence direct = created(server.url());
+        TcpProxy proxy = new TcpProxy(server.port());
+        RedisFence fence = RedisFence.of(server.url(proxy.port()) + "/orders", settings)) {
+      direct.claim(claim(1));
+      FencedRedis redis = claimed(fence, 1);
+      proxy.delayBy(Duration.ofMinutes(3));
+
+      assertThatThrownBy(() -> redis.call("SET", "large", new byte[16 << 20]))
+          .isInstanceOf(OutcomeUnknownException.class);
     }
   }
 

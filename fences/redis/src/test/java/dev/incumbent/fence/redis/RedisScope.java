@@ -56,6 +56,25 @@ final class RedisScope {
     return FenceUnderTest.of(SPACE, () -> obstructed ? proxied : fence, this::write, this::effects)
         .endsStaleLeaderships(
             (leader, effect, callback) -> fence.as(leader).call("HINCRBY", data, effect, 1))
+        .endsLeadershipsOnlyByItsOwnCheck()
+        .writesLastCheckpoints(
+            (leader, effect, callback) ->
+                fence.as(WriterIdentity.of(leader)).call("HINCRBY", data, effect, 1))
+        .waitsForSlowWrites(
+            (writer, effect) -> {
+              proxy.delayBy(Duration.ofMillis(100));
+              proxied.as(WriterIdentity.of(writer)).call("HINCRBY", data, effect, 1);
+            })
+        .abandonsUnansweredWrites(
+            (writer, effect) -> {
+              proxy.swallowRepliesTo(effect);
+              proxied.as(WriterIdentity.of(writer)).call("HINCRBY", data, effect, 1);
+            })
+        .misconfiguredBy(
+            () -> {
+              server.call("DEL", scope + ":incumbent-fence");
+              return fence;
+            })
         .splitWrites(this::checkThenWrite)
         .lostBy(() -> server.call("DEL", scope + ":incumbent-fence"))
         .obstructedBy(this::obstruct)
@@ -90,7 +109,7 @@ final class RedisScope {
     // Caches the script, so that the request whose reply is lost takes effect.
     proxied.as(WriterIdentity.of(writer)).call("PING");
     proxy.swallowRepliesTo(effect);
-    proxied.as(WriterIdentity.of(hurried(writer))).call("HINCRBY", data, effect, 1);
+    proxied.as(WriterIdentity.of(writer)).call("HINCRBY", data, effect, 1);
   }
 
   private Fence losingClaimReply() {
