@@ -6,6 +6,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.fencing.internal.RefusedLogin;
+import dev.incumbent.fencing.internal.WriteDeadline;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceSettings;
 import io.etcd.jetcd.Client;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -94,12 +94,13 @@ public final class EtcdTransactions implements AutoCloseable {
 
   /** Runs a transaction that changes nothing. */
   public TxnResponse read(UnaryOperator<Txn> work, Duration atMost) {
-    return await(work, atMost, failure -> errors.unreadable("the fence", failure));
+    return await(
+        work, WriteDeadline.after(atMost), failure -> errors.unreadable("the fence", failure));
   }
 
   /** Runs a transaction that writes. */
-  public TxnResponse write(UnaryOperator<Txn> work, Duration atMost) {
-    return await(work, atMost, this::writeFailure);
+  public TxnResponse write(UnaryOperator<Txn> work, WriteDeadline deadline) {
+    return await(work, deadline, this::writeFailure);
   }
 
   private IncumbentException writeFailure(Throwable failure) {
@@ -117,10 +118,12 @@ public final class EtcdTransactions implements AutoCloseable {
   }
 
   private TxnResponse await(
-      UnaryOperator<Txn> work, Duration atMost, Function<Throwable, IncumbentException> classify) {
+      UnaryOperator<Txn> work,
+      WriteDeadline deadline,
+      Function<Throwable, IncumbentException> classify) {
     Throwable failure;
     try {
-      return sender.apply(work).get(atMost.toNanos(), TimeUnit.NANOSECONDS);
+      return deadline.await(sender.apply(work));
     } catch (ExecutionException e) {
       failure = Objects.requireNonNullElse(e.getCause(), e);
     } catch (TimeoutException e) {

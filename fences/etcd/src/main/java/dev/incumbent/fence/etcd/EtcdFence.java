@@ -8,6 +8,7 @@ import dev.incumbent.election.Names;
 import dev.incumbent.fencing.CompareAndSetFence;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.fencing.internal.WriteDeadline;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.kv.TxnResponse;
@@ -85,7 +86,7 @@ public final class EtcdFence extends CompareAndSetFence {
   /**
    * Runs {@code then} if all conditions hold, and {@code otherwise} if not, in one transaction with
    * the token check. Both branches are fenced. The leadership is not released until this returns
-   * (S-5). It waits for up to 5 s.
+   * (S-5). It waits for up to 5 s, but only while the lease is valid.
    *
    * @return the results of the branch that ran. If {@code isSucceeded()} is false, one of your
    *     conditions failed, the token was current, and the response's own header is empty
@@ -108,7 +109,7 @@ public final class EtcdFence extends CompareAndSetFence {
 
   /**
    * Like {@link #txn(Leadership, List, List, List)}, for a writer whose leadership is held
-   * elsewhere.
+   * elsewhere, or {@linkplain WriterIdentity#of(Leadership) was asked to stop}.
    */
   public TxnResponse txn(
       WriterIdentity writer, List<Cmp> conditions, List<Op> then, List<Op> otherwise) {
@@ -121,7 +122,7 @@ public final class EtcdFence extends CompareAndSetFence {
     TxnResponse response =
         transactions.write(
             txn -> txn.If(current).If(own).Then(then.toArray(Op[]::new)).Else(fencedElse),
-            timeout());
+            new WriteDeadline(timeout(), writer.remaining()));
     if (response.isSucceeded()) {
       return response;
     }
@@ -144,7 +145,9 @@ public final class EtcdFence extends CompareAndSetFence {
             .map(this::hasValue)
             .orElseGet(() -> new Cmp(key, Cmp.Op.EQUAL, CmpTarget.createRevision(0)));
     Op put = Op.put(key, value(next), PutOption.DEFAULT);
-    return transactions.write(txn -> txn.If(unchanged).Then(put), atMost).isSucceeded();
+    return transactions
+        .write(txn -> txn.If(unchanged).Then(put), WriteDeadline.after(atMost))
+        .isSucceeded();
   }
 
   private Op readRecord() {
