@@ -27,7 +27,13 @@ import org.sqlite.SQLiteDataSource;
 /**
  * Records charges in {@code billing.db}, and rejects those of a former leader. It takes no part in
  * the election. Argument: the port. {@code $BILLING_SECRET} is the secret that callers must
- * present.
+ * present. First create the fence and the secret:
+ *
+ * <pre>
+ * incumbent fence create --url jdbc:sqlite:billing.db --scope charges --election orders \
+ *   --coordinator jdbc:sqlite:elections.db
+ * export BILLING_SECRET=$(openssl rand -hex 16)
+ * </pre>
  */
 public final class BillingService {
   private static final int MAX_BODY_BYTES = 1_024;
