@@ -35,9 +35,14 @@ public final class CallWatch implements AutoCloseable {
     return new CallWatch(isOverdue, abort, () -> {});
   }
 
-  /** Starts a watch that interrupts this thread. Closing it clears that interrupt. */
+  /**
+   * Starts a watch that interrupts this thread, unless an interrupt is already pending. Closing it
+   * clears the watch's interrupt, and with it one that arrived later.
+   */
   public static CallWatch interrupting(BooleanSupplier isOverdue) {
-    return new CallWatch(isOverdue, Thread.currentThread()::interrupt, Thread::interrupted);
+    Thread caller = Thread.currentThread();
+    BooleanSupplier isDue = () -> isOverdue.getAsBoolean() && !caller.isInterrupted();
+    return new CallWatch(isDue, caller::interrupt, Thread::interrupted);
   }
 
   private void poll(BooleanSupplier isOverdue, Runnable abort) {

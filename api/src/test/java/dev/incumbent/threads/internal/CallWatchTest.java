@@ -31,6 +31,24 @@ class CallWatchTest {
     assertThat(Thread.interrupted()).isTrue();
   }
 
+  /** A job's attempt is interrupted when its lease ends, which also makes its call overdue. */
+  @Test
+  void keepsAnInterruptThatWasPendingWhenTheCallBecameOverdue() {
+    Thread.currentThread().interrupt();
+    CompletableFuture<Boolean> polled = new CompletableFuture<>();
+    CallWatch watch = CallWatch.interrupting(() -> true);
+    CallWatch later = CallWatch.aborting(() -> true, () -> polled.complete(true));
+    try (watch;
+        later) {
+      // Leaves the interrupt pending, as a lookup of a host name does.
+      while (!polled.isDone()) {
+        Thread.yield();
+      }
+    }
+
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
   @Test
   void abortsNothingAfterItIsClosed() throws Exception {
     CompletableFuture<Boolean> polling = new CompletableFuture<>();
