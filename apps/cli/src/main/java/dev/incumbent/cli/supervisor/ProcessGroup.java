@@ -54,12 +54,16 @@ public record ProcessGroup(long id, long startTime) {
    * @param adopted the groups that su, runuser or sudo created, which are killed too
    */
   boolean kill(Perl perl, List<ProcessGroup> adopted) {
+    Runnable fallback =
+        () -> {
+          killCurrentMembers();
+          adopted.forEach(ProcessGroup::killCurrentMembers);
+        };
     Daemon.start(
         "incumbent-supervisor-kill",
         () -> {
           LockSupport.parkNanos(FALLBACK_DELAY.toNanos());
-          killCurrentMembers();
-          adopted.forEach(ProcessGroup::killCurrentMembers);
+          fallback.run();
         });
     List<String> arguments = new ArrayList<>(List.of("kill-group"));
     addTo(arguments);
@@ -69,6 +73,8 @@ public record ProcessGroup(long id, long startTime) {
     try {
       return perl.run(BOUND, arguments.toArray(new String[0])).isBlank();
     } catch (IOException e) {
+      // This process may exit before that thread acts, or be unable to start it.
+      fallback.run();
       return false;
     }
   }
