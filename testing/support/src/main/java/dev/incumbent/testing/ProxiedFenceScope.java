@@ -12,6 +12,7 @@ import dev.incumbent.kit.fence.FenceUnderTest;
 import dev.incumbent.kit.fence.TestClaims;
 import dev.incumbent.kit.store.TcpProxy;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,11 @@ public abstract class ProxiedFenceScope implements AutoCloseable {
   /** Returns a handle on the same fence that bypasses the proxy. */
   protected abstract ManagedFence direct();
 
-  protected abstract void write(Claim claim, String effect) throws Exception;
+  protected abstract void write(WriterIdentity writer, String effect) throws Exception;
+
+  public final void write(Claim claim, String effect) throws Exception {
+    write(WriterIdentity.of(claim), effect);
+  }
 
   protected abstract void write(Leadership leadership, String effect) throws Exception;
 
@@ -78,6 +83,28 @@ public abstract class ProxiedFenceScope implements AutoCloseable {
               return proxy::mend;
             })
         .endsStaleLeaderships((leader, effect, callback) -> write(leader, effect))
+        .endsLeadershipsOnlyByItsOwnCheck()
+        .writesLastCheckpoints(
+            (leader, effect, callback) -> write(WriterIdentity.of(leader), effect))
+        .waitsForSlowWrites(
+            (claim, effect) -> {
+              proxy.delayBy(Duration.ofMillis(100));
+              write(claim, effect);
+            })
+        .abandonsUnansweredWrites(
+            (claim, effect) -> {
+              proxy.fallSilent();
+              try {
+                write(claim, effect);
+              } finally {
+                proxy.mend();
+              }
+            })
+        .misconfiguredBy(
+            () -> {
+              deleteFence();
+              return fence();
+            })
         .splitWrites(this::checkThenWrite)
         .lostBy(this::deleteFence)
         .clearedBy(this::clear)

@@ -4,7 +4,6 @@ import static dev.incumbent.kit.fence.TestClaims.SPACE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
@@ -81,8 +80,8 @@ final class EtcdScope extends ProxiedFenceScope {
   }
 
   @Override
-  protected void write(Claim claim, String effect) {
-    fence.txn(WriterIdentity.of(claim), List.of(), effect(effect), List.of());
+  protected void write(WriterIdentity writer, String effect) {
+    fence.txn(writer, List.of(), effect(effect), List.of());
   }
 
   @Override

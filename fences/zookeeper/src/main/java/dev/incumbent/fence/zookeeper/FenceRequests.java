@@ -6,6 +6,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.internal.RefusedLogin;
+import dev.incumbent.fencing.internal.WriteDeadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -68,14 +69,17 @@ final class FenceRequests {
 
   /** Reads a node after a {@code sync}. Empty if it does not exist. */
   Optional<NodeContent> read(String path, Duration atMost) {
-    long endNanos = System.nanoTime() + atMost.toNanos();
+    return read(path, WriteDeadline.after(atMost));
+  }
+
+  private Optional<NodeContent> read(String path, WriteDeadline deadline) {
     try {
       while (true) {
-        ReadReply reply = sendRead(path).get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        ReadReply reply = deadline.await(sendRead(path));
         if (reply.code() == Code.OK || reply.code() == Code.NONODE) {
           return reply.node();
         }
-        if (!DISCONNECTED.contains(reply.code()) || System.nanoTime() - endNanos > 0) {
+        if (!DISCONNECTED.contains(reply.code()) || deadline.hasPassed()) {
           throw notApplied(reply.code());
         }
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
@@ -114,11 +118,13 @@ final class FenceRequests {
   }
 
   /** Sends a transaction once. Throws if ZooKeeper did not reply with a result per operation. */
-  MultiReply multi(List<Op> operations, Duration atMost) {
-    long endNanos = System.nanoTime() + atMost.toNanos();
+  MultiReply multi(List<Op> operations, WriteDeadline deadline) {
     if (!session().getState().isConnected()) {
       // A write that is queued while connecting would fail with an unknown outcome.
-      var unused = read(operations.get(0).getPath(), atMost);
+      var unused = read(operations.get(0).getPath(), deadline);
+      if (deadline.hasPassed()) {
+        throw unavailable("connecting took too long");
+      }
     }
     CompletableFuture<MultiReply> sent = new CompletableFuture<>();
     session()
@@ -129,7 +135,7 @@ final class FenceRequests {
             null);
     MultiReply reply;
     try {
-      reply = sent.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      reply = deadline.await(sent);
     } catch (ExecutionException | TimeoutException e) {
       throw unknown("ZooKeeper did not respond in time");
     } catch (InterruptedException e) {

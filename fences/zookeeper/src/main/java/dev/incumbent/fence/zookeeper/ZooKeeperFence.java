@@ -9,6 +9,7 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.CompareAndSetFence;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.fencing.internal.WriteDeadline;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -104,7 +105,7 @@ public final class ZooKeeperFence extends CompareAndSetFence {
 
   /**
    * Applies all operations or none, in one transaction with the token check. The leadership is not
-   * released until this returns (S-5). It waits for up to 5 s.
+   * released until this returns (S-5). It waits for up to 5 s, but only while the lease is valid.
    *
    * @return one result per operation
    * @throws KeeperException if one of the operations failed, such as a version check; nothing was
@@ -126,7 +127,10 @@ public final class ZooKeeperFence extends CompareAndSetFence {
         operations);
   }
 
-  /** Like {@link #multi(Leadership, List)}, for a writer whose leadership is held elsewhere. */
+  /**
+   * Like {@link #multi(Leadership, List)}, for a writer whose leadership is held elsewhere, or
+   * {@linkplain WriterIdentity#of(Leadership) was asked to stop}.
+   */
   public List<OpResult> multi(WriterIdentity writer, List<Op> operations) throws KeeperException {
     return results(send(writer, operations), operations);
   }
@@ -136,7 +140,8 @@ public final class ZooKeeperFence extends CompareAndSetFence {
     List<Op> all = new ArrayList<>();
     all.add(Op.check(marker(claimedBy(writer)), -1));
     all.addAll(operations);
-    FenceRequests.MultiReply reply = requests.multi(all, timeout());
+    FenceRequests.MultiReply reply =
+        requests.multi(all, new WriteDeadline(timeout(), writer.remaining()));
     if (reply.failedAt() != 0) {
       return reply;
     }
@@ -146,9 +151,9 @@ public final class ZooKeeperFence extends CompareAndSetFence {
     try {
       throw rejection(findState(), writer);
     } catch (UnavailableException e) {
-      throw failure(
-          FailureCode.LEADERSHIP_LOST,
-          "rejected token " + writer.token() + ". Stop the work (" + e.getMessage() + ")");
+      String problem =
+          "rejected token " + writer.token() + ". Stop the work (" + e.getMessage() + ")";
+      throw writer.rejected(failure(FailureCode.LEADERSHIP_LOST, problem).failure());
     }
   }
 
@@ -207,7 +212,7 @@ public final class ZooKeeperFence extends CompareAndSetFence {
   }
 
   private boolean isApplied(List<Op> operations, Duration atMost) {
-    Code code = requests.multi(operations, atMost).code();
+    Code code = requests.multi(operations, WriteDeadline.after(atMost)).code();
     if (code != Code.OK && code != Code.NONODE && code != Code.NODEEXISTS) {
       throw requests.notApplied(code);
     }

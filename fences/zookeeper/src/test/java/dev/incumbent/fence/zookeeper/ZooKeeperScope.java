@@ -4,7 +4,6 @@ import static dev.incumbent.kit.fence.TestClaims.SPACE;
 
 import dev.incumbent.coordinators.zookeeper.ZooKeeperServer;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
@@ -84,8 +83,8 @@ final class ZooKeeperScope extends ProxiedFenceScope {
   }
 
   @Override
-  protected void write(Claim claim, String effect) throws KeeperException {
-    fence.multi(WriterIdentity.of(claim), effect(effect));
+  protected void write(WriterIdentity writer, String effect) throws KeeperException {
+    fence.multi(writer, effect(effect));
   }
 
   @Override
