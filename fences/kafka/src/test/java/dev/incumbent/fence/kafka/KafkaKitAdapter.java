@@ -40,6 +40,12 @@ final class KafkaKitAdapter {
     unclaimed.create(TestClaims.SPACE);
     return FenceUnderTest.of(TestClaims.SPACE, Handle::new, this::write, this::effects)
         .endsStaleLeaderships(this::writeAs)
+        .endsLeadershipsOnlyByItsOwnCheck()
+        .writesLastCheckpoints(this::writeCheckpoint)
+        .waitsForSlowWrites(this::writeSlowly)
+        .abandonsUnansweredWrites(this::commitUnanswered)
+        .misconfiguredBy(
+            () -> KafkaFence.of(KafkaBroker.settings(scope.broker.port), "missing-fence"))
         .halfWrites(PassedWrites.ENDED, this::leaveOpen)
         .obstructedBy(
             () -> {
@@ -98,6 +104,37 @@ final class KafkaKitAdapter {
               it.send(scope.record(effect));
             });
     acknowledged.put(effect, leader.token().value());
+  }
+
+  private void writeCheckpoint(Leadership leader, String effect, Runnable callback)
+      throws Exception {
+    owners
+        .getOrDefault(leader.grant(), unclaimed)
+        .transaction(WriterIdentity.of(leader), it -> it.send(scope.record(effect)));
+    acknowledged.put(effect, leader.token().value());
+  }
+
+  private void writeSlowly(Claim writer, String effect) throws Exception {
+    wire.delayBy(Duration.ofMillis(50));
+    try {
+      write(writer, effect);
+    } finally {
+      wire.mend();
+    }
+  }
+
+  private void commitUnanswered(Claim writer, String effect) throws Exception {
+    try {
+      transaction(
+          writer,
+          effect,
+          it -> {
+            it.send(scope.record(effect)).get();
+            wire.fallSilent();
+          });
+    } finally {
+      wire.mend();
+    }
   }
 
   private void write(Claim writer, String effect) throws Exception {
