@@ -101,6 +101,17 @@ final class MongoScope implements AutoCloseable {
                       insert(session, effect);
                       return true;
                     }))
+        .endsLeadershipsOnlyByItsOwnCheck()
+        .writesLastCheckpoints(
+            (leader, effect, callback) ->
+                fence.transaction(
+                    WriterIdentity.of(leader),
+                    session -> {
+                      insert(session, effect);
+                      return true;
+                    }))
+        .waitsForSlowWrites(this::writeSlowly)
+        .misconfiguredBy(() -> MongoFence.of(client, database, "missing"))
         .halfWrites(PassedWrites.ENDED, this::beginWrite)
         .pausesClaims(this::claimInSteps)
         .splitWrites(this::checkThenWrite)
@@ -201,6 +212,15 @@ final class MongoScope implements AutoCloseable {
     session.startTransaction();
     collection(FenceDocuments.COLLECTION).updateOne(session, eq("_id", SCOPE), inc("locked", 1));
     return session::close;
+  }
+
+  private void writeSlowly(Claim writer, String effect) throws Exception {
+    MongoServer server = MongoServer.shared();
+    try (TcpProxy proxy = new TcpProxy(server.port());
+        MongoScope slow = new MongoScope(server.url(proxy.port()), database)) {
+      proxy.delayBy(Duration.ofMillis(50));
+      slow.write(writer, effect);
+    }
   }
 
   private void writeLosingReply(Claim writer, String effect) throws Exception {
