@@ -150,14 +150,16 @@ final class ManualTest {
     assertThat(fragments.stream().filter(fragment -> !sources.contains(fragment))).isEmpty();
   }
 
+  /** The quick start elects in a local file, which replicas on several hosts do not share. */
   @Test
-  void theFirstSnippetOfTheReadmeIsAnExcerptOfTheQuickStart() {
+  void theFirstSnippetOfTheReadmeIsTheQuickStartWithASharedCoordinator() {
     String source =
         ProjectFiles.read("examples/src/main/java/dev/incumbent/examples/QuickStart.java");
     String snippet = PAGES.get("README.md").split("```(java)?\n", 3)[1];
 
-    assertThat(snippet).contains(".lead(");
-    assertThat(source.lines().map(String::strip)).containsSubsequence(snippet.lines().toList());
+    assertThat(snippet).contains(".lead(", "Incumbent.connect(payments);");
+    assertThat(source.lines().map(String::strip))
+        .containsSubsequence(snippet.lines().filter(it -> !it.contains(".connect(")).toList());
   }
 
   @Test
