@@ -277,6 +277,25 @@ final class StoreDeadProcessesTest {
   }
 
   @Test
+  void renewalThatReusesAnIndexAfterARollbackIsNotShownAsOld() {
+    StoreClient holder = join("holder");
+    Optional<StoredRecord> backup = world.stored();
+    world.run(3 * TTL_MILLIS);
+    StoreClient operator = open("operator");
+    operator.request(new Operation.Operate(ELECTION, new OperatorAct.Resume()));
+    world.run(10);
+    long index = world.record().index();
+    world.put(backup);
+    world.run(TTL_MILLIS);
+
+    while (world.record().index() <= index) {
+      assertThat(holder.isValid()).isTrue();
+      assertThat(liveness(operator).stalled()).isFalse();
+      world.run(TTL_MILLIS / 20);
+    }
+  }
+
+  @Test
   void l1_operatorWatchesOutTheLeaseThatItRevoked() {
     StoreClient holder = join("holder");
     holder.stop();
