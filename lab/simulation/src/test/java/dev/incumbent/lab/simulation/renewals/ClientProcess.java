@@ -50,9 +50,12 @@ final class ClientProcess implements Surroundings {
   private final Environment environment;
   private final Listener listener;
   private final SimMachine machine;
+  private final Link link;
   private final SeededRandom random;
   private final long lock;
   private final TreeMap<String, Version> lastSeen = new TreeMap<>();
+  private final TreeMap<String, Version> lastShown = new TreeMap<>();
+  private final TreeMap<String, Long> changeSeenNanos = new TreeMap<>();
   private long lockedNanos;
   private long lockLosses;
   private long wakeUpNanos = Long.MAX_VALUE;
@@ -73,7 +76,7 @@ final class ClientProcess implements Surroundings {
     lock = random.nextLong();
     wallOffsetMillis = random.between(-50, 50);
     replica = release.apply(settings, this);
-    Link link = new Link(name, environment, seat, () -> replica);
+    link = new Link(name, environment, seat, () -> replica);
     calls = new StoreCalls(link, ttlNanos / 4, this::onSeen);
     subscription = new Subscription(link, environment.plan.notifications(), this::onCarried);
   }
@@ -91,6 +94,7 @@ final class ClientProcess implements Surroundings {
     crashedNanos = OptionalLong.of(environment.scheduler.now());
     environment.store.unsubscribe(subscription);
     machine.crash();
+    link.close();
     List.copyOf(beliefs).forEach(this::onEnded);
     if (freesLock) {
       hasLostLock = true;
@@ -106,7 +110,7 @@ final class ClientProcess implements Surroundings {
 
   /** The lock's connection is reset. The process notices that, and later reconnects. */
   void loseLock(long noticeMillis, long regainMillis) {
-    if (environment.heldLocks.remove(lock)) {
+    if (isUp() && environment.heldLocks.remove(lock)) {
       hasLostLock = true;
       lockLosses++;
       machine.after(
@@ -130,6 +134,10 @@ final class ClientProcess implements Surroundings {
   }
 
   private void onSeen(Version version) {
+    Version before = lastShown.put(version.name, version);
+    if (before != null && before.number() != version.number()) {
+      changeSeenNanos.put(version.name, environment.scheduler.now());
+    }
     if (openQueries == 0) {
       lastSeen.put(version.name, version);
     } else {
@@ -147,6 +155,12 @@ final class ClientProcess implements Surroundings {
     }
   }
 
+  /** When it last saw that record change, if that was before the given time; otherwise 0. */
+  long changeSeenNanos(String record, long beforeNanos) {
+    long nanos = changeSeenNanos.getOrDefault(record, 0L);
+    return nanos < beforeNanos ? nanos : 0;
+  }
+
   boolean hasSeen(String record) {
     return lastSeen.containsKey(record);
   }
@@ -157,6 +171,9 @@ final class ClientProcess implements Surroundings {
 
   @Override
   public long nanos() {
+    if (!isUp()) {
+      throw new IllegalStateException(name + " runs after its crash");
+    }
     return machine.clock().nanos();
   }
 

@@ -63,6 +63,16 @@ class IdleMutationsTest {
   @Test
   void s2_detectsAWriteBeforeTheChainIsOver() throws Exception {
     assertDetected(
-        42, "I7", "records/HeartbeatGate", "return isNeeded && !isOver();", "return false;");
+        54, "I7", "records/HeartbeatGate", "return isNeeded && !isOver();", "return false;");
+  }
+
+  @Test
+  void s2_detectsATakeoverAfterARestoreHasUndoneTheEndOfAChain() throws Exception {
+    assertDetected(
+        202,
+        "I7",
+        "records/HeartbeatWatch",
+        "return askedNanos - nanos.orElse(askedNanos) >= 0;",
+        "return true;");
   }
 }

@@ -157,7 +157,7 @@ final class IdleSimulation {
 
   /**
    * Whatever has happened, an idle record becomes quiescent again unless it may not. Then it costs
-   * at most one periodic rewrite in that time, which each process of this version reads.
+   * at most one periodic rewrite in that time, which each candidate of this version reads.
    */
   private void checkIdleCost(long millis) {
     long idleSinceNanos = world.scheduler.now() - 3 * longestTtlMillis() * Scheduler.MILLI;
@@ -180,15 +180,16 @@ final class IdleSimulation {
         (name, earlier) -> {
           world.journal.reached.add(Reached.IDLE_COST_MEASURED);
           long calls = callsFor(name) - earlier;
-          if (calls > world.running().size()) {
+          if (calls >= world.running().size()) {
             world.journal.violate("idle cost", calls + " calls for " + world.store.get(name));
           }
         });
   }
 
+  /** A monitor's session reads some record in place of every second ping, so it is left out. */
   private long callsFor(String record) {
     return world.running().stream()
-        .filter(it -> !it.isEarlier())
+        .filter(it -> !it.isEarlier() && !it.seat.member().campaigns().isEmpty())
         .mapToLong(it -> it.calls.count(record))
         .sum();
   }

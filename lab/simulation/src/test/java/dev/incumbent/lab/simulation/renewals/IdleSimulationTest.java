@@ -62,7 +62,7 @@ class IdleSimulationTest {
     if (FROM == 1) { // A few other seeds need not reach the rarest ones.
       assertThat(Stream.of(Reached.values()).filter(it -> !reached.containsKey(it)))
           .as("situations that no seed reached")
-          .allMatch(it -> it.needsEarlierRelease() && earlier.isEmpty());
+          .allMatch(it -> it.needsEarlierRelease() != earlier.isPresent());
     }
   }
 

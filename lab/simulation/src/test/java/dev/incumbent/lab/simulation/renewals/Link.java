@@ -13,10 +13,11 @@ final class Link {
   final Scheduler scheduler;
   final VersionedStore store;
   final Journal journal;
-  final SimMachine machine;
   final Impairments impairments;
   final SeededRandom random;
+  private final SimMachine machine;
   private final Supplier<Replica> replica;
+  private boolean closed;
 
   Link(String name, Environment environment, Seat seat, Supplier<Replica> replica) {
     this.name = name;
@@ -31,6 +32,18 @@ final class Link {
 
   Replica replica() {
     return replica.get();
+  }
+
+  /** The process has crashed. Its calls may still arrive, but it gets no reply. */
+  void close() {
+    closed = true;
+  }
+
+  /** Runs a task in the process, and never in a later one on the same machine. */
+  void deliver(long atNanos, Runnable task) {
+    if (!closed) {
+      machine.at(atNanos, task);
+    }
   }
 
   /** When a message that is sent now arrives. A partition holds it back. */

@@ -53,6 +53,7 @@ record Plan(
           Kind.NEAR_MISS,
           Kind.NEAR_MISS_AFTER_RESTORE,
           Kind.SLOT_THEFT,
+          Kind.SLOT_THEFT,
           Kind.RIVAL_REQUESTS,
           Kind.HEARTBEAT_READS_FAIL,
           Kind.HEARTBEATS_HIDDEN);
@@ -115,13 +116,18 @@ record Plan(
         random.chance(70)
             ? Notifications.ON
             : random.chance(75) ? Notifications.LOSSY : Notifications.values()[2 + random.index(2)];
-    boolean isAimed = random.chance(25);
+    boolean isAimed = random.chance(30);
     List<Election> elections = elections(random, isAimed ? Math.max(2, count) : count, ttlMillis);
     List<Episode> episodes = new ArrayList<>();
-    if (isAimed) {
-      episodes.add(new Episode(List.of(aimedFault(random, elections, ttlMillis)), 0));
-    }
     boolean mayBeLong = ttlMillis >= 45_000 && count <= 6;
+    if (isAimed && mixed && mayBeLong && random.chance(50)) {
+      Fault join = aimedFault(random, Kind.UNNOTICED_JOIN, ttlMillis);
+      episodes.add(new Episode(List.of(join), LONG_QUIET_MILLIS));
+      mayBeLong = false;
+    } else if (isAimed) {
+      episodes.add(
+          new Episode(List.of(aimedFault(random, aimedKind(random, elections), ttlMillis)), 0));
+    }
     for (long i = isAimed ? 1 : random.between(1, 2); i > 0; i--) {
       List<Fault> faults = faults(random, ttlMillis, mixed);
       boolean staysUnnoticed =
@@ -135,10 +141,18 @@ record Plan(
         seed,
         ttlMillis,
         notifications,
-        Store.values()[random.index(notifications == Notifications.OFF ? 2 : 3)],
+        store(random, notifications, elections),
         elections,
         members(random, elections.size(), ttlMillis, mixed, isAimed),
         episodes);
+  }
+
+  private static Store store(
+      SeededRandom random, Notifications notifications, List<Election> elections) {
+    boolean hasLocks = elections.stream().anyMatch(it -> it.mode() == Mode.FAST_FAILOVER);
+    return notifications != Notifications.OFF && random.chance(hasLocks ? 60 : 35)
+        ? Store.WATCHES
+        : Store.values()[random.index(2)];
   }
 
   /** Fast failover probes every 50 ms, so only seeds with short TTLs have it. */
@@ -184,10 +198,14 @@ record Plan(
     return members;
   }
 
-  private static Fault aimedFault(SeededRandom random, List<Election> elections, long ttlMillis) {
+  private static Kind aimedKind(SeededRandom random, List<Election> elections) {
     boolean survives = elections.stream().anyMatch(it -> it.mode() == Mode.SURVIVES_OUTAGES);
+    return survives && random.chance(40) ? Kind.OUTAGE : AIMED.get(random.index(AIMED.size()));
+  }
+
+  private static Fault aimedFault(SeededRandom random, Kind kind, long ttlMillis) {
     return new Fault(
-        survives && random.chance(50) ? Kind.OUTAGE : AIMED.get(random.index(AIMED.size())),
+        kind,
         Step.NONE,
         random.between(ttlMillis, 2 * ttlMillis),
         random.index(64),

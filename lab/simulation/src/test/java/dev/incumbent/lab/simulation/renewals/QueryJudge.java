@@ -87,7 +87,7 @@ final class QueryJudge {
         if (shown.ttlMillis() * Scheduler.MILLI != holder.ttlNanos) {
           journal.violate("L-6", asked.by() + " shows the wrong TTL: " + shown);
         }
-        if ((result.linearizable() || isUpToDate(asked))
+        if ((result.linearizable() || isUpToDate(asked, shown))
             && !holder.wallJumped
             && !asked.by().wallJumped) {
           checkAge(asked, holder, shown);
@@ -96,9 +96,12 @@ final class QueryJudge {
     }
   }
 
-  /** Whether even a stale answer must show a live leader as one. */
-  private boolean isUpToDate(Asked asked) {
-    return asked.quiet() && quiet && environment.plan.notifications() == Plan.Notifications.ON;
+  /** A candidate follows the record, so even its stale answer must show a live leader as one. */
+  private boolean isUpToDate(Asked asked, Shown shown) {
+    return asked.quiet()
+        && quiet
+        && environment.plan.notifications() == Plan.Notifications.ON
+        && environment.store.get(shown.election()).waiters().contains(asked.by().name);
   }
 
   private void checkIsElection(ClientProcess process, String name) {
@@ -141,7 +144,13 @@ final class QueryJudge {
     long ageMillis = shown.renewalAgeMillis().orElse(-1);
     if (holder.crashedNanos.isPresent() && asked.by().seat.number() == 0) {
       journal.reach(Reached.QUERY_OF_A_DEAD_HOLDER, heartbeat.isPresent());
-      long deadMillis = (asked.atNanos() - holder.crashedNanos.getAsLong()) / Scheduler.MILLI;
+      // A client that has seen a renewal counts from then, however late that was.
+      long seenNanos =
+          Math.max(
+              asked.by().changeSeenNanos(record.name, asked.atNanos()),
+              asked.by().changeSeenNanos(record.slot().orElse(""), asked.atNanos()));
+      long sinceNanos = Math.max(holder.crashedNanos.getAsLong(), seenNanos);
+      long deadMillis = (asked.atNanos() - sinceNanos) / Scheduler.MILLI;
       if (ageMillis < deadMillis - SLACK_MILLIS) {
         journal.violate("L-6", holder + " has been dead for " + deadMillis + " ms: " + shown);
       }

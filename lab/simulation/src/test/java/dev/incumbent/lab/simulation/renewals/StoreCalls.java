@@ -145,7 +145,7 @@ final class StoreCalls {
   }
 
   private void reply(long call, long atNanos, Runnable completion) {
-    link.machine.at(
+    link.deliver(
         atNanos,
         () -> {
           if (pending.remove(call) != null) {

@@ -108,7 +108,7 @@ final class Subscription implements VersionedStore.Listener {
 
   private void carry(Version version, String server) {
     lastCarriedNanos = Math.max(lastCarriedNanos, arrivalNanos());
-    link.machine.at(
+    link.deliver(
         lastCarriedNanos,
         () -> {
           if (watched.contains(version.name)) {
@@ -121,7 +121,7 @@ final class Subscription implements VersionedStore.Listener {
 
   private void sendInOrder(Consumer<Replica> event) {
     lastNameNanos = Math.max(lastNameNanos, arrivalNanos());
-    link.machine.at(lastNameNanos, () -> event.accept(link.replica()));
+    link.deliver(lastNameNanos, () -> event.accept(link.replica()));
   }
 
   private long arrivalNanos() {

@@ -44,16 +44,18 @@ final class TakeoverJudge {
       return 0;
     }
     long ttlNanos = holder.ttlNanos;
-    // This is stricter than L-1 for a live first waiter that has had every notification.
-    boolean isNext =
-        waiters.stream().anyMatch(it -> it.name.equals(record.waiters().get(0)))
-            && waiters.stream()
-                .noneMatch(it -> it.subscription.lostUnnoticed(record.name, record.sentNanos));
+    // L-1 always allows two turns, but a first waiter needs none.
+    boolean isNext = waiters.stream().anyMatch(it -> it.name.equals(record.waiters().get(0)));
     long turnsNanos =
         isNext ? 0 : waiters.stream().mapToLong(it -> it.ttlNanos).max().orElseThrow() / 2;
+    boolean missedLastWrite =
+        record.hint().isPresent()
+            && waiters.stream()
+                .anyMatch(it -> it.subscription.lostUnnoticed(record.name, record.sentNanos));
+    long leaseNanos = ttlNanos + ttlNanos / 4 + (missedLastWrite ? ttlNanos / 2 : 0);
     boolean isFast = election.mode() == Mode.FAST_FAILOVER && holder.mustAdvertiseLock();
     long millis =
-        (turnsNanos + (isFast ? 0 : ttlNanos + ttlNanos / 4)) / Scheduler.MILLI
+        (turnsNanos + (isFast ? 0 : leaseNanos)) / Scheduler.MILLI
             + (isFast ? DETECTION_MILLIS : ttlNanos / Scheduler.MILLI * SLACK_PERCENT / 100);
     world.journal.reach(
         isFast ? Reached.QUIESCENT_FAST_FAILOVER_TIMED : Reached.QUIESCENT_TAKEOVER_TIMED,
