@@ -26,8 +26,11 @@ import java.util.TreeSet;
  * shows a change of server.
  */
 final class CarriedRecords {
-  /** Each watch is a stream at the server. Further elections are notified by name, and read. */
-  static final int MAX_ELECTIONS = 100;
+  /**
+   * Further elections are notified by name, and read. The etcd adapter runs up to 90 watches, so
+   * this leaves some for heartbeat records.
+   */
+  static final int MAX_ELECTIONS = 80;
 
   private final RecordStep step;
   private final ServerChanges servers;

@@ -9,6 +9,7 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -21,9 +22,16 @@ import java.util.function.Consumer;
  * <p>Threads: thread-safe. Calls the consumer on the etcd client's threads, or in {@link #close}.
  */
 final class KeyWatch implements RecordSubscription {
+  /**
+   * The most that run on one connection; others wait. Each is an HTTP/2 stream, of which a proxy or
+   * server may allow only 100. At that limit, no call could start.
+   */
+  static final int MAX_STREAMS = 90;
+
   private static final Duration RETRY = Duration.ofSeconds(2);
 
   private final EtcdConnection connection;
+  private final Semaphore streams;
   private final EtcdHistory history;
   private final ByteSequence key;
   private final Consumer<Optional<Sighting>> changed;
@@ -32,10 +40,12 @@ final class KeyWatch implements RecordSubscription {
 
   KeyWatch(
       EtcdConnection connection,
+      Semaphore streams,
       EtcdHistory history,
       ByteSequence key,
       Consumer<Optional<Sighting>> changed) {
     this.connection = connection;
+    this.streams = streams;
     this.history = history;
     this.key = key;
     this.changed = changed;
@@ -47,10 +57,22 @@ final class KeyWatch implements RecordSubscription {
   }
 
   private void open() {
+    if (!streams.tryAcquire()) {
+      retry();
+      return;
+    }
     RecordStream next = new RecordStream();
     stream = Optional.of(next);
-    if (!closed) {
+    if (closed) {
+      next.onCompleted();
+    } else {
       next.open(key, WatchOption.builder().withCreateNotify(true));
+    }
+  }
+
+  private void retry() {
+    if (!closed) {
+      connection.later(this::open, RETRY);
     }
   }
 
@@ -101,12 +123,11 @@ final class KeyWatch implements RecordSubscription {
 
     @Override
     void ended() {
+      streams.release();
       if (createdRevision != Long.MAX_VALUE) {
         changed.accept(Optional.empty());
       }
-      if (!closed) {
-        connection.later(KeyWatch.this::open, RETRY);
-      }
+      retry();
     }
   }
 }
