@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.kit.coordinator.QuiescenceProbe;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
@@ -145,6 +147,31 @@ class PostgresShardsTest {
   }
 
   @Test
+  void quiescentShardsStayWithTheirOwnersAndMoveAfterACrash() throws Exception {
+    Duration ttl = Duration.ofSeconds(10);
+    for (int i = 0; i < 2; i++) {
+      ClientConfig config = ClientConfig.of("m" + i).withTtl(ttl).withSharedRenewals();
+      members.add(new Member("m" + i, config, LeadOptions.defaults()));
+    }
+    Balance.await(shards(0, 1));
+    long before = claims();
+    Member survivor = members.get(0);
+    var probe =
+        new QuiescenceProbe(
+            survivor.incumbent.coordinator(), ttl.dividedBy(3), Duration.ofMinutes(2));
+
+    probe.await(new ElectionName("tenants/shard/" + members.get(1).shards.owned().get(0)));
+    assertThat(probe.isQuiescent(new ElectionName("tenants/member/0"))).isFalse();
+    assertThat(survivor.shards.status().unowned()).isZero();
+    assertThat(claims()).isEqualTo(before);
+
+    members.get(1).crash();
+    Balance.await(shards(0));
+    assertMoves(before, COUNT / 2);
+    assertThat(query(WRITES_OUTSIDE_THEIR_CLAIM)).isZero();
+  }
+
+  @Test
   void recoversFromADatabaseOutageThatOutlastsTheLease() throws Exception {
     members.add(new Member("m0"));
     members.add(new Member("m1"));
@@ -202,8 +229,12 @@ class PostgresShardsTest {
     }
 
     Member(String name, Duration ttl, LeadOptions options) throws Exception {
+      this(name, ClientConfig.of(name).withTtl(ttl), options);
+    }
+
+    Member(String name, ClientConfig config, LeadOptions options) throws Exception {
       this.name = name;
-      incumbent = Incumbent.connect(server.url(proxy.port()), ClientConfig.of(name).withTtl(ttl));
+      incumbent = Incumbent.connect(server.url(proxy.port()), config);
       shards =
           Shards.of(incumbent, "tenants")
               .count(COUNT)
