@@ -52,11 +52,13 @@ final class AgentSoakTest {
         Soak soak = new Soak("agent");
         Coordinator client = database.connect()) {
       soak.measure(database::read);
+      // It keeps an ended candidacy for a while. The low limit makes that independent of speed.
       Subject agent =
           soak.incumbent(
               "agent",
               "agent --ttl %s --coordinator %s --fence db=%2$s --http 127.0.0.1:%d"
-                  .formatted(Soak.TTL_OPTION, database.url(), port));
+                  .formatted(Soak.TTL_OPTION, database.url(), port),
+              "--max-candidacies=16");
       Path go = buildGoWorker(soak.file("build"));
       Actions.awaitPage(agent, port, "/ready", "");
       start(soak, "go", go.toString());
