@@ -3,8 +3,8 @@ package dev.incumbent.coordinators.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.fencing.internal.WriteDeadline;
 import dev.incumbent.threads.internal.CallWatch;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -8,7 +8,7 @@ import dev.incumbent.election.Names;
 import dev.incumbent.fencing.CompareAndSetFence;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.WriterIdentity;
-import dev.incumbent.fencing.internal.WriteDeadline;
+import dev.incumbent.threads.internal.WriteDeadline;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.kv.TxnResponse;

@@ -162,35 +162,7 @@ final class FileService implements AutoCloseable {
   }
 
   FenceUnderTest underTest() {
-    return FenceUnderTest.of(
-            SPACE, () -> fence, (claim, effect) -> write("/fenced", claim, effect), this::effects)
-        .endsStaleLeaderships(
-            (leader, effect, callback) ->
-                fence.send(leader, post("/fenced", effect, new byte[1]), BodyHandlers.discarding()))
-        .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints(
-            (leader, effect, callback) ->
-                fence.send(
-                    WriterIdentity.of(leader),
-                    post("/fenced", effect, new byte[1]),
-                    BodyHandlers.discarding()))
-        .waitsForSlowWrites(
-            (claim, effect) -> {
-              gate =
-                  new CompletableFuture<Boolean>()
-                      .completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
-              write("/fenced", claim, effect);
-            })
-        .abandonsUnansweredWrites(
-            (claim, effect) -> {
-              gate = new CompletableFuture<>();
-              write("/fenced", claim, effect);
-            })
-        .misconfiguredBy(
-            () -> {
-              route("/private", exchange -> new FencingResponse(401, Map.of(), ""));
-              return HttpFence.of(CLIENT, uri("/private"));
-            })
+    return withLeaderChecks()
         .splitWrites((claim, effect) -> write("/split", claim, effect))
         .refusesWithoutToken(
             (claim, effect) -> {
@@ -228,6 +200,38 @@ final class FileService implements AutoCloseable {
               }
             })
         .closedBy(this::close);
+  }
+
+  private FenceUnderTest withLeaderChecks() {
+    return FenceUnderTest.of(
+            SPACE, () -> fence, (claim, effect) -> write("/fenced", claim, effect), this::effects)
+        .endsStaleLeaderships(
+            (leader, effect, callback) ->
+                fence.send(leader, post("/fenced", effect, new byte[1]), BodyHandlers.discarding()))
+        .endsLeadershipsOnlyByItsOwnCheck()
+        .writesLastCheckpoints(
+            (leader, effect, callback) ->
+                fence.send(
+                    WriterIdentity.of(leader),
+                    post("/fenced", effect, new byte[1]),
+                    BodyHandlers.discarding()))
+        .waitsForSlowWrites(
+            (claim, effect) -> {
+              gate =
+                  new CompletableFuture<Boolean>()
+                      .completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
+              write("/fenced", claim, effect);
+            })
+        .abandonsUnansweredWrites(
+            (claim, effect) -> {
+              gate = new CompletableFuture<>();
+              write("/fenced", claim, effect);
+            })
+        .misconfiguredBy(
+            () -> {
+              route("/private", exchange -> new FencingResponse(401, Map.of(), ""));
+              return HttpFence.of(CLIENT, uri("/private"));
+            });
   }
 
   long count(String effect) {

@@ -12,7 +12,7 @@ import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.fencing.internal.RefusedLogin;
-import dev.incumbent.fencing.internal.WriteDeadline;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -88,12 +88,7 @@ final class S3Scope implements AutoCloseable {
               wire.delayBy(Duration.ofMillis(100));
               append(claims, writer, effect);
             })
-        .abandonsUnansweredWrites(
-            (writer, effect) -> {
-              RequestProxy silent = closedLater(new RequestProxy(server.port()));
-              silent.stallNextPut(() -> {});
-              append(open("candidate", silent.port()), writer, effect);
-            })
+        .abandonsUnansweredWrites((writer, effect) -> append(stallingAPut(), writer, effect))
         .misconfiguredBy(
             () -> {
               server.delete(key);
@@ -114,6 +109,12 @@ final class S3Scope implements AutoCloseable {
         .splitWrites(this::checkThenPut)
         .patience(Duration.ofSeconds(90))
         .closedBy(this::close);
+  }
+
+  private S3Fence stallingAPut() throws IOException {
+    RequestProxy silent = closedLater(new RequestProxy(server.port()));
+    silent.stallNextPut(() -> {});
+    return open("candidate", silent.port());
   }
 
   private S3Fence losingAReply() throws IOException {

@@ -6,7 +6,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.internal.RefusedLogin;
-import dev.incumbent.fencing.internal.WriteDeadline;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -9,7 +9,7 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.CompareAndSetFence;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.WriterIdentity;
-import dev.incumbent.fencing.internal.WriteDeadline;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static dev.incumbent.kit.fence.FaultyFence.that;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.WriterIdentity;
-import dev.incumbent.fencing.internal.WriteDeadline;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.time.Duration;
 import java.util.List;
 

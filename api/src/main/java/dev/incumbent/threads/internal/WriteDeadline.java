@@ -1,4 +1,4 @@
-package dev.incumbent.fencing.internal;
+package dev.incumbent.threads.internal;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;

@@ -1,4 +1,4 @@
-package dev.incumbent.fencing.internal;
+package dev.incumbent.threads.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
