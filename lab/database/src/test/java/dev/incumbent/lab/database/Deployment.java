@@ -18,6 +18,8 @@ import java.util.Map;
 
 /** The processes of a run: the database, three replicas, the exporter and perhaps a cluster. */
 final class Deployment implements AutoCloseable {
+  static final boolean SHARES_RENEWALS = Boolean.getBoolean("sharedRenewals");
+
   private static final String CLI = "../../apps/cli/target/incumbent.jar";
   private static final int REPLICAS = 3;
 
@@ -112,7 +114,7 @@ final class Deployment implements AutoCloseable {
             "--spring.datasource.username=" + user(),
             "--spring.datasource.password=" + Database.PASSWORD,
             "--incumbent.coordinator=" + coordinator,
-            "--incumbent.shared-renewals=" + Boolean.getBoolean("sharedRenewals"),
+            "--incumbent.shared-renewals=" + SHARES_RENEWALS,
             "--incumbent.shards." + Shop.GROUP + ".count=" + Shop.SHARDS);
     Replica replica = new Replica(process, address);
     replicas.add(replica);

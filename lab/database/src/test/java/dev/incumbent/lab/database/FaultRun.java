@@ -29,6 +29,9 @@ final class FaultRun {
   /** Backoffs double while a fault lasts, so a step also gets its own duration. */
   private static final Duration RECOVER_WITHIN = Duration.ofMinutes(2);
 
+  /** With shared renewals, idle records are quiescent after this time. */
+  private static final int QUIESCENT_SECONDS = 15;
+
   /** Gaps are compared in this unit, so that the first of the ordinary ones counts. */
   private static final long GAP_UNIT_MILLIS = 4_000;
 
@@ -66,6 +69,9 @@ final class FaultRun {
 
   void apply(Step step, Random random) throws Exception {
     deployment.database.replicate();
+    for (int i = 0; Deployment.SHARES_RENEWALS && i < QUIESCENT_SECONDS; i++) {
+      observe();
+    }
     print(step.toString());
     samples.clear();
     int earlierCommits = monitor.committed().size();

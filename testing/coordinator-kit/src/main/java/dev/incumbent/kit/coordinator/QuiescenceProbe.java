@@ -21,7 +21,7 @@ import org.jetbrains.annotations.ApiStatus;
 public record QuiescenceProbe(Coordinator client, Duration renewal, Duration patience) {
   private static final int RENEWALS = 4;
 
-  /** Waits until the record is quiescent, or its current leadership is over. */
+  /** Waits until the record is quiescent, or its current leadership is over or withdrawn. */
   public void await(ElectionName election) {
     Optional<Long> token = token(read(election));
     long end = System.nanoTime() + patience.toNanos();
@@ -50,7 +50,10 @@ public record QuiescenceProbe(Coordinator client, Duration renewal, Duration pat
   }
 
   private static Optional<Long> token(Read<Optional<Listed>> read) {
-    return read.value().flatMap(it -> it.view().holder()).map(it -> it.token().value());
+    return read.value()
+        .flatMap(it -> it.view().holder())
+        .filter(it -> it.withdrawn().isEmpty())
+        .map(it -> it.token().value());
   }
 
   private Read<Optional<Listed>> read(ElectionName election) {
