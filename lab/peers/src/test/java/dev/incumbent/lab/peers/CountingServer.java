@@ -73,9 +73,17 @@ record CountingServer(String url, int port, Callable<Load> load, AutoCloseable s
     return total;
   }
 
-  /** Its requests are statements. */
+  /**
+   * Its requests are statements. Autovacuum and full-page writes are off, because a new server's
+   * work on its catalogs would exceed the WAL of the elections.
+   */
   static CountingServer postgres() throws Exception {
-    var server = PostgresServer.begin(List.of("shared_preload_libraries=pg_stat_statements"));
+    var server =
+        PostgresServer.begin(
+            List.of(
+                "shared_preload_libraries=pg_stat_statements",
+                "autovacuum=off",
+                "full_page_writes=off"));
     try (Connection connection = DriverManager.getConnection(server.url());
         Statement statement = connection.createStatement()) {
       statement.execute("CREATE EXTENSION pg_stat_statements");

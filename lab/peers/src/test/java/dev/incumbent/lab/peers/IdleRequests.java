@@ -1,5 +1,6 @@
 package dev.incumbent.lab.peers;
 
+import dev.incumbent.lab.peers.IdleSystem.Cost;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,9 @@ import java.util.function.Function;
 /**
  * Counts the requests, writes and log bytes that three idle replicas cause in 1, 10 and 100
  * elections: with the server's usual recipe, an earlier release, the default settings and shared
- * renewals. All systems run at the same time, each on its own server, whose counters it reads.
+ * renewals. All systems run at the same time, each on its own server, whose counters it reads. Only
+ * those that are busy with 100 elections take turns, for a quarter of the time, because together
+ * they would overload a small machine.
  *
  * <p>An API server is too heavy for that, so Kubernetes gets one server, and one pair of candidates
  * at a time.
@@ -25,7 +28,7 @@ import java.util.function.Function;
 final class IdleRequests {
   private static final Path DIRECTORY = Path.of("target", "coordinators").toAbsolutePath();
   private static final List<String> MODULES = List.of("etcd", "zookeeper", "jdbc", "kubernetes");
-  private static final List<Integer> ELECTIONS = List.of(1, 10, 100);
+  private static final int MANY = 100;
   private static final Optional<String> BASELINE =
       Optional.ofNullable(System.getenv("INCUMBENT_BASELINE_JAR"));
 
@@ -97,6 +100,7 @@ final class IdleRequests {
     for (String ttl : List.of("60", "5")) {
       add(
           title + ", TTL " + ttl + " s",
+          Cost.LOW,
           start,
           it -> CoordinatorServer.java("lab/peers", main, module, "127.0.0.1:" + it.port(), ttl));
     }
@@ -104,11 +108,17 @@ final class IdleRequests {
 
   private void addIncumbent(String title, String module, Callable<CountingServer> start)
       throws Exception {
+    boolean batches = module.equals("jdbc");
+    Cost cost = batches ? Cost.LOW : Cost.HIGH;
     if (BASELINE.isPresent()) {
-      add(title + ", baseline", start, it -> onBaseline(incumbent(module, it, false)));
+      add(title + ", baseline", cost, start, it -> onBaseline(incumbent(module, it, false)));
     }
-    add(title + ", default", start, it -> incumbent(module, it, false));
-    add(title + ", shared renewals", start, it -> incumbent(module, it, true));
+    add(title + ", default", cost, start, it -> incumbent(module, it, false));
+    add(
+        title + ", shared renewals",
+        batches ? Cost.LOW : Cost.HIGH_AT_FIRST,
+        start,
+        it -> incumbent(module, it, true));
   }
 
   private static List<String> incumbent(String module, CountingServer server, boolean shares) {
@@ -128,12 +138,15 @@ final class IdleRequests {
 
   /** Starts one system at a time, so that the load of starting costs no system its lease. */
   private void add(
-      String title, Callable<CountingServer> start, Function<CountingServer, List<String>> command)
+      String title,
+      Cost cost,
+      Callable<CountingServer> start,
+      Function<CountingServer, List<String>> command)
       throws Exception {
     CountingServer server = start.call();
     resources.add(server.stop());
     Path log = log(title.replaceAll("\\W+", "-"));
-    IdleSystem system = new IdleSystem(title, server, command.apply(server), log);
+    IdleSystem system = new IdleSystem(title, cost, server, command.apply(server), log);
     resources.add(system);
     systems.add(system);
     long unused = system.join(1);
@@ -141,19 +154,26 @@ final class IdleRequests {
 
   private void countAll() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
-    for (int elections : ELECTIONS) {
-      List<Callable<IdleSystem>> counts = new ArrayList<>();
-      for (IdleSystem system : systems) {
-        long unused = system.join(elections);
-        counts.add(
-            () -> {
-              system.count(elections, seconds);
-              return system;
-            });
-      }
+    for (int elections : List.of(1, 10, MANY)) {
       System.err.println("Counting with " + elections + " election(s).");
-      TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
-      for (Future<IdleSystem> count : threads.invokeAll(counts)) {
+      List<Future<Boolean>> counts = new ArrayList<>();
+      // In reverse order, shared renewals are counted while the others take their turns.
+      for (int i = systems.size() - 1; i >= 0; i--) {
+        IdleSystem system = systems.get(i);
+        Cost cost = elections == MANY ? system.cost() : Cost.LOW;
+        long unused = system.join(elections);
+        if (cost != Cost.LOW) {
+          TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+        }
+        if (cost == Cost.HIGH) {
+          system.count(elections, Math.max(1, seconds / 4));
+          system.close();
+        } else {
+          long delay = cost == Cost.LOW ? SETTLE_SECONDS : 0;
+          counts.add(threads.submit(() -> countAfter(delay, system, elections)));
+        }
+      }
+      for (Future<Boolean> count : counts) {
         var unused = count.get();
       }
     }
@@ -161,6 +181,15 @@ final class IdleRequests {
     System.out.println("|---|---|---|---|");
     systems.forEach(it -> System.out.println(it.row()));
     closeAll();
+  }
+
+  private boolean countAfter(long delaySeconds, IdleSystem system, int elections) throws Exception {
+    TimeUnit.SECONDS.sleep(delaySeconds);
+    system.count(elections, seconds);
+    if (elections == MANY) {
+      system.close();
+    }
+    return true;
   }
 
   private void countKubernetes() throws Exception {
@@ -173,7 +202,7 @@ final class IdleRequests {
     resources.add(server);
     List<String> cells = new ArrayList<>();
     for (var command :
-        List.of(CoordinatorTimes.elector(server), candidate(server, 1), candidate(server, 100))) {
+        List.of(CoordinatorTimes.elector(server), candidate(server, 1), candidate(server, MANY))) {
       try (var pair = new CandidatePair(command, "idle" + cells.size(), log("kubernetes"))) {
         resources.add(pair);
         cells.add(count(pair, server));

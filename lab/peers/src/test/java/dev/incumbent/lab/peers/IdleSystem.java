@@ -13,19 +13,33 @@ import java.util.concurrent.TimeUnit;
 
 /** One row of {@link IdleRequests}: {@link IdleReplicas} on a server of their own. */
 final class IdleSystem implements AutoCloseable {
+  /** The CPU that a system needs in many elections. */
+  enum Cost {
+    LOW,
+    /** Until its records are quiescent. */
+    HIGH_AT_FIRST,
+    HIGH
+  }
+
   private static final double MINUTES_PER_DAY = 24 * 60;
 
+  private final Cost cost;
   private final CountingServer server;
   private final Process replicas;
   private final BufferedReader output;
   private final List<String> cells = new ArrayList<>();
 
-  IdleSystem(String title, CountingServer server, List<String> command, Path log)
+  IdleSystem(String title, Cost cost, CountingServer server, List<String> command, Path log)
       throws IOException {
+    this.cost = cost;
     this.server = server;
     replicas = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
     output = replicas.inputReader(StandardCharsets.UTF_8);
     cells.add(title);
+  }
+
+  Cost cost() {
+    return cost;
   }
 
   /** Joins elections up to this total, and returns how many leaderships have started so far. */
@@ -56,6 +70,7 @@ final class IdleSystem implements AutoCloseable {
                 (after.requests() - before.requests()) / minutes,
                 (after.writes() - before.writes()) / minutes,
                 (after.logBytes() - before.logBytes()) / minutes * MINUTES_PER_DAY / 1e6));
+    System.err.println(row());
   }
 
   String row() {
