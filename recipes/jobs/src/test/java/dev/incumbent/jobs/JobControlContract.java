@@ -235,8 +235,9 @@ abstract class JobControlContract extends JobsContract {
 
     ends.countDown();
     awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED);
-    jobs.remove("daily");
-    jobs.remove("never-ran");
+    assertThat(jobs.remove("daily")).isTrue();
+    assertThat(jobs.remove("never-ran")).isTrue();
+    assertThat(jobs.remove("daily")).isFalse();
 
     assertThat(jobs.list()).isEmpty();
     var listing =
