@@ -86,7 +86,8 @@ public final class Probe {
                 "-J-XX:+UseSerialGC",
                 "-J-Dsun.tools.attach.attachTimeout=120000",
                 Long.toString(pid),
-                "GC.class_histogram\nVM.stringtable")
+                // Two collections, because Halt's reserve survives every second one.
+                "GC.run\nGC.class_histogram\nVM.stringtable")
             .redirectErrorStream(true)
             .start();
     String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
