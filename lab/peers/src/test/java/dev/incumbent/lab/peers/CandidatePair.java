@@ -57,7 +57,8 @@ final class CandidatePair implements AutoCloseable {
     return latest.leader();
   }
 
-  private void replaceDead() throws IOException {
+  /** Starts a new candidate for each one that has exited. */
+  void replaceDead() throws IOException {
     candidates.removeIf(it -> !it.isAlive());
     while (candidates.size() < CANDIDATES) {
       start();
@@ -109,9 +110,11 @@ final class CandidatePair implements AutoCloseable {
     return new Pause(nanos, leader.resume());
   }
 
-  /** Measures from the end of the leader's work until the standby leads. */
-  long handOver(long settleMillis) throws IOException, InterruptedException {
-    long startNanos = settle(settleMillis).resign();
+  /**
+   * Measures from the end of the leader's work until the standby leads. Both must be campaigning.
+   */
+  long handOver() throws IOException, InterruptedException {
+    long startNanos = settle(0).resign();
     return nextNanos() - startNanos;
   }
 

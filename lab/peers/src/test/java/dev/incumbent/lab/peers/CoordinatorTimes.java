@@ -10,29 +10,46 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Measures a crash, a pause and a hand-over on each coordinator, with Incumbent and with that
  * server's usual election mechanism. Crashes and pauses mostly wait for leases, so all systems run
- * them concurrently. Hand-overs are short, and run one system at a time.
+ * them concurrently. Hand-overs are short, so the systems then take turns, and their waits overlap.
+ *
+ * <p>Where renewals can be shared, Incumbent also runs with that setting, and on a {@link
+ * Baseline}.
  */
 final class CoordinatorTimes {
   private static final Path DIRECTORY = Path.of("target", "coordinators").toAbsolutePath();
   private static final String INCUMBENT = "Incumbent";
+  private static final String SHARED = INCUMBENT + " with shared renewals";
+
+  /** Measures only Incumbent's crashes, no pauses, and then hand-overs until the time is up. */
+  private static final boolean QUICK = Boolean.getBoolean("quick");
 
   /**
    * Long enough for a replacement process to campaign, which may take longer than Incumbent's
-   * lease.
+   * lease, and for the record to become quiescent after that.
    */
-  private static final long SETTLE_MILLIS = 15_000;
+  private static final long SETTLE_MILLIS = 18_000;
+
+  /** Between the systems' crashes, so that their replacements do not all start at the same time. */
+  private static final long STAGGER_MILLIS = 3_000;
 
   /** The wait if the replacement can start during a long lease, or if no process has to start. */
   private static final long SETTLE_WITHIN_LEASE_MILLIS = 6_000;
 
-  /** With shared renewals, long enough for the record to become quiescent after a join. */
-  private static final long QUIESCENT_MILLIS = 20_000;
+  /**
+   * Long enough for a record to become quiescent after a join, which takes about eight renewals.
+   */
+  private static final long QUIESCENT_MILLIS = 12_000;
+
+  /**
+   * Long enough for a leader that has resigned to rejoin or exit, before the next system's turn.
+   */
+  private static final long REJOIN_MILLIS = 250;
 
   private static final long SHORT_MILLIS = 1_000;
 
@@ -43,11 +60,14 @@ final class CoordinatorTimes {
   private final long untilNanos;
   private final boolean handOversOnly;
   private final List<String> modules;
+  private final Optional<Baseline> baseline = Baseline.fromEnvironment();
   private final List<AutoCloseable> resources = new CopyOnWriteArrayList<>();
   private final List<MeasuredSystem> systems = new ArrayList<>();
   private final ExecutorService executor = Executors.newCachedThreadPool();
   private final CountDownLatch allStarted = new CountDownLatch(1);
-  private final Semaphore handOvers = new Semaphore(1);
+
+  /** The systems that can still hand over. */
+  private final List<Turn> turns = new CopyOnWriteArrayList<>();
 
   private CoordinatorTimes(int runs, long seconds, List<String> modules) {
     this.handOversOnly = seconds == 0;
@@ -71,6 +91,15 @@ final class CoordinatorTimes {
           coordinator, mechanism, command, new Spread(), new Spread(), new Spread(), new Spread());
     }
 
+    private boolean isIncumbent() {
+      return mechanism.startsWith(INCUMBENT);
+    }
+
+    /** An election of its own, because the systems of a coordinator share its server. */
+    private String election(String purpose) {
+      return purpose + "-" + mechanism.replaceAll("\\W", "");
+    }
+
     private String row(int runs) {
       String staleBelief =
           staleBeliefs.count() == 0
@@ -84,6 +113,31 @@ final class CoordinatorTimes {
           pauses.text(runs),
           pauses.count() == 0 ? "–" : staleBelief,
           handOvers.text(runs) + " |");
+    }
+  }
+
+  /** A system's candidates, which hand over once in every round. */
+  private static final class Turn {
+    private final MeasuredSystem system;
+    private final CandidatePair pair;
+    private long readyNanos;
+
+    private Turn(MeasuredSystem system, CandidatePair pair) {
+      this.system = system;
+      this.pair = pair;
+    }
+
+    private void restFor(long millis) throws IOException {
+      pair.replaceDead();
+      readyNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    private void handOver() throws IOException, InterruptedException {
+      TimeUnit.NANOSECONDS.sleep(readyNanos - System.nanoTime());
+      system.handOvers().add(pair.handOver());
+      Thread.sleep(REJOIN_MILLIS);
+      boolean isElector = system.mechanism().endsWith("LeaderElector");
+      restFor(untilIdle(system, isElector ? ELECTOR_MILLIS : SHORT_MILLIS));
     }
   }
 
@@ -113,15 +167,12 @@ final class CoordinatorTimes {
     System.err.println(
         "On an idle machine, this takes about " + (estimateMillis() / 60_000 + 1) + " min.");
     for (MeasuredSystem system : systems) {
-      if (handOversOnly) {
-        onlyHandOver(system);
-      } else {
-        start(system);
-      }
+      start(system);
     }
     allStarted.countDown();
     executor.shutdown();
     executor.awaitTermination(1, TimeUnit.HOURS);
+    System.err.println("Rounds of hand-overs: " + handOverInTurns());
     System.out.println("| coordinator | elected by | crash | pause | then two lead | hand-over |");
     System.out.println("|---|---|---|---|---|---|");
     systems.forEach(system -> System.out.println(system.row(runs)));
@@ -130,8 +181,14 @@ final class CoordinatorTimes {
   /** The systems start one by one. The longest lease, a minute, sets the pace of the crashes. */
   private long estimateMillis() {
     long leftMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, untilNanos - System.nanoTime()));
+    if (QUICK) {
+      return leftMillis;
+    }
     long crashMillis = handOversOnly ? 0 : Math.min(runs * 60_000L, leftMillis + 30_000);
-    return crashMillis + systems.size() * (5_000 + 2 * runs * SHORT_MILLIS);
+    return crashMillis
+        + systems.size() * (5_000 + STAGGER_MILLIS)
+        + SETTLE_MILLIS
+        + runs * QUIESCENT_MILLIS;
   }
 
   /** Adds the systems with the longest leases first, because they take longest. */
@@ -140,14 +197,14 @@ final class CoordinatorTimes {
     Optional<CoordinatorServer> etcd = server("etcd", "dev.incumbent.testing.EtcdServer", "begin");
     etcd.ifPresent(
         it -> systems.add(MeasuredSystem.of("etcd", "jetcd's Election", etcdCandidate(it))));
-    etcd.ifPresent(it -> incumbent.add(incumbent("etcd", "etcd", it)));
+    etcd.ifPresent(it -> incumbent.addAll(variants("etcd", "etcd", it)));
 
     if (isSelected("zookeeper")) {
       CoordinatorServer zookeeper = CoordinatorServer.startZooKeeper(DIRECTORY, log("zookeeper"));
       resources.add(zookeeper);
       systems.add(
           MeasuredSystem.of("ZooKeeper", "Curator's LeaderLatch", zooKeeperCandidate(zookeeper)));
-      incumbent.add(incumbent("ZooKeeper", "zookeeper", zookeeper));
+      incumbent.addAll(variants("ZooKeeper", "zookeeper", zookeeper));
     }
 
     Optional<CoordinatorServer> consul =
@@ -162,16 +219,21 @@ final class CoordinatorTimes {
         it -> systems.add(MeasuredSystem.of("Kubernetes", "fabric8's LeaderElector", elector(it))));
     kubernetes.ifPresent(it -> incumbent.add(incumbent("Kubernetes", "kubernetes", it)));
 
-    server("jdbc", "dev.incumbent.testing.PostgresServer", "begin")
-        .ifPresent(it -> incumbent.add(incumbent("PostgreSQL", "jdbc", it)));
-    server("jdbc", "dev.incumbent.testing.MysqlServer", "mariadb")
+    server("postgresql", "jdbc", "dev.incumbent.testing.PostgresServer", "begin")
+        .ifPresent(it -> incumbent.addAll(variants("PostgreSQL", "jdbc", it)));
+    server("mariadb", "jdbc", "dev.incumbent.testing.MysqlServer", "mariadb")
         .ifPresent(it -> incumbent.add(incumbent("MariaDB", "jdbc", it)));
     systems.addAll(incumbent);
   }
 
   private Optional<CoordinatorServer> server(String module, String type, String method)
       throws IOException {
-    if (!isSelected(module)) {
+    return server(module, module, type, method);
+  }
+
+  private Optional<CoordinatorServer> server(String name, String module, String type, String method)
+      throws IOException {
+    if (!isSelected(name) && !isSelected(module)) {
       return Optional.empty();
     }
     Optional<CoordinatorServer> started = CoordinatorServer.start(module, type, method, log(type));
@@ -199,6 +261,31 @@ final class CoordinatorTimes {
                 server.url(),
                 name,
                 election));
+  }
+
+  /** The baseline if there is one, the default, and shared renewals. */
+  private List<MeasuredSystem> variants(
+      String coordinator, String module, CoordinatorServer server) {
+    MeasuredSystem usual = incumbent(coordinator, module, server);
+    List<MeasuredSystem> variants = new ArrayList<>();
+    baseline.ifPresent(it -> variants.add(variant(usual, INCUMBENT + ", baseline", it::run)));
+    variants.add(usual);
+    variants.add(variant(usual, SHARED, CoordinatorTimes::withSharedRenewals));
+    return variants;
+  }
+
+  private static MeasuredSystem variant(
+      MeasuredSystem usual, String mechanism, UnaryOperator<List<String>> change) {
+    return MeasuredSystem.of(
+        usual.coordinator(),
+        mechanism,
+        (election, name) -> change.apply(usual.command().of(election, name)));
+  }
+
+  private static List<String> withSharedRenewals(List<String> java) {
+    List<String> command = new ArrayList<>(java);
+    command.add(1, "-D" + IncumbentCandidate.SHARED_RENEWALS + "=true");
+    return command;
   }
 
   static CandidatePair.Command etcdCandidate(CoordinatorServer server) {
@@ -241,79 +328,72 @@ final class CoordinatorTimes {
     return log(system.coordinator() + "-" + system.mechanism().replaceAll("\\W", ""));
   }
 
-  /** No other system's candidates run meanwhile. */
-  private void onlyHandOver(MeasuredSystem system) throws IOException, InterruptedException {
-    allStarted.countDown();
-    try (CandidatePair pair = new CandidatePair(system.command(), "hand-over", log(system))) {
-      resources.add(pair);
-      // Lets the second candidate start.
-      Thread.sleep(SHORT_MILLIS);
-      handOver(system, pair);
-    }
+  private CandidatePair pair(MeasuredSystem system, String purpose)
+      throws IOException, InterruptedException {
+    CandidatePair pair = new CandidatePair(system.command(), system.election(purpose), log(system));
+    resources.add(pair);
+    return pair;
   }
 
+  /** Starts a system's candidates, and its crashes and pauses in the background. */
   private void start(MeasuredSystem system) throws IOException, InterruptedException {
-    Path log = log(system);
-    CandidatePair crashed = new CandidatePair(system.command(), "crash", log);
-    resources.add(crashed);
-    CandidatePair paused = new CandidatePair(system.command(), "pause", log);
-    resources.add(paused);
-    executor.execute(
-        () -> {
-          awaitOthers(system);
-          repeat(
-              system, untilNanos, () -> system.crashes().add(crashed.crash(settleMillis(system))));
-          handOver(system, crashed);
-          crashed.close();
-        });
-    executor.execute(
-        () -> {
-          awaitOthers(system);
-          repeat(system, untilNanos, () -> pause(system, paused));
-          paused.close();
-        });
+    CandidatePair crashed = pair(system, "crash");
+    turns.add(new Turn(system, crashed));
+    if (handOversOnly || (QUICK && !system.isIncumbent())) {
+      return;
+    }
+    if (!QUICK) {
+      CandidatePair paused = pair(system, "pause");
+      executor.execute(
+          () -> {
+            repeat(system, () -> pause(system, paused));
+            paused.close();
+          });
+    }
+    executor.execute(() -> repeat(system, () -> crash(system, crashed)));
   }
 
   private static long settleMillis(MeasuredSystem system) {
-    boolean isIncumbent = system.mechanism().equals(INCUMBENT);
-    return untilIdle(system, isIncumbent ? SETTLE_MILLIS : SETTLE_WITHIN_LEASE_MILLIS);
+    return untilIdle(system, system.isIncumbent() ? SETTLE_MILLIS : SETTLE_WITHIN_LEASE_MILLIS);
   }
 
   private static long untilIdle(MeasuredSystem system, long usualMillis) {
-    boolean shares = IncumbentCandidate.SHARES_RENEWALS && system.mechanism().equals(INCUMBENT);
-    return shares ? QUIESCENT_MILLIS : usualMillis;
+    return Math.max(usualMillis, system.mechanism().equals(SHARED) ? QUIESCENT_MILLIS : 0);
   }
 
   /**
    * Incumbent waits until all processes have started: that load is negligible for a lease of a
    * minute, but not for one of five seconds.
    */
-  private void awaitOthers(MeasuredSystem system) {
-    if (system.mechanism().equals(INCUMBENT)) {
-      awaitAll();
-    }
-  }
-
-  private void awaitAll() {
-    try {
+  private void awaitOthers(MeasuredSystem system) throws InterruptedException {
+    if (system.isIncumbent()) {
       allStarted.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      int place = systems.stream().filter(MeasuredSystem::isIncumbent).toList().indexOf(system);
+      Thread.sleep(place * STAGGER_MILLIS);
     }
   }
 
-  private void handOver(MeasuredSystem system, CandidatePair pair) {
-    long settle = system.mechanism().endsWith("LeaderElector") ? ELECTOR_MILLIS : SHORT_MILLIS;
-    awaitAll();
-    handOvers.acquireUninterruptibly();
-    try {
-      repeat(
-          system,
-          Long.MAX_VALUE,
-          () -> system.handOvers().add(pair.handOver(untilIdle(system, settle))));
-    } finally {
-      handOvers.release();
+  /** Returns the number of rounds. A system that fails takes no further turn. */
+  private int handOverInTurns() throws IOException {
+    for (Turn turn : turns) {
+      turn.restFor(settleMillis(turn.system));
     }
+    int rounds = 0;
+    while (QUICK ? System.nanoTime() < untilNanos && !turns.isEmpty() : rounds < runs) {
+      for (Turn turn : turns) {
+        if (!succeeds(turn.system, turn::handOver)) {
+          turns.remove(turn);
+        }
+      }
+      rounds++;
+    }
+    return rounds;
+  }
+
+  private static void crash(MeasuredSystem system, CandidatePair pair)
+      throws IOException, InterruptedException {
+    system.crashes().add(pair.crash(settleMillis(system)));
+    pair.replaceDead();
   }
 
   private static void pause(MeasuredSystem system, CandidatePair pair)
@@ -325,17 +405,28 @@ final class CoordinatorTimes {
     }
   }
 
+  private void repeat(MeasuredSystem system, Run run) {
+    Run all =
+        () -> {
+          awaitOthers(system);
+          for (int i = 0; i < runs && System.nanoTime() < untilNanos; i++) {
+            run.once();
+          }
+        };
+    var unused = succeeds(system, all);
+  }
+
   /** A failure is logged, and the completed runs are kept. */
-  private void repeat(MeasuredSystem system, long until, Run run) {
+  private static boolean succeeds(MeasuredSystem system, Run run) {
     try {
-      for (int i = 0; i < runs && System.nanoTime() < until; i++) {
-        run.once();
-      }
+      run.once();
+      return true;
     } catch (IOException | RuntimeException e) {
       System.err.println(system.coordinator() + ", " + system.mechanism() + ": " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    return false;
   }
 
   /** Closes the candidates first, because they may be paused, and then the servers. */

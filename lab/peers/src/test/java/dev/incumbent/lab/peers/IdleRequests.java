@@ -1,7 +1,6 @@
 package dev.incumbent.lab.peers;
 
 import dev.incumbent.lab.peers.IdleSystem.Cost;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,13 +28,12 @@ final class IdleRequests {
   private static final Path DIRECTORY = Path.of("target", "coordinators").toAbsolutePath();
   private static final List<String> MODULES = List.of("etcd", "zookeeper", "jdbc", "kubernetes");
   private static final int MANY = 100;
-  private static final Optional<String> BASELINE =
-      Optional.ofNullable(System.getenv("INCUMBENT_BASELINE_JAR"));
 
   /** Long enough for the standbys to join all elections, and for records to become quiescent. */
   private static final long SETTLE_SECONDS = 20;
 
   private final long seconds;
+  private final Optional<Baseline> baseline = Baseline.fromEnvironment();
   private final List<AutoCloseable> resources = new CopyOnWriteArrayList<>();
   private final List<IdleSystem> systems = new ArrayList<>();
 
@@ -63,10 +61,6 @@ final class IdleRequests {
     if (!MODULES.containsAll(modules)) {
       throw new IllegalArgumentException(
           "Requests cannot be counted on all of " + modules + ". Choose from " + MODULES + ".");
-    }
-    if (BASELINE.filter(it -> !Files.isRegularFile(Path.of(it))).isPresent()) {
-      throw new IllegalArgumentException(
-          "INCUMBENT_BASELINE_JAR is not a file. Give the absolute path of a runnable jar.");
     }
     Files.createDirectories(DIRECTORY);
     addSystems(modules);
@@ -110,8 +104,12 @@ final class IdleRequests {
       throws Exception {
     boolean batches = module.equals("jdbc");
     Cost cost = batches ? Cost.LOW : Cost.HIGH;
-    if (BASELINE.isPresent()) {
-      add(title + ", baseline", cost, start, it -> onBaseline(incumbent(module, it, false)));
+    if (baseline.isPresent()) {
+      add(
+          title + ", baseline",
+          cost,
+          start,
+          it -> baseline.get().run(incumbent(module, it, false)));
     }
     add(title + ", default", cost, start, it -> incumbent(module, it, false));
     add(
@@ -127,13 +125,6 @@ final class IdleRequests {
         IdleIncumbent.class.getName(),
         server.url(),
         Boolean.toString(shares));
-  }
-
-  private static List<String> onBaseline(List<String> java) {
-    List<String> command = new ArrayList<>(java);
-    Path own = Path.of("target", "test-classes").toAbsolutePath();
-    command.set(command.indexOf("-cp") + 1, own + File.pathSeparator + BASELINE.orElseThrow());
-    return command;
   }
 
   /** Starts one system at a time, so that the load of starting costs no system its lease. */

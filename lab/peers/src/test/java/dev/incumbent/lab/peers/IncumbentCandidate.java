@@ -15,9 +15,13 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.IntFunction;
 
-/** An Incumbent candidate on any coordinator, with that coordinator's default TTL. */
+/**
+ * An Incumbent candidate on any coordinator, with that coordinator's default TTL. It also runs on a
+ * {@link Baseline}.
+ */
 final class IncumbentCandidate implements LeaderTask {
-  static final boolean SHARES_RENEWALS = "true".equals(System.getenv("SHARED_RENEWALS"));
+  /** The system property that turns shared renewals on. */
+  static final String SHARED_RENEWALS = "sharedRenewals";
 
   private final PeerCommands commands;
   private volatile boolean keepRunning = true;
@@ -35,7 +39,7 @@ final class IncumbentCandidate implements LeaderTask {
     CampaignConfig campaign =
         CampaignConfig.of(new ElectionName(args[2]), new CandidateName(args[1])).build();
     ClientConfig client = ClientConfig.of(args[1]).withDefaultTtl(Coordinators.defaultTtl(args[0]));
-    if (SHARES_RENEWALS) {
+    if (Boolean.getBoolean(SHARED_RENEWALS)) {
       client = client.withSharedRenewals();
     }
     try (Coordinator coordinator = Coordinators.connect(args[0], client)) {
