@@ -315,6 +315,7 @@ class JsonApiTest {
         "--election=game",
         "--yes",
         "--slo-leaderless=1m",
+        "--patience=10s",
         "--coordinator=" + uri);
   }
 

@@ -7,10 +7,12 @@ import dev.incumbent.gameday.check.Precondition;
 import dev.incumbent.gameday.check.Preconditions;
 import dev.incumbent.gameday.check.RuleResult;
 import dev.incumbent.gameday.config.AbortCause;
+import dev.incumbent.gameday.config.GameDayRefusedException;
 import dev.incumbent.gameday.config.GamedayConfig;
 import dev.incumbent.gameday.config.Slos;
 import dev.incumbent.gameday.fault.NetworkCutter;
 import dev.incumbent.gameday.fault.ProcessStopper;
+import dev.incumbent.gameday.fault.UserCommand;
 import dev.incumbent.gameday.observation.InitialState;
 import dev.incumbent.gameday.observation.LeaseSampler;
 import dev.incumbent.gameday.observation.Timeline;
@@ -23,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -42,7 +45,7 @@ public final class GameDay {
   private final Plan plan;
   private final Timeline timeline;
   private final AbortSignal abort = new AbortSignal(Thread.currentThread());
-  private final String run = HexFormat.of().formatHex(random());
+  private final String run = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
 
   /** The preconditions and steps of a scenario. */
   public record Plan(
@@ -65,22 +68,35 @@ public final class GameDay {
   /**
    * Checks the preconditions and lists the steps, without changing anything.
    *
+   * @param runCheck whether to run the user's check too, if all other preconditions hold
    * @throws GameDayRefusedException if the election does not exist
    */
-  public static Plan plan(GamedayConfig config, Coordinator coordinator) {
+  public static Plan plan(GamedayConfig config, Coordinator coordinator, boolean runCheck)
+      throws InterruptedException {
+    Plan plan = plan(config, coordinator, List.of());
+    if (!runCheck || plan.isRefused() || config.check().isEmpty()) {
+      return plan;
+    }
+    RuleResult data = UserCommand.check(config, config.check().get());
+    boolean passed = data.state() == RuleResult.State.HELD;
+    // The leader may have changed while the check ran.
+    return plan(config, coordinator, List.of(new Precondition("check", passed, data.detail())));
+  }
+
+  private static Plan plan(GamedayConfig config, Coordinator coordinator, List<Precondition> more) {
     InitialState initial = InitialState.of(coordinator, config.election());
     List<Precondition> checks =
         new ArrayList<>(Preconditions.of(initial, config.runner().version()));
     ScenarioRun run = ScenarioRun.of(config);
     checks.addAll(run.checks(initial));
-    boolean ok = checks.stream().allMatch(Precondition::ok);
-    return new Plan(initial, run, checks, ok ? run.plan(initial) : List.of());
-  }
-
-  private static byte[] random() {
-    byte[] bytes = new byte[8];
-    new SecureRandom().nextBytes(bytes);
-    return bytes;
+    checks.addAll(more);
+    List<String> steps = new ArrayList<>();
+    if (checks.stream().allMatch(Precondition::ok)) {
+      steps.addAll(run.plan(initial));
+      Optional<String> check = config.check().map(config.runner()::mask);
+      check.ifPresent(it -> steps.add("repeat the check that must pass before the fault: " + it));
+    }
+    return new Plan(initial, run, checks, steps);
   }
 
   /** Runs the scenario, whose plan must not have been refused. */
@@ -99,7 +115,8 @@ public final class GameDay {
       Runtime.getRuntime().addShutdownHook(undo);
       config.runner().onSignal(signal -> abort.abort(signal.name(), signal));
       GameDayContext context = new GameDayContext(config, plan.initial(), tools(stopper, cutter));
-      List<Thread> helpers = List.of(thread(leases, "leases"), thread(slos(context), "slos"));
+      SloWatch slos = new SloWatch(config.slos(), context, abort);
+      List<Thread> helpers = List.of(thread(leases, "leases"), thread(slos, "slos"));
       runScenario(context);
       helpers.forEach(Thread::interrupt);
       return report(startedAt, context, leases);
@@ -120,25 +137,25 @@ public final class GameDay {
     return thread;
   }
 
-  private SloWatch slos(GameDayContext context) {
-    return new SloWatch(config.slos(), context, abort);
-  }
-
   /** Runs the scenario, and rolls back any fault that is still active. */
   private void runScenario(GameDayContext context) {
     try {
       if (timeline.awaitKnown(START_TIMEOUT)) {
         plan.run().play(context);
+        context.watchSuccessor();
+        if (config.check().isPresent()) {
+          context.rule(UserCommand.check(config, config.check().get()));
+        }
       } else {
         abort.abort("the election could not be observed", AbortCause.UNOBSERVABLE);
       }
     } catch (InterruptedException e) {
       // The abort's reason is in the report.
+    } catch (GameDayRefusedException e) {
+      abort.abort(String.valueOf(e.getMessage()), AbortCause.STEP_FAILED);
     } catch (RuntimeException e) {
       // An abort can interrupt a call. Without an abort, this is a bug in the game day.
       if (abort.reason().isEmpty()) {
-        context.stopper().resumeAll();
-        context.cutter().close();
         throw e;
       }
     } finally {

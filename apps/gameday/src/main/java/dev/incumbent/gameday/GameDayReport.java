@@ -83,6 +83,24 @@ public record GameDayReport(
     return aborted.map(AbortSignal.Reason::cause);
   }
 
+  /** Says why the game day was aborted, and what is known to have been undone. */
+  public Optional<String> abortSummary() {
+    List<String> undone =
+        events.stream()
+            .filter(event -> event.kind() == TimelineEvent.Kind.HEALED)
+            .map(TimelineEvent::text)
+            .toList();
+    String summary =
+        undone.isEmpty() ? "no fault is known to be undone" : String.join("; ", undone);
+    return aborted.map(reason -> reason.detail() + "; " + summary);
+  }
+
+  /** Returns a suffix for the verdict, unless the user's check ran after the fault. */
+  public String caveat() {
+    boolean checked = ruleResults.stream().anyMatch(r -> r.rule().equals(RuleResult.DATA));
+    return checked ? "" : "the application's data was not checked";
+  }
+
   public long millisAt(long nanos) {
     return (nanos - frame.fromNanos()) / 1_000_000;
   }

@@ -14,7 +14,6 @@ import dev.incumbent.gameday.report.GameDayJson;
 import dev.incumbent.gameday.report.GameDayPage;
 import dev.incumbent.gameday.report.GameDayText;
 import dev.incumbent.output.Output;
-import dev.incumbent.spi.CoordinatorUri;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,6 +36,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Scenarios: leader-crash, leader-pause, handover, coordinator-crash, partition, "
           + "split-brain-attempt.",
+      "With TLS, handover needs the permission 'operate' for the election. The last three need "
+          + "'lead', because they write a key below incumbent.gameday/.",
       "Exits with 0 if the result is clean, 1 if a rule or an SLO was violated or a "
           + "rule could not be checked, 2 if a precondition fails, and 3 if no coordinator is "
           + "available. After signal n, it exits with 128+n.",
@@ -59,11 +60,9 @@ public final class GamedayCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    GameDayScenario chosen = GameDayScenario.of(scenario);
-    GamedayConfig config = how.config(chosen);
-    chosen.requireSupportedBy(CoordinatorUri.of(options.coordinatorUri()).scheme());
+    GamedayConfig config = how.config(GameDayScenario.of(scenario), options);
     try (Coordinator coordinator = options.connect()) {
-      GameDay.Plan plan = GameDay.plan(config, coordinator);
+      GameDay.Plan plan = GameDay.plan(config, coordinator, yes);
       boolean refused = plan.isRefused();
       Output output = options.output();
       if (refused || !yes) {
@@ -114,7 +113,7 @@ public final class GamedayCommand implements Callable<Integer> {
       case SIGHUP -> ForwardedSignal.HUP.exitCode();
       case SIGINT -> ForwardedSignal.INT.exitCode();
       case SIGTERM -> ForwardedSignal.TERM.exitCode();
-      case SLO_VIOLATED -> ExitCode.NO;
+      case SLO_VIOLATED, STEP_FAILED -> ExitCode.NO;
       case UNOBSERVABLE -> ExitCode.UNREACHABLE;
     };
   }

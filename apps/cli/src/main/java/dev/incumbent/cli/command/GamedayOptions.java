@@ -1,12 +1,14 @@
 package dev.incumbent.cli.command;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.output.PageFile;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.gameday.config.GameDayScenario;
 import dev.incumbent.gameday.config.GamedayConfig;
 import dev.incumbent.gameday.config.Slos;
+import dev.incumbent.spi.CoordinatorUri;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -90,8 +92,18 @@ final class GamedayOptions {
   @Option(
       names = "--restart",
       paramLabel = "COMMAND",
-      description = "A shell command that restarts the crashed process.")
+      description =
+          "A shell command that restarts the crashed process, also after an abort. It may be the "
+              + "service itself, which must be back within --patience.")
   private @Nullable String restart;
+
+  @Option(
+      names = "--check",
+      paramLabel = "COMMAND",
+      description =
+          "A shell command that tests your data. It must exit with 0 within --patience, before "
+              + "the fault and after recovery. Default: your data is not checked.")
+  private @Nullable String check;
 
   @Option(
       names = "--html",
@@ -99,9 +111,13 @@ final class GamedayOptions {
       description = "Also write the report as an HTML page.")
   private @Nullable Path html;
 
-  GamedayConfig config(GameDayScenario scenario) {
+  GamedayConfig config(GameDayScenario scenario, GlobalOptions options) {
+    if (check != null && check.isBlank()) {
+      throw CommandFailedException.badInput(
+          "--check is empty: pass a command that tests your data");
+    }
     requirePause();
-    requireHtml();
+    html().ifPresent(file -> PageFile.require("--html", file));
     return new GamedayConfig(
         new ElectionName(election),
         scenario,
@@ -116,7 +132,9 @@ final class GamedayOptions {
         Optional.ofNullable(to).map(name -> new CandidateName(name).value()),
         Optional.ofNullable(node),
         Optional.ofNullable(restart),
-        new CommandLineGameDayRunner());
+        Optional.ofNullable(check),
+        CoordinatorUri.of(options.coordinatorUri()).scheme().equals("incumbent"),
+        new CommandLineGameDayRunner(options.output()));
   }
 
   Optional<Path> html() {
@@ -129,12 +147,6 @@ final class GamedayOptions {
         throw CommandFailedException.badInput(
             "a pause of " + given.toMillis() + " ms is out of range: allowed up to 1h");
       }
-    }
-  }
-
-  private void requireHtml() {
-    if (html != null) {
-      PageFile.require("--html", html);
     }
   }
 }

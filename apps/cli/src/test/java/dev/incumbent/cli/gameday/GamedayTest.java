@@ -165,7 +165,7 @@ class GamedayTest {
     assertThat(handover.out()).contains("L-4  held", "S-5  held");
 
     CommandLineRun crash = played("leader-crash");
-    assertThat(crash.out()).contains("its process has exited");
+    assertThat(crash.out()).contains("its process has exited", "data was not checked");
   }
 
   private CommandLineRun played(String scenario) throws Exception {

@@ -1,5 +1,6 @@
 package dev.incumbent.gameday.config;
 
+import dev.incumbent.election.ElectionView;
 import java.util.function.Consumer;
 
 /** What a game day needs from the program that runs it. */
@@ -9,6 +10,12 @@ public interface GameDayRunner {
 
   /** Passes the process's termination signals to {@code abort} from now on. */
   void onSignal(Consumer<AbortCause> abort);
+
+  /** Whether the leader recorded that its work failed, which ends a leadership with a release. */
+  boolean hasWorkFailed(ElectionView.Past past);
+
+  /** Removes secrets from a user's command or its output. */
+  String mask(String text);
 
   /** Prepares the environment of a command that the user supplied. */
   ProcessBuilder forUserCommand(ProcessBuilder builder);

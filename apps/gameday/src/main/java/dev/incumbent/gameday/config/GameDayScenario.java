@@ -33,9 +33,13 @@ public enum GameDayScenario {
    *
    * @throws GameDayRefusedException if this scenario cannot run there
    */
-  public void requireSupportedBy(String scheme) {
-    boolean runsAnywhere = this == LEADER_CRASH || this == LEADER_PAUSE || this == HANDOVER;
-    if (!runsAnywhere && !scheme.equals("incumbent")) {
+  void requireSupportedByStore(boolean hasCheck) {
+    if (this == SPLIT_BRAIN_ATTEMPT && !hasCheck) {
+      throw new GameDayRefusedException(
+          "scenario 'split-brain-attempt' requires the built-in cluster, or a test of your data: "
+              + "pass --check COMMAND");
+    }
+    if (this == COORDINATOR_CRASH || this == PARTITION) {
       throw new GameDayRefusedException(
           "scenario '%s' requires the built-in cluster: use leader-crash, leader-pause or handover"
               .formatted(word));

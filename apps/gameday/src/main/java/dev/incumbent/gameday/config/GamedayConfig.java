@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param to the successor in a handover; empty for the next in the queue
  * @param node the address of the coordinator node to crash or partition; empty for the Raft leader
  * @param restart the command that restarts a crashed process
+ * @param check the command that tests the application's data
+ * @param builtIn whether the coordinator is the built-in cluster, which has keys and nodes
  */
 public record GamedayConfig(
     ElectionName election,
@@ -26,4 +28,13 @@ public record GamedayConfig(
     Optional<String> to,
     Optional<String> node,
     Optional<String> restart,
-    GameDayRunner runner) {}
+    Optional<String> check,
+    boolean builtIn,
+    GameDayRunner runner) {
+  /** Rejects a scenario that the coordinator does not support. */
+  public GamedayConfig {
+    if (!builtIn) {
+      scenario.requireSupportedByStore(check.isPresent());
+    }
+  }
+}

@@ -41,8 +41,15 @@ public final class LeaderProcesses {
   public static String describe(CandidateProcesses.Parts parts) {
     return "process "
         + parts.main().pid()
+        + (isAgent(parts.main()) ? " (an agent, not the application, which keeps running)" : "")
         + listIds(parts.helpers(), ", its children ")
         + listIds(parts.work(), ", their work ");
+  }
+
+  /** Only {@code run} and {@code agent} campaign, and a command precedes its arguments. */
+  private static boolean isAgent(ProcessEntry main) {
+    return main.commandLine()
+        .matches(".*?(incumbent\\.cli\\.Main|incumbent\\.jar)(?: (?!run )\\S+)* agent( .*)?");
   }
 
   private static String listIds(List<ProcessEntry> entries, String prefix) {

@@ -69,12 +69,12 @@ public final class GameDayPage {
     html.append("; run <code>").append(report.run()).append("</code></p>\n</div>\n");
     html.append("<p class=\"verdict ").append(verdict).append("\">").append(verdict);
     html.append(prefixed(": ", String.join(", ", report.violations())));
-    html.append("</p>\n</header>\n");
+    html.append("<small>").append(report.caveat()).append("</small></p>\n</header>\n");
     banners();
   }
 
   private void banners() {
-    report.aborted().ifPresent(a -> banner("Aborted and rolled back: " + a.detail()));
+    report.abortSummary().ifPresent(summary -> banner("Aborted: " + summary));
     report.slos().stream()
         .filter(Slos.Outcome::broken)
         .forEach(
@@ -115,21 +115,21 @@ public final class GameDayPage {
     html.append("<section>\n<h2>Rules and objectives</h2>\n<table>\n");
     html.append("<tr><th>Rule</th><th>Result</th><th>Observation</th></tr>\n");
     for (RuleResult result : report.ruleResults()) {
-      row(result.rule(), EnumNames.of(result.state()), result.detail());
+      row(result.rule(), result.title(), EnumNames.of(result.state()), result.detail());
     }
     for (Slos.Outcome slo : report.slos()) {
       row(
-          "SLO " + slo.name(),
+          "SLO",
+          slo.name(),
           slo.broken() ? "broken" : "held",
           slo.worst().toMillis() + " ms, allowed " + slo.allowed().toMillis() + " ms");
     }
     html.append("</table>\n</section>\n");
   }
 
-  private void row(String name, String state, String detail) {
-    html.append("<tr><td><b>")
-        .append(Markup.escape(name))
-        .append("</b></td><td><span class=\"state ");
+  private void row(String name, String title, String state, String detail) {
+    html.append("<tr><td><b>").append(name).append("</b> ").append(Markup.escape(title));
+    html.append("</td><td><span class=\"state ");
     html.append(state).append("\">").append(state).append("</span></td><td>");
     html.append(Markup.escape(detail)).append("</td></tr>\n");
   }

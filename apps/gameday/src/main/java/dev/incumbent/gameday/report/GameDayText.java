@@ -27,7 +27,7 @@ public final class GameDayText {
     text.append(" of '").append(config.election()).append("'\n");
     for (Precondition check : checks) {
       text.append(check.ok() ? "  ok      " : "  REFUSED ");
-      text.append(pad(check.name(), 12)).append(check.detail()).append('\n');
+      text.append(pad(check.name(), 12)).append(indented(check.detail())).append('\n');
     }
     for (int i = 0; i < plan.size(); i++) {
       text.append("  ").append(i + 1).append(". ").append(plan.get(i)).append('\n');
@@ -58,9 +58,7 @@ public final class GameDayText {
       text.append("  ").append(pad(entry.getKey(), 28)).append(entry.getValue()).append(" ms\n");
     }
     ruleResults(text, report);
-    report
-        .aborted()
-        .ifPresent(a -> text.append("ABORTED and rolled back: ").append(a.detail()).append('\n'));
+    report.abortSummary().ifPresent(it -> text.append("ABORTED: ").append(it).append('\n'));
     return text.append(verdict(report)).toString();
   }
 
@@ -68,7 +66,9 @@ public final class GameDayText {
     text.append("rules\n");
     for (RuleResult result : report.ruleResults()) {
       text.append("  ").append(pad(result.rule(), 5));
-      text.append(pad(EnumNames.of(result.state()), 12)).append(result.detail()).append('\n');
+      text.append(pad(EnumNames.of(result.state()), 12))
+          .append(indented(result.detail()))
+          .append('\n');
     }
     for (Slos.Outcome slo : report.slos()) {
       text.append("  SLO  ").append(pad(slo.broken() ? "VIOLATED" : "met", 12)).append(slo.name());
@@ -84,7 +84,13 @@ public final class GameDayText {
     return "verdict  "
         + EnumNames.of(report.verdict())
         + (report.violations().isEmpty() ? "" : ": " + String.join(", ", report.violations()))
-        + (report.sloBroken() ? ", an SLO was violated" : "");
+        + (report.sloBroken() ? ", an SLO was violated" : "")
+        + (report.caveat().isEmpty() ? "" : "; " + report.caveat());
+  }
+
+  /** Sets off a command's output, so that none of its lines looks like one of the report. */
+  private static String indented(String detail) {
+    return detail.replace("\n", "\n    | ");
   }
 
   private static String pad(String text, int width) {

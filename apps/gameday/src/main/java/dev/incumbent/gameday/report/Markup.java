@@ -23,6 +23,6 @@ final class Markup {
 
   private static boolean isXml(int c) {
     boolean surrogate = c >= 0xD800 && c <= 0xDFFF;
-    return !Character.isISOControl(c) && !surrogate && c != 0xFFFE && c != 0xFFFF;
+    return (c == '\n' || !Character.isISOControl(c)) && !surrogate && c != 0xFFFE && c != 0xFFFF;
   }
 }

@@ -66,11 +66,7 @@ final class HandoverScenario implements ScenarioRun {
             context.coordinator().elections().requestHandover(config.election(), to));
     context.mark(TimelineEvent.Kind.FAULT, old, "asked to hand over to '" + to + "'");
     Optional<TimelineEvent> promoted =
-        context
-            .timeline()
-            .awaitEvent(
-                m -> m.kind() == TimelineEvent.Kind.PROMOTED && m.token() > old.token().value(),
-                config.timeout());
+        context.awaitAfter(old, TimelineEvent.Kind.PROMOTED, config.timeout());
     promoted.ifPresent(m -> context.measure("askedToPromoted", m.atNanos() - requestNanos));
     context.rule(checkSuccessor(to, promoted));
     context.rule(checkRelease(context, old));

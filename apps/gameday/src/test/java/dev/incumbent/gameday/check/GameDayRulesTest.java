@@ -14,8 +14,13 @@ import dev.incumbent.fencing.GrantId;
 import dev.incumbent.gameday.observation.InitialState;
 import dev.incumbent.gameday.observation.TimelineEvent;
 import dev.incumbent.session.SessionId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GameDayRulesTest {
@@ -28,6 +33,25 @@ class GameDayRulesTest {
         .map(RuleResult::state)
         .contains(RuleResult.State.VIOLATED);
     assertThat(leaseRuleForExpiryAfterOneSecond(-1)).isEmpty();
+  }
+
+  @Test
+  void everyReportedRuleHasItsTitleFromTheSpecification() throws Exception {
+    List<String> spec = Files.readAllLines(Path.of("../../docs/spec.md"));
+    List<String> rules = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Pattern.compile("\"([A-Z]-\\d+)\"")
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(match -> rules.add(match.group(1)));
+      }
+    }
+    assertThat(rules)
+        .isNotEmpty()
+        .allSatisfy(
+            id ->
+                assertThat(spec).contains("### " + id + " " + RuleResult.of(id, true, "").title()));
   }
 
   private static Optional<RuleResult> leaseRuleForExpiryAfterOneSecond(long leaseLeftMillis) {

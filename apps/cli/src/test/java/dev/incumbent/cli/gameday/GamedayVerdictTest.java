@@ -1,0 +1,207 @@
+package dev.incumbent.cli.gameday;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cli.ExitCode;
+import dev.incumbent.gameday.fault.ProcessEntry;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Game days on SQLite, with defects planted in real {@code run} candidates and their commands. */
+@Tag("cli")
+@Tag("long")
+@Timeout(300)
+class GamedayVerdictTest {
+  private static final String WORK = "exec sleep 600";
+
+  @TempDir Path directory;
+
+  private final List<ProcessHandle> processes = new ArrayList<>();
+
+  @AfterEach
+  void stop() throws Exception {
+    Path restarted = directory.resolve("restarted");
+    if (Files.exists(restarted)) {
+      ProcessHandle.of(Long.parseLong(read("restarted").strip())).ifPresent(processes::add);
+    }
+    for (ProcessHandle process : processes) {
+      List<ProcessHandle> descendants = process.descendants().toList();
+      process.destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  @Test
+  void theCheckIsAPreconditionAndThenARule() throws Exception {
+    candidates(WORK);
+
+    assertThat(gameday(0, "handover --check 'touch ran'"))
+        .contains("touch ran", "dry run")
+        .doesNotContain("an agent");
+    assertThat(directory.resolve("ran")).doesNotExist();
+    assertThat(gameday(2, "handover --yes --patience 1s --check 'sleep 600'"))
+        .contains("REFUSED check", "timed out", "nothing was done");
+
+    Files.writeString(
+        directory.resolve("check"),
+        "mkdir once && exit; seq 100000; printf '<b>\\033[2J password=%s' hunter2; exit 7");
+    String report = gameday(1, "handover --yes --html page --check 'PGPASSWORD=hunter2 sh check'");
+
+    assertThat(report)
+        .contains("exited with 7", "| <b>?[2J password=***", "verdict  violated: DATA")
+        .doesNotContain("hunter2", "not checked")
+        .hasSizeLessThan(10_000);
+    assertThat(read("page"))
+        .contains("&lt;b&gt;", "<b>S-1</b> Fencing tokens always increase")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void aRestartedServiceRejoinsAndOutlivesTheGameDay() throws Exception {
+    candidates(WORK);
+    Files.writeString(directory.resolve("service"), "echo $$ >restarted; " + run("c", "", WORK));
+
+    assertThat(gameday(0, "leader-crash --yes --allowance 3s --restart 'exec sh service'"))
+        .contains("'a' is back", "verdict  clean; the application's data was not checked");
+    assertThat(show()).contains("\"candidate\":\"c\"");
+  }
+
+  @Test
+  void reportsAStandbyThatCannotStartAndARestartThatFails() throws Exception {
+    String fence = "file://" + Files.createDirectory(directory.resolve("reports"));
+    assertThat(start("fence", cli("fence create --election work --url " + fence)).waitFor())
+        .isZero();
+    candidates("--fence " + fence, WORK);
+
+    assertThat(gameday(1, "leader-crash --yes --patience 8s --restart 'echo no such unit'"))
+        .contains("no successor started its work", "'a' did not return", "| no such unit");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill -9 $(cat b.pid)", "exit 3"})
+  void reportsASuccessorThatIsLostOrFails(String end) throws Exception {
+    candidates("sleep 1; " + end);
+
+    assertThat(gameday(1, "leader-crash --yes --allowance 10s")).contains("failed or was lost");
+  }
+
+  @Test
+  void acceptsASuccessorThatFinishesItsWork() throws Exception {
+    candidates("sleep 1");
+
+    assertThat(gameday(0, "leader-crash --yes --allowance 10s")).contains("has not failed");
+  }
+
+  @Test
+  void anAbortedCrashRunsTheRestartCommand() throws Exception {
+    candidates(WORK);
+
+    assertThat(gameday(1, "leader-crash --yes --slo-leaderless 1ms --restart 'touch ran'"))
+        .contains("ABORTED", "started --restart")
+        .doesNotContain("rolled back");
+    Await.until(() -> Files.exists(directory.resolve("ran")));
+  }
+
+  @Test
+  void resumesTheLeaderAfterSigkillToTheProcessGroup() throws Exception {
+    candidates(WORK);
+    long leader = processes.get(0).pid();
+    String pause = cli("gameday leader-pause --election work --pause 10m --yes");
+    long group = start("report", pause.replaceFirst("exec", "exec setsid")).pid();
+    Await.until(() -> read("report").contains("token 1 SIGSTOP"));
+
+    assertThat(start("kill", "kill -9 -" + group).waitFor()).isZero();
+
+    Await.until(() -> ProcessEntry.find(leader).orElseThrow().state() != 'T');
+  }
+
+  @Test
+  void thePlanSaysThatItsTargetIsAnAgent() throws Exception {
+    String address = "127.0.0.1:" + Ports.free();
+    start("agent", cli("agent --ttl 1m --http " + address));
+    String curl = "curl -sf --noproxy '*' -H 'Content-Type: application/json' http://" + address;
+    String join = curl + "/v1/candidacies -d '{\"election\": \"work\"}'";
+    Await.until(() -> start("joined", join).waitFor() == 0);
+    String id = JsonParser.parseString(read("joined")).getAsJsonObject().get("id").getAsString();
+    start("poll", "while sleep 0.2; do " + curl + "/v1/candidacies/" + id + "; done");
+    Await.until(() -> read("poll").contains("leading"));
+    start("b", run("b", "", WORK));
+    Await.until(() -> show().contains("\"candidate\":\"b\""));
+
+    assertThat(gameday(0, "leader-pause")).contains("an agent, not the application");
+  }
+
+  @Test
+  void rejectsAnEmptyCheck() {
+    CommandLineRun run =
+        CommandLineRun.at(uri(), "gameday", "handover", "--election=a", "--check= ");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run.err()).contains("--check is empty");
+  }
+
+  private void candidates(String standbyWork) throws Exception {
+    candidates("", standbyWork);
+  }
+
+  private void candidates(String leaderOptions, String standbyWork) throws Exception {
+    start("a", run("a", leaderOptions, "touch working; " + WORK));
+    Await.until(() -> Files.exists(directory.resolve("working")));
+    start("b", "echo $$ >b.pid; " + run("b", "", standbyWork));
+    Await.until(() -> show().contains("\"candidate\":\"b\""));
+  }
+
+  private String run(String name, String options, String work) {
+    return cli(
+        "run work --as %s --ttl 4s --grace 1s %s -- sh -c '%s'".formatted(name, options, work));
+  }
+
+  private String gameday(int exitCode, String arguments) throws Exception {
+    int actual = start("report", cli("gameday " + arguments + " --election work")).waitFor();
+    assertThat(actual).as(read("report")).isEqualTo(exitCode);
+    return read("report");
+  }
+
+  private String cli(String arguments) {
+    return "exec '%s/bin/java' -Xmx256m -XX:TieredStopAtLevel=1 dev.incumbent.cli.Main %s"
+        .formatted(System.getProperty("java.home"), arguments);
+  }
+
+  private Process start(String log, String script) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", "-c", script)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve(log).toFile());
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    builder.environment().put("INCUMBENT_COORDINATOR", uri());
+    Process process = builder.start();
+    processes.add(process.toHandle());
+    return process;
+  }
+
+  private String show() {
+    return CommandLineRun.at(uri(), "show", "work", "--json").out();
+  }
+
+  private String uri() {
+    return "jdbc:sqlite:" + directory.resolve("elections.db");
+  }
+
+  private String read(String file) throws Exception {
+    return Files.readString(directory.resolve(file));
+  }
+}
