@@ -130,7 +130,7 @@ public interface Coordinator extends AutoCloseable {
    */
   Observation observeHealth(Consumer<CoordinatorHealth> observer);
 
-  /** Returns the status that each known node reports, in order of address. */
+  /** Returns the status that each known node reports, once per node and in order of address. */
   List<NodeReport> nodes();
 
   /**
