@@ -53,7 +53,7 @@ public final class DevOnHosts {
     return new DevOnHosts(process, JsonParser.parseString(lines.get(0)).getAsJsonObject());
   }
 
-  private static void requireLab() {
+  public static void requireLab() {
     try {
       Lab.requirePossible();
     } catch (LabUnavailableException e) {

@@ -1,24 +1,24 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.ProcessText;
 import dev.incumbent.cli.Version;
 import dev.incumbent.cli.run.Signals;
+import dev.incumbent.cluster.members.ClusterMembers;
+import dev.incumbent.cluster.members.MemberList.Member;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.gameday.config.AbortCause;
+import dev.incumbent.gameday.config.GameDayRefusedException;
 import dev.incumbent.gameday.config.GameDayRunner;
-import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.PeriodicRun.Result;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** Gives a game day this process's version, signals and locale. */
-final class CommandLineGameDayRunner implements GameDayRunner {
-  private final Output output;
-
-  CommandLineGameDayRunner(Output output) {
-    this.output = output;
-  }
-
+/** Gives a game day this process's version, signals and locale, and the cluster's members. */
+record CommandLineGameDayRunner(GlobalOptions options) implements GameDayRunner {
   @Override
   public boolean hasWorkFailed(ElectionView.Past past) {
     return JobRecord.runOf(past)
@@ -28,7 +28,7 @@ final class CommandLineGameDayRunner implements GameDayRunner {
 
   @Override
   public String mask(String text) {
-    return output.redact(text);
+    return options.output().redact(text);
   }
 
   @Override
@@ -51,5 +51,19 @@ final class CommandLineGameDayRunner implements GameDayRunner {
   @Override
   public ProcessBuilder forUserCommand(ProcessBuilder builder) {
     return ProcessText.inCallerEnvironment(builder);
+  }
+
+  @Override
+  public Map<String, String> raftAddresses() {
+    ClusterMembers cluster = ClusterMembers.of(options.coordinatorUri());
+    try {
+      return cluster.withTimeout(options.timeout()).list().members().stream()
+          .collect(Collectors.toMap(Member::address, Member::raftAddress, (old, next) -> next));
+    } catch (IncumbentException e) {
+      throw new GameDayRefusedException("cannot list the Raft addresses: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new GameDayRefusedException("interrupted while listing the Raft addresses");
+    }
   }
 }

@@ -134,7 +134,7 @@ final class GamedayOptions {
         Optional.ofNullable(restart),
         Optional.ofNullable(check),
         CoordinatorUri.of(options.coordinatorUri()).scheme().equals("incumbent"),
-        new CommandLineGameDayRunner(options.output()));
+        new CommandLineGameDayRunner(options));
   }
 
   Optional<Path> html() {

@@ -1,6 +1,7 @@
 package dev.incumbent.gameday.config;
 
 import dev.incumbent.election.ElectionView;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** What a game day needs from the program that runs it. */
@@ -19,4 +20,11 @@ public interface GameDayRunner {
 
   /** Prepares the environment of a command that the user supplied. */
   ProcessBuilder forUserCommand(ProcessBuilder builder);
+
+  /**
+   * Returns the Raft address of each member of the built-in cluster, by its client address.
+   *
+   * @throws GameDayRefusedException if the members cannot be listed
+   */
+  Map<String, String> raftAddresses();
 }

@@ -6,16 +6,21 @@ import dev.incumbent.gameday.check.RuleResult;
 import dev.incumbent.gameday.observation.InitialState;
 import dev.incumbent.gameday.observation.TimelineEvent;
 import dev.incumbent.session.NodeView;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Tracks what a partitioned node reports about itself, and which node leads the others. Not
- * thread-safe.
+ * thread-safe. Only {@link #result} must run on the scenario's thread.
  */
 final class PartitionObserver {
+  private static final String TOO_SHORT = "a violation if --pause exceeds two election timeouts";
+
   private final GameDayContext context;
   private final String node;
   private final long faultNanos;
+  private final Map<String, Long> measurements = new LinkedHashMap<>();
   private String lastLeader = "";
   private String lastState = "";
   private boolean answered;
@@ -48,7 +53,7 @@ final class PartitionObserver {
     String detail = "node " + leader.address() + " is the Raft leader in term " + leader.term();
     if (!detail.equals(lastLeader)) {
       if (lastLeader.isEmpty()) {
-        context.measure("cutToRaftLeader", System.nanoTime() - faultNanos);
+        measurements.put("cutToRaftLeader", System.nanoTime() - faultNanos);
       }
       lastLeader = detail;
       context.timeline().add(TimelineEvent.Kind.NOTE, "", 0, detail);
@@ -59,7 +64,7 @@ final class PartitionObserver {
     answered = true;
     if (!own.quorum() && !lostQuorum) {
       lostQuorum = true;
-      context.measure("cutToNoQuorum", System.nanoTime() - faultNanos);
+      measurements.put("cutToNoQuorum", System.nanoTime() - faultNanos);
       context
           .timeline()
           .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " reports that it has no quorum");
@@ -68,8 +73,12 @@ final class PartitionObserver {
     }
   }
 
-  /** Checks S-10: the partitioned node reports that it has no quorum. */
+  /**
+   * Records the measurements, and checks S-10: the partitioned node reports that it has no quorum.
+   * It may take two election timeouts to do so, and the game day does not know their length.
+   */
   RuleResult result(long droppedPackets) {
+    measurements.forEach(context::measure);
     if (droppedPackets == 0) {
       return RuleResult.notJudged("S-10", "the partition dropped no packets");
     }
@@ -79,10 +88,10 @@ final class PartitionObserver {
     if (!violation.isEmpty()) {
       return RuleResult.of("S-10", false, violation);
     }
-    String report =
-        lostQuorum
-            ? "reported that it has no quorum"
-            : "never reported that it has no quorum; last state: " + lastState;
-    return RuleResult.of("S-10", lostQuorum, "while partitioned, node " + node + " " + report);
+    String subject = "while partitioned, node " + node;
+    return lostQuorum
+        ? RuleResult.of("S-10", true, subject + " reported that it has no quorum")
+        : RuleResult.notJudged(
+            "S-10", subject + " kept its quorum (" + lastState + "): " + TOO_SHORT);
   }
 }

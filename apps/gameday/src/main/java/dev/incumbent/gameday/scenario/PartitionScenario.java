@@ -6,18 +6,25 @@ import dev.incumbent.gameday.check.Precondition;
 import dev.incumbent.gameday.check.RuleResult;
 import dev.incumbent.gameday.config.GamedayConfig;
 import dev.incumbent.gameday.fault.NodeNetwork;
+import dev.incumbent.gameday.observation.CoordinatorCalls;
 import dev.incumbent.gameday.observation.InitialState;
 import dev.incumbent.gameday.observation.TimelineEvent;
 import dev.incumbent.session.NodeView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code partition}: isolates a coordinator node, by default the Raft leader, from the other nodes
  * only. Clients still reach it, and it must not serve them (S-10). The others elect a Raft leader,
  * leaderships continue (L-3), and the node returns.
+ *
+ * <p>A real host loses only its Raft traffic, because the game day, candidates and other services
+ * share it with the node. A host of {@code dev --hosts} loses all traffic with the other hosts.
  */
 final class PartitionScenario implements ScenarioRun {
   private static final long POLL_MILLIS = 50;
@@ -25,6 +32,7 @@ final class PartitionScenario implements ScenarioRun {
 
   private final GamedayConfig config;
   private @Nullable NodeNetwork network;
+  private List<String> matches = List.of();
 
   PartitionScenario(GamedayConfig config) {
     this.config = config;
@@ -46,7 +54,13 @@ final class PartitionScenario implements ScenarioRun {
   }
 
   private String addresses(InitialState initial) {
-    others(initial).forEach(NodeNetwork::ip);
+    if (network != null) {
+      String node = Continuity.node(config, initial);
+      matches =
+          network.devHost()
+              ? NodeNetwork.allTraffic(others(initial))
+              : NodeNetwork.raftTraffic(node, config.runner().raftAddresses());
+    }
     return "the other nodes are " + String.join(", ", others(initial));
   }
 
@@ -73,7 +87,8 @@ final class PartitionScenario implements ScenarioRun {
   public List<String> plan(InitialState initial) {
     return List.of(
         "write a test key repeatedly with the leader's token",
-        "drop all packets between node "
+        (network().devHost() ? "drop all packets" : "drop the Raft traffic")
+            + " between node "
             + Continuity.node(config, initial)
             + " and "
             + String.join(", ", others(initial))
@@ -95,36 +110,46 @@ final class PartitionScenario implements ScenarioRun {
       return;
     }
     long fault = System.nanoTime();
-    context
-        .cutter()
-        .cut(network(), others(context.initial()).stream().map(NodeNetwork::ip).toList());
+    context.cutter().cut(network(), matches, duration());
     context.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "partitioned: node " + node);
-    Continuity.awaitWrite(context, probe, "cutToAcknowledgedWrite", fault);
     PartitionObserver observer = new PartitionObserver(context, node, fault);
-    watch(context, observer, fault, probe);
-    context.rule(observer.result(heal(context, node)));
+    // A write can block for longer than the partition lasts, so another thread polls the nodes.
+    CompletableFuture<Long> dropped =
+        CompletableFuture.supplyAsync(
+            () -> watch(context, observer, node),
+            task -> new Thread(task, "incumbent-gameday-partition").start());
+    Continuity.awaitWrite(context, probe, "cutToAcknowledgedWrite", fault);
+    if (!context.cutter().isCut()) {
+      context.rule(
+          RuleResult.notJudged("L-2", "the partition ended before a write: raise --pause"));
+    }
+    while (!dropped.isDone()) {
+      boolean unused = probe.write("");
+      Thread.sleep(POLL_MILLIS);
+    }
+    context.rule(observer.result(CoordinatorCalls.await(dropped)));
     awaitRejoin(context, node, probe);
     context.unavailable().finish();
     Continuity.check(context, holder);
   }
 
-  /** Polls the nodes and keeps writing until the partition has lasted long enough. */
-  private void watch(
-      GameDayContext context, PartitionObserver observer, long fault, ProbeWriter probe)
-      throws InterruptedException {
-    while (System.nanoTime() - fault < duration().toNanos()) {
-      observer.update(context.coordinator().nodes());
-      boolean unused = probe.write("");
-      Thread.sleep(POLL_MILLIS);
+  /** Polls the nodes until the partition ends, and returns how many packets it dropped. */
+  private static long watch(GameDayContext context, PartitionObserver observer, String node) {
+    // A report counts only if the partition outlasted it.
+    List<NodeReport> nodes = context.coordinator().nodes();
+    while (context.cutter().isCut()) {
+      observer.update(nodes);
+      LockSupport.parkNanos(POLL_MILLIS * 1_000_000);
+      nodes = context.coordinator().nodes();
     }
-  }
-
-  /** Removes the partition, and returns how many packets it dropped. */
-  private static long heal(GameDayContext context, String node) {
-    long dropped = context.cutter().heal().orElse(0);
-    String detail = "reconnected: node " + node + "; " + dropped + " packets were dropped";
-    context.timeline().add(TimelineEvent.Kind.HEALED, "", 0, detail);
-    return dropped;
+    OptionalLong dropped = context.cutter().heal();
+    // After an abort, the rollback has healed the partition and reported that.
+    if (dropped.isPresent()) {
+      String detail =
+          "reconnected: node " + node + "; " + dropped.getAsLong() + " packets were dropped";
+      context.timeline().add(TimelineEvent.Kind.HEALED, "", 0, detail);
+    }
+    return dropped.orElse(0);
   }
 
   private void awaitRejoin(GameDayContext context, String node, ProbeWriter probe)
