@@ -6,6 +6,7 @@ import dev.incumbent.gameday.check.Precondition;
 import dev.incumbent.gameday.check.RuleResult;
 import dev.incumbent.gameday.config.GameDayRefusedException;
 import dev.incumbent.gameday.config.GamedayConfig;
+import dev.incumbent.gameday.fault.NodeNetwork;
 import dev.incumbent.gameday.observation.InitialState;
 import dev.incumbent.session.NodeView;
 import java.util.List;
@@ -19,11 +20,15 @@ final class Continuity {
   static String node(GamedayConfig config, InitialState initial) {
     List<String> known = initial.nodes().stream().map(NodeReport::address).toList();
     String address = config.node().or(() -> initial.leader().map(NodeView::address)).orElse("");
-    if (!known.contains(address)) {
+    if (known.contains(address)) {
+      return address;
+    }
+    List<String> aliased = known.stream().filter(it -> NodeNetwork.isAlias(address, it)).toList();
+    if (aliased.size() != 1) {
       throw new GameDayRefusedException(
           "node '" + address + "' is unknown: expected one of " + String.join(", ", known));
     }
-    return address;
+    return aliased.get(0);
   }
 
   /** Checks that a majority remains without one node. */

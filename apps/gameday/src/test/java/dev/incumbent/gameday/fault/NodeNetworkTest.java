@@ -10,6 +10,14 @@ import org.junit.jupiter.api.Test;
 /** Checks which packets a partition selects. Nothing is sent, and no rule is added. */
 class NodeNetworkTest {
   @Test
+  void recognizesAnotherAddressOfTheSameNode() {
+    assertThat(NodeNetwork.isAlias("127.0.0.1:7480", "127.0.1.1:7480")).isTrue();
+    assertThat(NodeNetwork.isAlias("127.0.0.1:7481", "127.0.0.1:7480")).isFalse();
+    assertThat(NodeNetwork.isAlias("127.0.0.1:7480", "192.0.2.1:7480")).isFalse();
+    assertThat(NodeNetwork.isAlias("7480", "127.0.0.1:7480")).isFalse();
+  }
+
+  @Test
   void selectsOnlyTheRaftPorts() {
     Map<String, String> raft = Map.of("a:7480", "198.51.100.1:7580", "b:7480", "198.51.100.2:9000");
 
