@@ -4,8 +4,7 @@ import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.ProcessText;
 import dev.incumbent.cli.Version;
 import dev.incumbent.cli.run.Signals;
-import dev.incumbent.cluster.members.ClusterMembers;
-import dev.incumbent.cluster.members.MemberList.Member;
+import dev.incumbent.cli.server.MemberCommand;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.gameday.config.AbortCause;
@@ -15,7 +14,6 @@ import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.PeriodicRun.Result;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Gives a game day this process's version, signals and locale, and the cluster's members. */
 record CommandLineGameDayRunner(GlobalOptions options) implements GameDayRunner {
@@ -55,10 +53,8 @@ record CommandLineGameDayRunner(GlobalOptions options) implements GameDayRunner 
 
   @Override
   public Map<String, String> raftAddresses() {
-    ClusterMembers cluster = ClusterMembers.of(options.coordinatorUri());
     try {
-      return cluster.withTimeout(options.timeout()).list().members().stream()
-          .collect(Collectors.toMap(Member::address, Member::raftAddress, (old, next) -> next));
+      return MemberCommand.raftAddresses(options);
     } catch (IncumbentException e) {
       throw new GameDayRefusedException("cannot list the Raft addresses: " + e.getMessage());
     } catch (InterruptedException e) {

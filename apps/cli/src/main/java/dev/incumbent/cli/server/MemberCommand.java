@@ -10,6 +10,7 @@ import dev.incumbent.cluster.members.MemberList;
 import dev.incumbent.monitor.health.ClusterSummary;
 import dev.incumbent.output.Output;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -175,6 +176,13 @@ public final class MemberCommand {
       ClusterMembers members = MemberCommand.members(options, ClusterMembers.DEFAULT_TIMEOUT);
       return force ? members.forced() : members;
     }
+  }
+
+  /** Returns each member's Raft address, by its client address. */
+  public static Map<String, String> raftAddresses(GlobalOptions options)
+      throws InterruptedException {
+    return members(options, LIST_TIMEOUT).list().members().stream()
+        .collect(Collectors.toMap(it -> it.address(), it -> it.raftAddress(), (old, next) -> next));
   }
 
   private static ClusterMembers members(GlobalOptions options, Duration defaultTimeout) {
