@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
@@ -183,10 +184,14 @@ public final class GameDay {
               plan.initial().holder(),
               "rolled back: SIGCONT to " + resumed + " processes");
     }
-    timeline
-        .holding()
-        .flatMap(held -> context.holderNow())
-        .ifPresent(holder -> context.probes().delete(context.writer(holder)));
+    try {
+      timeline
+          .holding()
+          .flatMap(held -> context.holderNow())
+          .ifPresent(holder -> context.probes().delete(context.writer(holder)));
+    } catch (CompletionException e) {
+      // After an abort, the cluster may have no quorum yet. The report names the key that is left.
+    }
   }
 
   private GameDayReport report(Instant startedAt, GameDayContext context, LeaseSampler leases) {
