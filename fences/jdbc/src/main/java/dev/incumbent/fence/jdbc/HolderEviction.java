@@ -71,6 +71,13 @@ final class HolderEviction implements Runnable {
   }
 
   private void evict() throws InterruptedException {
+    if (database.dialects().known().orElse(null) instanceof SqliteFenceDialect) {
+      // There is no session to end. A connection could also open after the change has returned,
+      // and would then create the file again if the caller has deleted it.
+      trouble = "; it is held by the single writer, which stops only when its process exits";
+      isFailing = true;
+      return;
+    }
     try (BorrowedConnection borrowed = database.borrowForEviction()) {
       FenceDialect dialect = database.dialects().of(borrowed.connection());
       do {
@@ -108,9 +115,7 @@ final class HolderEviction implements Runnable {
       isFailing = holders.stream().anyMatch(it -> !it.ended() || reported.contains(it.name()));
       for (BlockingSession holder : holders) {
         trouble = "; it is held by " + holder.name();
-        if (dialect.identifiesHolders()) {
-          report(holder);
-        }
+        report(holder);
       }
     } catch (SQLException e) {
       String right = dialect.missingRight(e);

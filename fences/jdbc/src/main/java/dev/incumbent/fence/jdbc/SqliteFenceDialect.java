@@ -190,18 +190,9 @@ final class SqliteFenceDialect implements FenceDialect {
   public void makeDurable(Statement statement) {}
 
   @Override
-  public boolean identifiesHolders() {
-    return false;
-  }
-
-  @Override
   public Set<BlockingSession> endHolders(
-      Connection connection, int waiting, String scope, long token) throws SQLException {
-    Optional<FenceRecord> row = table.read(connection, scope);
-    return row.isPresent() && row.get().token() < token
-        ? Set.of(
-            new BlockingSession("single writer, which stops only when its process exits", false))
-        : Set.of();
+      Connection connection, int waiting, String scope, long token) {
+    return Set.of();
   }
 
   @Override

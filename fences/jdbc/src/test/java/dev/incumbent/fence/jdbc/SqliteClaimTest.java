@@ -7,14 +7,19 @@ import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import java.io.OutputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,13 +34,6 @@ final class SqliteClaimTest extends ClaimContract {
   @Test
   void namesTheWriterThatItWaitedFor() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
-    long end = System.nanoTime() + Duration.ofSeconds(1).toNanos();
-    Claim claim =
-        new Claim(
-            Scene.SPACE,
-            new FencingToken(6),
-            Scene.grant(6),
-            () -> Duration.ofNanos(Math.max(0, end - System.nanoTime())));
     List<String> warnings = new CopyOnWriteArrayList<>();
     Logger log = Logger.getLogger(HolderEviction.class.getName());
     Handler handler = new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter());
@@ -43,7 +41,7 @@ final class SqliteClaimTest extends ClaimContract {
         it -> it.getMessage().contains(scene.scope()) && warnings.add(it.getMessage()));
     log.addHandler(handler);
     try (Connection holder = scene.openTransactionOfToken5()) {
-      assertThatThrownBy(() -> scene.fence().claim(claim))
+      assertThatThrownBy(() -> scene.fence().claim(claimWithOneSecond()))
           .isInstanceOf(LeadershipLostException.class)
           .hasMessageContaining("stops only when its process exits");
       scene.write(holder, "unharmed", 5);
@@ -54,5 +52,40 @@ final class SqliteClaimTest extends ClaimContract {
     assertThat(warnings).as("waiting for another writer is normal on SQLite").isEmpty();
     assertThat(scene.ledger()).containsExactly("unharmed");
     assertThat(scene.fenceToken()).isEqualTo(5);
+  }
+
+  /** A second thread could connect after the claim has returned, and create a deleted file. */
+  @Test
+  void connectsFromOneThreadWhileItWaits() throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    DataSource real = database().dataSource();
+    Set<Thread> connecting = ConcurrentHashMap.newKeySet();
+    InvocationHandler recording =
+        (proxy, method, args) -> {
+          if (method.getName().equals("getConnection")) {
+            connecting.add(Thread.currentThread());
+          }
+          return method.invoke(real, args);
+        };
+    DataSource source =
+        (DataSource)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {DataSource.class}, recording);
+    JdbcFence fence = JdbcFence.of(source, scene.scope(), "ledger");
+    try (Connection holder = scene.openTransactionOfToken5()) {
+      assertThatThrownBy(() -> fence.claim(claimWithOneSecond()))
+          .isInstanceOf(LeadershipLostException.class);
+      holder.rollback();
+    }
+    assertThat(connecting).hasSizeLessThan(2);
+  }
+
+  private static Claim claimWithOneSecond() {
+    long end = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+    return new Claim(
+        Scene.SPACE,
+        new FencingToken(6),
+        Scene.grant(6),
+        () -> Duration.ofNanos(Math.max(0, end - System.nanoTime())));
   }
 }
