@@ -15,11 +15,14 @@ public record Failure(FailureCode code, String message, String value, String all
     return new Failure(code, message, "", "");
   }
 
-  /** Returns a failure for invalid input, with the value and what is allowed. */
+  /**
+   * Returns a failure for invalid input. Its message is {@code WHAT 'VALUE' is rejected; expected
+   * ALLOWED}, so {@code allowed} should be a noun phrase or a range.
+   */
   public static Failure rejected(String what, String value, String allowed) {
     return new Failure(
         FailureCode.REJECTED,
-        what + " '" + value + "' is refused: allowed " + allowed,
+        what + " '" + value + "' is rejected; expected " + allowed,
         value,
         allowed);
   }

@@ -41,7 +41,7 @@ final class ClientObservers {
       throw new RejectedException(
           Failure.rejected(
               "observation",
-              byId.size() + " already open, " + elections.size() + " elections in this one",
+              "number " + (byId.size() + 1) + ", of " + elections.size() + " elections",
               "up to "
                   + MAX_OBSERVATIONS
                   + " observations, each of up to "

@@ -60,7 +60,7 @@ final class CoordinatorStoreFence implements Fence {
     String own = cluster(claim);
     if (!own.equals(claim.space().cluster())) {
       throw Failure.rejected(
-              "token space", claim.space().toString(), "the token spaces of cluster '" + own + "'")
+              "token space", claim.space().toString(), "a token space of cluster '" + own + "'")
           .toException();
     }
     Query query = new Query.Election(claim.space().election());
@@ -86,7 +86,9 @@ final class CoordinatorStoreFence implements Fence {
     if (view.isEmpty()) {
       return Optional.of(
           Failure.rejected(
-              "election", claim.space().toString(), "a token that the coordinator has granted"));
+              "election",
+              claim.space().toString(),
+              "one in which the coordinator has granted a token"));
     }
     Optional<ElectionView.Holder> holder = view.get().holder();
     long highWater =

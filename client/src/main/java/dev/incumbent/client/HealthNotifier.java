@@ -164,7 +164,7 @@ final class HealthNotifier {
     if (observers.size() >= MAX_OBSERVERS) {
       throw new RejectedException(
           Failure.rejected(
-              "observation", (observers.size() + 1) + " of health", "up to " + MAX_OBSERVERS));
+              "number of health observers", "" + (observers.size() + 1), "up to " + MAX_OBSERVERS));
     }
     long id = last.incrementAndGet();
     LatestValueNotifier<Optional<Known>> latest =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.incumbent.error.Failure;
 import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 import java.util.Map;
@@ -259,6 +260,17 @@ class BadInputTest {
     JsonObject error = JsonParser.parseString(run.err()).getAsJsonObject().getAsJsonObject("error");
     assertThat(error.get("value").getAsString()).as(run.err()).isEqualTo(value);
     assertThat(error.get("allowed").getAsString()).as(run.err()).isEqualTo(allowed);
+  }
+
+  @Test
+  void splitsTheRejectionsOfThisReleaseAndOfEarlierNodes() {
+    String what = "floor of election 'orders'";
+    Failure current = Failure.rejected(what, "it's 9", "1 to 5; more is allowed if forced");
+    String earlier = what + " 'it's 9' is refused: allowed " + current.allowed();
+
+    assertThat(BadInput.of(current.message())).isEqualTo(current);
+    assertThat(BadInput.of(earlier))
+        .isEqualTo(new Failure(current.code(), earlier, "it's 9", current.allowed()));
   }
 
   @Test

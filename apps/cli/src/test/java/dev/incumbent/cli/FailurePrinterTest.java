@@ -14,7 +14,8 @@ final class FailurePrinterTest {
     Failure shown = FailurePrinter.asCommandFailure(refusal.toException()).failure();
 
     assertThat(shown.message())
-        .isEqualTo("address '10.0.0.7' is refused: allowed loopback, or --insecure-network on one");
+        .isEqualTo(
+            "address '10.0.0.7' is rejected; expected loopback, or --insecure-network on one");
     assertThat(shown.allowed()).isEqualTo("loopback, or --insecure-network on one");
     assertThat(shown.value()).isEqualTo("10.0.0.7");
   }

@@ -90,7 +90,7 @@ class FenceMoveTest {
   void s1_refusesToLowerTheFloor() throws Exception {
     CommandLineRun run = move("--to-cluster", "cluster-2", "--floor", "5");
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(run.err()).contains("'5' is refused", "above its high-water token 5");
+    assertThat(run.err()).contains("'5' is rejected", "above its high-water token 5");
     assertThat(fence().findRecord().orElseThrow().space()).isEqualTo(OLD);
   }
 

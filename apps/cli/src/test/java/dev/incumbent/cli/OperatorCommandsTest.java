@@ -190,7 +190,7 @@ class OperatorCommandsTest {
         refused(
             run(node, "delete-election", "orders"),
             ExitCode.BAD_INPUT,
-            "only when it has no leader");
+            "expected an election without a leader");
       }
       done(run(node, "delete-election", "orders"), "'orders' is deleted");
       refused(run(node, "delete-election", "orders"), ExitCode.NO, "no election 'orders'");
@@ -211,7 +211,7 @@ class OperatorCommandsTest {
       refused(
           run(node, "raise-floor", "orders", "--above", last),
           ExitCode.BAD_INPUT,
-          "'" + last + "' is refused: allowed 1 to 4503599627370496",
+          "'" + last + "' is rejected; expected 1 to 4503599627370496",
           "raise-floor --force");
       assertThat(lead(coordinator, "mail", fence("post", 0)).token().value()).isEqualTo(2);
       assertThat(json(run(node, "status", "--json")).get("tokensLeft").getAsLong())

@@ -34,7 +34,7 @@ final class CampaignOperations {
       return RefusedResults.rejected(
           "candidate",
           campaign.candidate().value(),
-          "once per election and session, and it is already campaigning");
+          "one campaign per election and session, but it is already campaigning");
     }
     ElectionRecord election =
         transaction

@@ -44,7 +44,9 @@ final class HolderOperations {
     }
     if (release.reason() == EndReason.ABANDONED && grant.withdrawal().isEmpty()) {
       return RefusedResults.rejected(
-          "release reason", "ABANDONED", "only for a leadership that was withdrawn");
+          "release reason",
+          "ABANDONED",
+          "another reason, because the leadership was not withdrawn");
     }
     leaderships.end(election.orElseThrow(), grant, LeadershipEnd.released(grant, release));
     if (release.successor().isPresent()) {
@@ -167,7 +169,7 @@ final class HolderOperations {
     return RefusedResults.rejected(
         "token",
         grant.token().toString(),
-        "only for session " + grant.session() + ", which holds the leadership");
+        "a request from session " + grant.session() + ", which holds the leadership");
   }
 
   static OperationResult lost(ElectionName election, FencingToken token) {

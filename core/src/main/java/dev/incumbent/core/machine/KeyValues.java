@@ -131,7 +131,7 @@ final class KeyValues {
     if (stored.isEmpty() || stored.get().election().equals(election)) {
       return Optional.empty();
     }
-    String owner = "only for election '" + stored.get().election() + "', which owns the key";
+    String owner = "a write from election '" + stored.get().election() + "', which owns the key";
     return Optional.of(Failure.rejected("key", key, owner));
   }
 

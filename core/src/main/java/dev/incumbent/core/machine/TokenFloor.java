@@ -106,7 +106,7 @@ final class TokenFloor {
     }
     if (grant.promoted()) {
       return RefusedResults.rejected(
-          "token", raise.token().toString(), "only before the leadership is promoted");
+          "token", raise.token().toString(), "the token of a leadership that is not yet promoted");
     }
     raiseTo(raise.refused());
     long token = raise.token().value();

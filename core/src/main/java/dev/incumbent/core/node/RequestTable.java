@@ -90,7 +90,7 @@ final class RequestTable {
           Failure.rejected(
               "request number",
               Long.toString(command.sequence()),
-              "above the last acknowledged one, " + command.acknowledged()));
+              "a number above the last acknowledged one, " + command.acknowledged()));
     }
     if (outstanding > HostLimits.MAX_OUTSTANDING) {
       return Optional.of(

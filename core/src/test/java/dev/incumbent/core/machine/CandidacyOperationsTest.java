@@ -177,7 +177,7 @@ final class CandidacyOperationsTest {
     Rig rig = lowHolderAndHighWaiter();
 
     assertThat(rig.failure(S2, update(BERT, "x".repeat(4 * 1024 + 1))).message())
-        .isEqualTo("metadata bytes '4097' is refused: allowed 0 to 4096");
+        .isEqualTo("metadata bytes '4097' is rejected; expected 0 to 4096");
   }
 
   private static Rig lowHolderAndHighWaiter() {

@@ -136,7 +136,7 @@ final class OnceTest {
     OperationResult refused = rig.apply(new Command.Sequenced(S1, 0, 0, campaign(ORDERS, ANNA)));
 
     assertThat(Rig.failure(refused).message())
-        .isEqualTo("sequence '0' is refused: allowed 1 or more");
+        .isEqualTo("sequence '0' is rejected; expected 1 or more");
   }
 
   @Test

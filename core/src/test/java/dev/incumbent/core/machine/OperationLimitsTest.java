@@ -112,11 +112,11 @@ final class OperationLimitsTest {
     assertRejected(
         rig.failure(S1, fenced(Revocation.ON_SUSPICION, List.of())),
         "ON_SUSPICION",
-        "only with at least 1 fence");
+        "at least 1 fence, or another policy");
     assertRejected(
         rig.failure(S1, fenced(Revocation.AFTER_LEASE, List.of("a", "a"))),
         "a",
-        "once per candidate");
+        "each name once per candidate");
     assertThat(rig.failure(S1, fenced(Revocation.AFTER_LEASE, List.of(" a"))).message())
         .contains("fence name ' a' starts or ends with a space");
     List<String> many = IntStream.range(0, 65).mapToObj(i -> "f" + i).toList();

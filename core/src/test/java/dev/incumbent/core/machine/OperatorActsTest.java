@@ -200,7 +200,7 @@ final class OperatorActsTest {
 
     assertThat(rig.ask(S1, many("again", 0, fences))).as("no new fence").isEqualTo(DONE);
     assertThat(rig.failure(S1, many("one-more", 9_999, 1)).message())
-        .isEqualTo("number of fences in the election '1025' is refused: allowed 0 to 1024");
+        .isEqualTo("number of fences in the election '1025' is rejected; expected 0 to 1024");
     assertThat(rig.machine.state().refuses(S1, many("one-more", 9_999, 1))).isPresent();
   }
 

@@ -181,7 +181,7 @@ final class PausesTest {
     Rig rig = Rig.open(S1);
 
     assertThat(rig.failure(S1, lockDelayed(ORDERS, ANNA, 3_600_001)).message())
-        .isEqualTo("lock delay in ms '3600001' is refused: allowed 0 to 3600000");
+        .isEqualTo("lock delay in ms '3600001' is rejected; expected 0 to 3600000");
     assertThat(rig.machine.state().refuses(S1, lockDelayed(ORDERS, ANNA, -1))).isPresent();
   }
 
@@ -214,7 +214,7 @@ final class PausesTest {
             ORDERS, token(1), EndReason.RESIGNED, Optional.empty(), "ä".repeat(128));
 
     assertThat(rig.failure(S1, release).message())
-        .isEqualTo("release detail bytes '256' is refused: allowed 0 to 255");
+        .isEqualTo("release detail bytes '256' is rejected; expected 0 to 255");
     assertThat(rig.machine.state().refuses(S1, release)).isPresent();
     assertThat(rig.leader(ORDERS)).isEqualTo(ANNA);
   }

@@ -59,7 +59,7 @@ final class RemovalTest {
     rig.ask(S2, new Operation.Operate(ORDERS, new OperatorAct.Pause()));
     rig.ask(S2, campaign(ORDERS, BERT));
     rig.ask(S1, release(ORDERS, token(1)));
-    assertThat(rig.failure(S1, REMOVE).message()).contains("no candidates, but it has 1");
+    assertThat(rig.failure(S1, REMOVE).message()).contains("without candidates, but it has 1");
     rig.ask(S2, new Operation.Cancel(ORDERS, BERT));
     assertThat(rig.ask(S2, REMOVE)).isEqualTo(DONE);
     assertThat(rig.failure(S2, REMOVE).code()).isEqualTo(FailureCode.NOT_FOUND);

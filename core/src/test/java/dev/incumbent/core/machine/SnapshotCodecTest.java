@@ -27,8 +27,11 @@ import dev.incumbent.core.machine.SnapshotCodec.ElectionCodec;
 import dev.incumbent.core.machine.persistent.PersistentMap;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.OperatorAct;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import java.io.ByteArrayInputStream;
@@ -44,7 +47,7 @@ final class SnapshotCodecTest {
 
   @Test
   void keepsTheBytesOfVersionOne() throws IOException {
-    byte[] bytes = write(populated().machine.state());
+    byte[] bytes = write(withFirstWording(populated().machine.state()));
 
     Golden.assertBytes(GOLDEN, bytes);
     assertThat(write(read(Golden.readBytes(GOLDEN)))).isEqualTo(bytes);
@@ -240,6 +243,21 @@ final class SnapshotCodecTest {
     rig.expire(S4);
     rig.ask(S2, new Operation.Operate(MAIL, new OperatorAct.Pause()));
     return rig;
+  }
+
+  /** The golden file has a stored reply, whose message is data and not part of the format. */
+  private static CoordinatorState withFirstWording(CoordinatorState state) {
+    Failure failure =
+        new Failure(
+            FailureCode.REJECTED,
+            "priority '5000' is refused: allowed -1000 to 1000",
+            "5000",
+            "-1000 to 1000");
+    SessionRecord session = state.tables().session(S2).orElseThrow();
+    StateTables tables =
+        state.tables().with(session.withReply(3, new OperationResult.Failed(failure)));
+    return new CoordinatorState(
+        state.config(), state.term(), state.index(), state.totals(), tables);
   }
 
   private static void assertRefused(String message, ByteWriter... records) {

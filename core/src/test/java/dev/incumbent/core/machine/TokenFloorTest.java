@@ -204,8 +204,8 @@ final class TokenFloorTest {
         .hasValueSatisfying(
             failure ->
                 assertThat(failure.message())
-                    .startsWith("floor of election 'orders' '9007199254740990' is refused")
-                    .contains("allowed 1 to " + highest, "RaiseFloor.forced"));
+                    .startsWith("floor of election 'orders' '9007199254740990' is rejected")
+                    .contains("expected 1 to " + highest, "RaiseFloor.forced"));
     assertThat(state.refuses(S2, raiseAbove(highest + 1, false))).isPresent();
     assertThat(state.refuses(S2, raiseAbove(highest, false))).isEmpty();
     assertThat(state.refuses(S2, raiseAbove(last, true))).isEmpty();

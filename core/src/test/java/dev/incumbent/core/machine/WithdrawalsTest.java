@@ -119,7 +119,7 @@ final class WithdrawalsTest {
     rig.ask(S1, campaign(ORDERS, ANNA));
 
     assertThat(rig.failure(S1, release(ORDERS, token(1), EndReason.ABANDONED)).message())
-        .contains("ABANDONED", "only for a leadership that was withdrawn");
+        .contains("ABANDONED", "the leadership was not withdrawn");
     assertThat(rig.leader(ORDERS)).isEqualTo(ANNA);
   }
 

@@ -210,7 +210,7 @@ class RunProcessTest {
   void reportsTheTtlRangeThatTheCoordinatorAccepts() throws Exception {
     try (RunProcess run = job("a", "echo ran > ran", "--ttl", "90s")) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.BAD_INPUT);
-      assertThat(run.text()).contains("ttl in ms '90000' is refused: allowed 500 to 60000");
+      assertThat(run.text()).contains("ttl in ms '90000' is rejected; expected 500 to 60000");
     }
   }
 

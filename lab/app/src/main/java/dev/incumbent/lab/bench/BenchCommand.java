@@ -268,7 +268,7 @@ public final class BenchCommand implements Callable<Integer> {
     int runCount = runs == null ? byDefault : runs;
     if (runCount < 1 || runCount > MAX_RUNS) {
       throw CommandFailedException.badInput(
-          "--runs '" + runCount + "' is refused: allowed 1 to " + MAX_RUNS);
+          "--runs '" + runCount + "' is rejected; expected 1 to " + MAX_RUNS);
     }
     return runCount;
   }

@@ -321,7 +321,7 @@ public final class Benchmarks {
         .orElseThrow(
             () ->
                 CommandFailedException.badInput(
-                    "benchmark '" + name + "' is refused: allowed " + nameList()));
+                    "benchmark '" + name + "' is rejected; expected " + nameList()));
   }
 
   /** Rejects the command as bad input unless the benchmark can measure variants of the cluster. */

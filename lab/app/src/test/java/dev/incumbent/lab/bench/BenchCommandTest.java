@@ -34,7 +34,7 @@ class BenchCommandTest {
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(run.err())
         .contains(
-            "benchmark 'start-up' is refused: allowed handover, crash, writes, writes-64, cycles, cycles-64,"
+            "benchmark 'start-up' is rejected; expected handover, crash, writes, writes-64, cycles, cycles-64,"
                 + " coordinator-crash, coordinator-pause, coordinator-slow-disk,"
                 + " pause, crash-embedded, crash-after-lease, startup, restart,"
                 + " fence-cost");
@@ -46,7 +46,7 @@ class BenchCommandTest {
     CommandLineRun run = CommandLineRun.of("bench", "handover", "--runs=" + runs);
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(run.err()).contains("--runs '" + runs + "' is refused: allowed 1 to 1000");
+    assertThat(run.err()).contains("--runs '" + runs + "' is rejected; expected 1 to 1000");
   }
 
   @Test
@@ -174,7 +174,7 @@ class BenchCommandTest {
     CommandLineRun run = CommandLineRun.of("bench", "handover", "--against", "zookeeper,consul");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(run.err()).contains("--against 'consul' is refused: allowed etcd, zookeeper");
+    assertThat(run.err()).contains("--against 'consul' is rejected; expected etcd, zookeeper");
   }
 
   @Test

@@ -43,7 +43,7 @@ public record Benchmark(
   public int requireRuns(int requested) {
     if (requested < 1 || requested > runs.max()) {
       throw CommandFailedException.badInput(
-          "--runs '" + requested + "' is refused: allowed 1 to " + runs.max());
+          "--runs '" + requested + "' is rejected; expected 1 to " + runs.max());
     }
     return requested;
   }

@@ -88,7 +88,7 @@ public final class PeerSystems {
   private static void requireAllowed(Benchmark benchmark, String name) {
     if (!NAMES.contains(name)) {
       throw CommandFailedException.badInput(
-          "--against '" + name + "' is refused: allowed " + String.join(", ", NAMES));
+          "--against '" + name + "' is rejected; expected " + String.join(", ", NAMES));
     }
     if (benchmark.peerSettings() == Benchmark.PeerSettings.NONE) {
       throw CommandFailedException.badInput(
