@@ -15,7 +15,10 @@ import java.util.Map;
  * thread-safe. Only {@link #result} must run on the scenario's thread.
  */
 final class PartitionObserver {
-  private static final String TOO_SHORT = "a violation if --pause exceeds two election timeouts";
+  /** A node reports a lost quorum within two election timeouts, and each is at most 10 s. */
+  private static final long MAX_DETECTION_NANOS = 20_000_000_000L;
+
+  private static final String TOO_SHORT = "a --pause of 30s decides whether that is a violation";
 
   private final GameDayContext context;
   private final String node;
@@ -25,6 +28,7 @@ final class PartitionObserver {
   private String lastState = "";
   private boolean answered;
   private boolean lostQuorum;
+  private boolean overdue;
   private String violation = "";
 
   PartitionObserver(GameDayContext context, String node, long faultNanos) {
@@ -33,8 +37,9 @@ final class PartitionObserver {
     this.faultNanos = faultNanos;
   }
 
-  /** Processes the nodes' current reports. */
-  void update(List<NodeReport> nodes) {
+  /** Processes reports that were requested when the partition had lasted {@code cutNanos}. */
+  void update(List<NodeReport> nodes, long cutNanos) {
+    overdue = cutNanos > MAX_DETECTION_NANOS;
     InitialState.leader(nodes.stream().filter(report -> !report.address().equals(node)).toList())
         .ifPresent(this::noteLeader);
     nodes.stream().filter(report -> report.address().equals(node)).forEach(this::updateOwn);
@@ -70,6 +75,8 @@ final class PartitionObserver {
           .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " reports that it has no quorum");
     } else if (own.quorum() && lostQuorum) {
       violation = "node " + node + " reported a quorum again in term " + own.term();
+    } else if (own.quorum() && overdue) {
+      violation = "node " + node + " still reported a quorum after 20 s without its peers";
     }
   }
 

@@ -136,10 +136,13 @@ final class PartitionScenario implements ScenarioRun {
   /** Polls the nodes until the partition ends, and returns how many packets it dropped. */
   private static long watch(GameDayContext context, PartitionObserver observer, String node) {
     // A report counts only if the partition outlasted it.
+    long cut = System.nanoTime();
+    long requested = cut;
     List<NodeReport> nodes = context.coordinator().nodes();
     while (context.cutter().isCut()) {
-      observer.update(nodes);
+      observer.update(nodes, requested - cut);
       LockSupport.parkNanos(POLL_MILLIS * 1_000_000);
+      requested = System.nanoTime();
       nodes = context.coordinator().nodes();
     }
     OptionalLong dropped = context.cutter().heal();
