@@ -21,6 +21,10 @@ final class Redactor implements UnaryOperator<String> {
 
   Redactor(Map<String, String> environment, String... arguments) {
     uris.add(CoordinatorUri.of(environment.getOrDefault(GlobalOptions.COORDINATOR_VARIABLE, "")));
+    addAll(arguments);
+  }
+
+  private void addAll(String[] arguments) {
     String previous = "";
     for (String argument : arguments) {
       if (argument.startsWith("-") && argument.contains("=")) {
@@ -36,6 +40,9 @@ final class Redactor implements UnaryOperator<String> {
   private void add(String option, String value) {
     if (PASSWORD_OPTION.matcher(option).matches()) {
       uris.add(CoordinatorUri.of("?password=" + value));
+    } else if (option.equals("--check") || option.equals("--restart")) {
+      // If a shell command were read as one URI, most of its words would count as secrets.
+      addAll(value.split("[\\s'\"]+", -1));
     } else if (URI_OPTION.matcher(option).matches() || URI.matcher(value).find()) {
       // The agent's --fence has a name before the URI.
       uris.add(

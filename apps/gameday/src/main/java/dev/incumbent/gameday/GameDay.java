@@ -94,7 +94,7 @@ public final class GameDay {
     List<String> steps = new ArrayList<>();
     if (checks.stream().allMatch(Precondition::ok)) {
       steps.addAll(run.plan(initial));
-      Optional<String> check = config.check().map(config.runner()::mask);
+      Optional<String> check = config.check().map(UserCommand::abbreviate);
       check.ifPresent(it -> steps.add("repeat the check that must pass before the fault: " + it));
     }
     return new Plan(initial, run, checks, steps);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Game days on SQLite, with defects planted in real {@code run} candidates and their commands. */
+/** Game days with defects planted in real {@code run} candidates and their commands. */
 @Tag("cli")
 @Tag("long")
 @Timeout(300)
@@ -30,6 +30,8 @@ class GamedayVerdictTest {
   @TempDir Path directory;
 
   private final List<ProcessHandle> processes = new ArrayList<>();
+  private String cluster = "";
+  private String lease = "4s";
 
   @AfterEach
   void stop() throws Exception {
@@ -41,7 +43,12 @@ class GamedayVerdictTest {
       List<ProcessHandle> descendants = process.descendants().toList();
       process.destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
+      Await.until(() -> hasEnded(process) && descendants.stream().allMatch(it -> hasEnded(it)));
     }
+  }
+
+  private static boolean hasEnded(ProcessHandle process) {
+    return ProcessEntry.find(process.pid()).filter(ProcessEntry::isAlive).isEmpty();
   }
 
   @Test
@@ -70,6 +77,80 @@ class GamedayVerdictTest {
   }
 
   @Test
+  void aCheckLeavesNoProcessAndCannotFillTheDisk() throws Exception {
+    candidates(WORK);
+    String orphan = "(sleep 600 & echo $! >>orphans); ";
+
+    assertThat(gameday(2, "handover --yes --check '" + orphan + "yes'"))
+        .contains("printed more than 64 MB");
+    assertThat(gameday(2, "handover --yes --check '" + orphan + "exit 7'"))
+        .contains("exited with 7");
+
+    List<ProcessHandle> orphans =
+        read("orphans")
+            .lines()
+            .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+            .toList();
+    processes.addAll(orphans);
+    Await.until(() -> orphans.stream().allMatch(it -> hasEnded(it)));
+  }
+
+  @Test
+  void thePlanOmitsTheOptionsOfCommands() throws Exception {
+    candidates(WORK);
+
+    String commands = "--check 'mysql shop -phunter2' --restart 'env MYSQL_PWD=hunter2 app'";
+
+    assertThat(gameday(0, "leader-crash " + commands))
+        .contains("mysql shop ...", "env ...")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void masksOnlyThePasswordOfAUrlInTheCheck() throws Exception {
+    candidates(WORK);
+    String check = "PGPASSWORD=x echo stale write hunter2; false postgresql://app:hunter2@db/shop";
+
+    assertThat(gameday(2, "handover --yes --check '" + check + "'")).contains("| stale write ***");
+  }
+
+  @Test
+  void aCrashedNodeMustReturn() throws Exception {
+    List<Integer> ports = Ports.free(6);
+    List<String> nodes = ports.stream().limit(3).map(port -> "127.0.0.1:" + port).toList();
+    String peers = String.join(",", nodes);
+    for (int i = 0; i < 3; i++) {
+      Files.writeString(
+          directory.resolve(i + ".yaml"),
+          """
+          listen: %s
+          raft-port: %d
+          peers: %s
+          data: data-%d
+          bootstrap: yes
+          election-timeout-min: 2s
+          election-timeout-max: 4s
+          """
+              .formatted(nodes.get(i), ports.get(3 + i), peers, i));
+      start("node-" + i, cli("server --config " + i + ".yaml"));
+    }
+    for (String log : List.of("node-0", "node-1", "node-2")) {
+      Await.until(() -> read(log).lines().anyMatch(line -> line.startsWith("ready")));
+    }
+    cluster = "incumbent://" + peers;
+    lease = "1m";
+    candidates(WORK);
+    Files.writeString(
+        directory.resolve("service"), "echo $$ >restarted; " + cli("server --config 0.yaml"));
+    String crash = "coordinator-crash --yes --node " + nodes.get(0);
+
+    assertThat(gameday(0, crash + " --check true --restart 'exec sh service'"))
+        .contains("node " + nodes.get(0) + " is back", "DATA held", "verdict  clean");
+    assertThat(gameday(1, crash + " --patience 5s --restart 'echo no such unit; exit 5'"))
+        .contains("did not return", "--restart exited with 5", "| no such unit");
+  }
+
+  @Test
   void aRestartedServiceRejoinsAndOutlivesTheGameDay() throws Exception {
     candidates(WORK);
     Files.writeString(directory.resolve("service"), "echo $$ >restarted; " + run("c", "", WORK));
@@ -77,6 +158,18 @@ class GamedayVerdictTest {
     assertThat(gameday(0, "leader-crash --yes --allowance 3s --restart 'exec sh service'"))
         .contains("'a' is back", "verdict  clean; the application's data was not checked");
     assertThat(show()).contains("\"candidate\":\"c\"");
+  }
+
+  @Test
+  void reportsARestartedServiceThatRejoinsAndThenExits() throws Exception {
+    candidates(WORK);
+    Files.writeString(
+        directory.resolve("service"),
+        "echo $$ >restarted; (%s) & until grep -q 'is back' report; do sleep 0.1; done; kill $!"
+            .formatted(run("c", "", WORK)));
+
+    assertThat(gameday(1, "leader-crash --yes --allowance 20s --restart 'exec sh service'"))
+        .contains("the restarted process is gone again");
   }
 
   @Test
@@ -166,7 +259,8 @@ class GamedayVerdictTest {
 
   private String run(String name, String options, String work) {
     return cli(
-        "run work --as %s --ttl 4s --grace 1s %s -- sh -c '%s'".formatted(name, options, work));
+        "run work --as %s --ttl %s --grace 1s %s -- sh -c '%s'"
+            .formatted(name, lease, options, work));
   }
 
   private String gameday(int exitCode, String arguments) throws Exception {
@@ -198,7 +292,7 @@ class GamedayVerdictTest {
   }
 
   private String uri() {
-    return "jdbc:sqlite:" + directory.resolve("elections.db");
+    return cluster.isEmpty() ? "jdbc:sqlite:" + directory.resolve("elections.db") : cluster;
   }
 
   private String read(String file) throws Exception {

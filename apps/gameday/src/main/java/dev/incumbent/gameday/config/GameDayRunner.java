@@ -15,7 +15,7 @@ public interface GameDayRunner {
   /** Whether the leader recorded that its work failed, which ends a leadership with a release. */
   boolean hasWorkFailed(ElectionView.Past past);
 
-  /** Removes secrets from a user's command or its output. */
+  /** Removes secrets from the output of a user's command. */
   String mask(String text);
 
   /** Prepares the environment of a command that the user supplied. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,6 +21,7 @@ public record UserCommand(GamedayConfig config, Process process, File log) {
   private static final int MASKED_BYTES = 65_536;
 
   private static final int QUOTED_CHARS = 2_000;
+  private static final int MAX_CHECK_MEGABYTES = 64;
 
   /** Starts the command without waiting, because it may itself be the restarted process. */
   public static UserCommand start(GamedayConfig config, String command, String node) {
@@ -40,30 +42,57 @@ public record UserCommand(GamedayConfig config, Process process, File log) {
     return new ProcessBuilder("/bin/sh", "-c", launcher, "sh", script);
   }
 
-  /** Runs the user's test of their data. It is killed on a timeout or an abort. */
+  /**
+   * Returns a command's leading words, for the plan. An option, variable or URL can hold a password
+   * that no pattern recognizes, as in {@code mysql -pSECRET}.
+   */
+  public static String abbreviate(String command) {
+    return command.strip().replaceFirst("(?s)(?<![^ ])(-|[^ ]*[^\\w./ -]).*", "...");
+  }
+
+  /** Runs the user's test of their data, and then kills whatever is left of it. */
   public static RuleResult check(GamedayConfig config, String command) throws InterruptedException {
     UserCommand check = start(config, command, "");
     Thread cleanup = new Thread(check::discard, "incumbent-gameday-check");
     Runtime.getRuntime().addShutdownHook(cleanup);
     try {
-      long millis = config.timeout().toMillis();
-      boolean exited = check.process.waitFor(millis, TimeUnit.MILLISECONDS);
-      String end =
-          exited ? "exited with " + check.process.exitValue() : "timed out after " + millis + " ms";
-      boolean passed = exited && check.process.exitValue() == 0;
+      Optional<String> exceeded = check.awaitEnd();
+      String end = exceeded.orElseGet(check::state);
+      boolean passed = exceeded.isEmpty() && check.process.exitValue() == 0;
       return RuleResult.of(RuleResult.DATA, passed, "the check " + end + check.quote());
     } finally {
       check.discard();
     }
   }
 
-  private void discard() {
-    if (process.isAlive()) {
+  /** Waits for the exit, or returns the limit that the command exceeded first. */
+  private Optional<String> awaitEnd() throws InterruptedException {
+    long start = System.nanoTime();
+    while (!process.waitFor(10, TimeUnit.MILLISECONDS)) {
+      if (log.length() > MAX_CHECK_MEGABYTES * 1_000_000L) {
+        return Optional.of("printed more than " + MAX_CHECK_MEGABYTES + " MB");
+      }
+      if (System.nanoTime() - start > config.timeout().toNanos()) {
+        return Optional.of("timed out after " + config.timeout().toMillis() + " ms");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Acts only once, because the process id can be reused by the time that the JVM exits. */
+  private synchronized void discard() {
+    if (log.delete() || process.isAlive()) {
       var descendants = process.descendants().toList();
       process.destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
+      // A background process whose parent has exited is only found by its group.
+      boolean unused = ProcessStopper.kill("KILL", "-" + process.pid());
     }
-    boolean unused = log.delete();
+  }
+
+  /** Says whether the command has exited, and how. */
+  public String state() {
+    return process.isAlive() ? "is still running" : "exited with " + process.exitValue();
   }
 
   /** Returns the end of the output as a suffix for a message, without secrets or control codes. */
