@@ -51,7 +51,7 @@ public final class Preconditions {
         "quorum",
         ok,
         unresponsive.isEmpty()
-            ? initial.nodes().size() + " nodes, " + leader
+            ? "nodes: " + initial.nodes().size() + ", " + leader
             : leader + "; not responding: " + String.join(", ", unresponsive));
   }
 

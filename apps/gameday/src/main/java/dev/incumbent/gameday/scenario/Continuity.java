@@ -36,7 +36,8 @@ final class Continuity {
     int nodes = initial.nodes().size();
     String outlook =
         nodes >= 3 ? "a majority remains" : "no majority remains; at least 3 nodes are required";
-    return new Precondition("majority", nodes >= 3, nodes + " nodes: without one, " + outlook);
+    return new Precondition(
+        "majority", nodes >= 3, "nodes: " + nodes + "; without one, " + outlook);
   }
 
   /** Waits for an acknowledged write, and checks L-2. */
