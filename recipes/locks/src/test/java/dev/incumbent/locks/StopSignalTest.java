@@ -3,17 +3,28 @@ package dev.incumbent.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.election.internal.FencedLeadership;
+import dev.incumbent.spi.ForwardingLeadership;
 import dev.incumbent.testing.Await;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the stop signal does after work that ends by itself. */
+@Isolated // Some tests delay the timer that all locks share.
 class StopSignalTest extends LockFixture {
   private static final LeadOptions LIMITED =
       LeadOptions.every(Duration.ofDays(1)).maxRuntime(Duration.ofHours(1));
@@ -46,6 +57,71 @@ class StopSignalTest extends LockFixture {
     assertThat(signal.cause()).contains(Cause.LOST);
 
     assertThat(Await.answer(stopped)).isEqualTo(Cause.LOST);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aCheckThatIsUnderWayDoesNotTakeTheReleaseForALoss(int keys) throws Exception {
+    List<Long> locked = LongStream.rangeClosed(1, keys).boxed().toList();
+    DelayedCheck outer = new DelayedCheck(hold(outerLocks(), 1).lock());
+
+    Leadership lock =
+        CurrentLeadership.call(
+            outer, () -> orders(replica).callAll(locked, LONG, outer::awaitCheck));
+
+    assertNoStopAfterTheCheck(lock, outer);
+  }
+
+  private Locks outerLocks() {
+    return Locks.builder(replica, "customers").sweep(false).build();
+  }
+
+  private void assertNoStopAfterTheCheck(Leadership released, DelayedCheck check) throws Exception {
+    try {
+      Await.until(() -> released.remaining().isZero());
+    } finally {
+      check.proceed.complete(true);
+    }
+    Await.answer(CompletableFuture.supplyAsync(() -> true, LockAttempt.TIMER));
+    // The first cause is kept, so this shows whether the check has set one.
+    ((FencedLeadership) released).signalStop(Cause.UNHEALTHY);
+    assertThat(Await.answer(released.stopSignal().asStage())).isEqualTo(Cause.UNHEALTHY);
+  }
+
+  /** An outer leadership that delays the lock timer's check, as the scheduler can. */
+  private static final class DelayedCheck extends ForwardingLeadership {
+    private final Thread caller = Thread.currentThread();
+    private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> proceed =
+        new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
+
+    DelayedCheck(Leadership granted) {
+      super(granted);
+    }
+
+    Leadership awaitCheck(Leadership lock) throws Exception {
+      Await.answer(begun);
+      return lock;
+    }
+
+    @Override
+    public Duration remaining() {
+      if (Thread.currentThread() != caller) {
+        begun.complete(true);
+        proceed.join();
+      }
+      return granted.remaining();
+    }
+
+    @Override
+    public StopSignal stopSignal() {
+      return granted.stopSignal();
+    }
+
+    @Override
+    public <T> T call(Callable<T> work) throws Exception {
+      return granted.call(work);
+    }
   }
 
   @Test
