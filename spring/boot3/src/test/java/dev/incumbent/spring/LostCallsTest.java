@@ -83,14 +83,26 @@ class LostCallsTest {
   }
 
   @Test
-  void doesNotReportABroadcastAScheduledCallOrACallThatThrows() {
+  void l6_reportsAListenerThatThrowsBecauseItReturnsAValue() {
+    try (Replica leader = startLeader(Listeners.class);
+        Replica standby = start("b", Listeners.class)) {
+      assertThatThrownBy(() -> send(standby, "quotes"))
+          .hasRootCauseInstanceOf(NotLeadingException.class);
+
+      assertThat(problems(leader)).isEmpty();
+      assertMisuse(standby, "Listeners.quote() has @ServiceActivator", "broadcast = true");
+    }
+  }
+
+  @Test
+  void doesNotReportABroadcastAScheduledCallOrAnOrdinaryCallThatThrows() {
     try (Replica leader = startLeader(Listeners.class);
         Replica standby = start("b", Listeners.class)) {
       send(leader, "prices");
       send(standby, "prices");
       standby.bean(Listeners.class).poll();
-      assertThatThrownBy(() -> send(standby, "quotes"))
-          .hasRootCauseInstanceOf(NotLeadingException.class);
+      assertThatThrownBy(standby.bean(Listeners.class)::count)
+          .isInstanceOf(NotLeadingException.class);
 
       assertThat(leader.bean(Listeners.class).handled()).containsExactly("prices");
       assertThat(standby.bean(Listeners.class).handled()).isEmpty();
@@ -165,6 +177,11 @@ class LostCallsTest {
     @LeaderOnly("job")
     public String quote(String message) {
       return message;
+    }
+
+    @LeaderOnly("job")
+    public int count() {
+      return handled.size();
     }
 
     @ServiceActivator(inputChannel = "hints")
