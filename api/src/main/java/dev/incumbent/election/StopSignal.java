@@ -47,6 +47,11 @@ public interface StopSignal {
    * stage completes with {@link Cause#LOST} before the release, which waits up to 1 s for the
    * dependent actions.
    *
+   * <p>An action on an object that outlives the leadership can therefore stop the next one. For
+   * example, {@code consumer::wakeup} after failed work makes that Kafka consumer's next poll
+   * throw. If the work then returns, the replica leaves the election. Create such an object inside
+   * the work, or return only if {@link #cause} is present.
+   *
    * <p>After a lock or a job's run that ended by itself, only a call of {@link #cause} or {@link
    * #await} completes it, because an action could interrupt the thread's next request. Clean up in
    * a {@code finally} block there.

@@ -1,6 +1,9 @@
 package dev.incumbent;
 
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
+import dev.incumbent.internal.EndLog;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -30,6 +33,13 @@ final class LeadershipListeners {
     Subscription added = new Subscription(listener);
     all.add(added);
     return () -> all.remove(added);
+  }
+
+  void ended(Leadership leadership, EndReason reason) {
+    if (all.stream().noneMatch(it -> it.listener instanceof EndLog)) {
+      EndLog.logIfUnclean(leadership, reason);
+    }
+    tell(it -> it.ended(leadership, reason));
   }
 
   void tell(Consumer<LeadershipListener> event) {

@@ -3,6 +3,7 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -150,6 +152,36 @@ class JobLoggingTest {
       Await.until(() -> !lines("'failing': Missed").isEmpty());
       assertThat(lines("'failing': Missed").get(0)).doesNotContain("slots");
     }
+  }
+
+  @Test
+  void warnsOnceOfARunsLostLeadership() throws Exception {
+    Logger losses = Logger.getLogger("dev.incumbent.losses");
+    losses.setFilter(logger.getFilter());
+    CompletableFuture<Leadership> first = new CompletableFuture<>();
+    String token;
+    try (Jobs jobs = builder().build()) {
+      jobs.schedule(
+          JOB,
+          run -> {
+            if (first.complete(run.leadership())) {
+              run.leadership().stopSignal().await();
+            }
+          });
+      jobs.runNow("cleanup");
+      Leadership lost = Await.answer(first);
+      token = "with token " + lost.token().value() + ": ";
+
+      Await.answer(incumbent.coordinator().elections().revoke(lost.election(), lost.token()));
+
+      Await.until(() -> !lines(token).isEmpty());
+    } finally {
+      losses.setFilter(null);
+    }
+    assertThat(lines(token))
+        .singleElement()
+        .asString()
+        .startsWith("WARNING Stopped leading election 'job/cleanup'");
   }
 
   @Test

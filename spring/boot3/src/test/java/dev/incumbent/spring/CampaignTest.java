@@ -71,6 +71,19 @@ class CampaignTest {
   }
 
   @Test
+  void anUncleanEndIsLoggedOnceUnderTheAnnotationsLogger() {
+    try (Replica only = start(WORKER, "a")) {
+      only.awaitLeading();
+      coordinator.revoke("job");
+      Await.until(() -> log.text().contains("Started leading election 'job' as a with token 2"));
+    }
+    assertThat(log.text().lines().filter(it -> it.contains("with token 1: revoked")))
+        .singleElement()
+        .asString()
+        .contains("INFO", "LeaderOnly", "Stopped leading election 'job' as a");
+  }
+
+  @Test
   void anEarlyCallDoesNotTakeItsOwnRenewalsForThoseOfAnotherLeader() {
     try (Replica only = start(List.of(Ready.class, SlowToBegin.class), "a", "incumbent.ttl=3s")) {
       assertThat(only.bean(Ready.class).runs()).isEqualTo(1);
