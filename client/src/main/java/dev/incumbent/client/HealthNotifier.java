@@ -95,6 +95,11 @@ final class HealthNotifier {
     tell(new Known(action, since, known.obstacle(), known.overdue(), loggedCause));
   }
 
+  /** Does not count that time, in which this process was paused, towards logging an outage. */
+  synchronized void skip(long nanos) {
+    loggedNanos += nanos;
+  }
+
   boolean isInOutage() {
     ClientAction.Availability it = known.availability();
     return it.state() == CoordinatorHealth.State.DEGRADED

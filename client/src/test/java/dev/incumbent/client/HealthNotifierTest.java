@@ -50,6 +50,16 @@ final class HealthNotifierTest {
   }
 
   @Test
+  void doesNotCountAPauseOfThisProcessTowardsAnOutage() {
+    health.changed(new Availability(State.DEGRADED, "silent", false));
+    long pauseNanos = TimeUnit.MINUTES.toNanos(1);
+    nanos += pauseNanos;
+    health.skip(pauseNanos);
+    assertThat(linesOver(9, second -> "")).isEmpty();
+    assertThat(linesOver(2, second -> "")).hasSize(1);
+  }
+
+  @Test
   void logsNothingForASlowStartOrShortOutages() {
     assertThat(linesOver(20, second -> "")).isEmpty();
     for (State state : List.of(State.DEGRADED, State.AVAILABLE, State.DEGRADED, State.CLOSED)) {

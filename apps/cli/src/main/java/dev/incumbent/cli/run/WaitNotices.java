@@ -70,8 +70,11 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
 
   private boolean served;
   private long deniedMillis;
-  private long outageNanos = System.nanoTime();
-  private long waitsNanos = outageNanos;
+
+  /** Counted in polls, so that a pause of this process is not taken for an outage. */
+  private Duration outage = Duration.ZERO;
+
+  private long waitsNanos = System.nanoTime();
   private OptionalLong loggedOutageNanos = OptionalLong.empty();
 
   private record Leader(CandidateName name, FencingToken token) {
@@ -249,17 +252,18 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
       }
       loggedOutageNanos = OptionalLong.empty();
       served = true;
-      outageNanos = now;
+      outage = Duration.ZERO;
       waitsNanos = now;
       return;
     }
-    Duration outage = Duration.ofNanos(now - outageNanos);
-    if (isNotable(health, outage, now)) {
+    outage = outage.plusMillis(POLL_MILLIS);
+    if (isNotable(health, now)) {
       boolean first = loggedOutageNanos.isEmpty();
+      long minutes = Math.max(1, outage.toMinutes());
       loggedOutageNanos = OptionalLong.of(now);
       output.warn(
           "no coordinator "
-              + (first ? "is available" : "has been available for " + outage.toMinutes() + " min")
+              + (first ? "is available" : "has been available for " + minutes + " min")
               + ": "
               + health.why());
     }
@@ -270,7 +274,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
         .ifPresent(bound -> listener.gaveUp(gaveUp(bound, health)));
   }
 
-  private boolean isNotable(CoordinatorHealth health, Duration outage, long now) {
+  private boolean isNotable(CoordinatorHealth health, long now) {
     if (loggedOutageNanos.isPresent()) {
       return now - loggedOutageNanos.getAsLong() >= REPEATED.toNanos();
     }
