@@ -17,7 +17,10 @@ import java.util.TreeSet;
 public interface LivenessLocks {
   /** Receives changes of this client's own lock, in order and one at a time. */
   interface Owner {
-    /** The lock is held. After a loss the store acquires the same key again as soon as it can. */
+    /**
+     * The lock is held under this key. After a loss the store acquires the same key again as soon
+     * as it can, or a new one if a session that the server has not yet ended keeps the old one.
+     */
     void acquired(long key);
 
     /** The connection that held the lock is gone. */

@@ -115,11 +115,7 @@ final class UserLocks extends SessionLocks {
 
   /** Also disconnects from a demoted primary, where no standby would see that the lock is held. */
   private void hold(Connection connection) throws SQLException, InterruptedException {
-    String check =
-        "SELECT IS_USED_LOCK(%s) = CONNECTION_ID() AND %s IS NOT NULL"
-            .formatted(name(key), MysqlStoreDialect.SERVER);
-    String take =
-        "SELECT GET_LOCK(%s, 1) OR %s IS NULL".formatted(name(key), MysqlStoreDialect.SERVER);
+    String take = "SELECT GET_LOCK(%s, %s) OR " + MysqlStoreDialect.SERVER + " IS NULL";
     try (Statement statement = connection.createStatement()) {
       // Without "+ 0", ProxySQL answers the query itself, with the id from its handshake.
       if (!isDirect(connection, query(statement, "SELECT CONNECTION_ID() + 0"))) {
@@ -130,11 +126,15 @@ final class UserLocks extends SessionLocks {
       connection.setNetworkTimeout(Runnable::run, NETWORK_MILLIS);
       statement.execute("SET SESSION wait_timeout = " + IDLE_SECONDS);
       // An earlier session of this client can still have the lock.
-      while (query(statement, take) != 1) {
+      while (query(statement, take.formatted(name(key), TAKEN_SECONDS)) != 1) {
         if (!dedicated.staysOpenFor(CHECK_MILLIS)) {
           return;
         }
+        replaceKey();
       }
+      String check =
+          "SELECT IS_USED_LOCK(%s) = CONNECTION_ID() AND %s IS NOT NULL"
+              .formatted(name(key), MysqlStoreDialect.SERVER);
       do {
         if (query(statement, check) != 1) {
           throw new SQLException("the lock was lost, or the server is read-only");

@@ -227,26 +227,35 @@ abstract class MysqlFastFailoverContract {
   }
 
   @Test
-  final void aLeaderWaitsOnOneConnectionWhileAnotherSessionHasItsLock() throws Exception {
+  final void aLeaderTakesANewKeyOnOneConnectionWhileAnotherSessionKeepsItsLock() throws Exception {
     Leadership leadership = leadHere();
     String lock = awaitAdvertisedLock();
     setLeaderAccount("LOCK");
     Stores.execute(url(), "KILL " + holder(lock));
-    String waiters =
-        "SELECT id FROM information_schema.processlist WHERE state = 'User lock' AND user = '%s'"
-            .formatted(database);
-    List<String> waiting = new ArrayList<>();
+    Await.until("the lock is withdrawn", () -> record().holderHint("lock").isEmpty());
+    String takers =
+        "SELECT DISTINCT thread_id FROM mysql.general_log"
+            + " WHERE argument LIKE 'SELECT GET_LOCK%%' AND user_host LIKE '%s%%'";
 
     try (Connection earlier = DriverManager.getConnection(url());
         Statement statement = earlier.createStatement()) {
       statement.execute("SELECT GET_LOCK(" + lock + ", 60)");
+      Stores.execute(
+          url(),
+          "TRUNCATE mysql.general_log",
+          "SET GLOBAL log_output = 'TABLE'",
+          "SET GLOBAL general_log = 1");
       setLeaderAccount("UNLOCK");
-      Await.until("the leader waits", () -> waiting.addAll(Stores.query(url(), waiters)));
-      assertThat(leadership.stopSignal().await(WATCHED)).isFalse();
+      String next = awaitAdvertisedLock();
+
+      assertThat(next).isNotEqualTo(lock);
+      assertThat(Stores.query(url(), takers.formatted(database))).containsExactly(holder(next));
+      standby();
+      awaitProbes(next);
     }
 
-    Await.until("that session gets the lock", () -> waiting.contains(holder(lock)));
-    assertThat(awaitAdvertisedLock()).isEqualTo(lock);
+    assertThat(leadership.stopSignal().await(WATCHED)).isFalse();
+    assertThat(firstEnd()).isEmpty();
   }
 
   /** The leader stays away for longer than the standby, as when it reconnects more slowly. */

@@ -6,6 +6,8 @@ import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.kit.store.TcpProxy;
+import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.PgBouncer;
@@ -16,8 +18,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -162,6 +167,46 @@ final class PostgresFastFailoverTest {
 
     assertThat(standby.led).isNotDone();
     Await.until("the lock is advertised again", () -> record().holderHint("lock").isPresent());
+  }
+
+  @Test
+  void aClientTakesANewKeyWhileItsHalfOpenSessionKeepsTheOldOne() throws Exception {
+    TcpProxy proxy = new TcpProxy(server.port());
+    open.add(proxy);
+    JdbcLeaseStore store =
+        Stores.open(url(proxy.port(), "leader"), new StoreTimeouts(Duration.ofSeconds(3)));
+    open.add(store);
+    BlockingQueue<OptionalLong> keys = new LinkedBlockingQueue<>();
+    store.livenessLocks().orElseThrow().onOwnLock(new KeyRecorder(keys));
+    store.onChange(election -> {});
+    long old = keys.take().orElseThrow();
+
+    proxy.strandConnections();
+
+    assertThat(keys.take()).isEmpty();
+    Await.until("it holds a lock again", () -> !keys.isEmpty());
+    long next = keys.take().orElseThrow();
+    assertThat(next).isNotEqualTo(old);
+    try (JdbcLeaseStore standby = Stores.open(url("standby"))) {
+      assertThat(standby.livenessLocks().orElseThrow().probe(Set.of(old, next)).held()).hasSize(2);
+    }
+  }
+
+  private record KeyRecorder(BlockingQueue<OptionalLong> keys) implements LivenessLocks.Owner {
+    @Override
+    public void acquired(long key) {
+      keys.add(OptionalLong.of(key));
+    }
+
+    @Override
+    public void lost() {
+      keys.add(OptionalLong.empty());
+    }
+
+    @Override
+    public void unavailable(String reason) {
+      lost();
+    }
   }
 
   /** The leader stays away for longer than the standby, as when it reconnects more slowly. */

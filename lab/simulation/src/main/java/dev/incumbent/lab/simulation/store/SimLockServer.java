@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * The database that lends its liveness locks to a store (L-1). No fault of the store affects it,
- * and it has its own: resets that their owner notices late, failovers, and slow or failed probes.
+ * and it has its own: resets that their owner notices late or that only it notices, failovers, and
+ * slow or failed probes.
  */
 final class SimLockServer {
   /** The grace period of 120 ms, on the fastest simulated clock. */
@@ -27,6 +28,7 @@ final class SimLockServer {
 
   private final SimEnvironment environment;
   private final SeededRandom random;
+  private final SeededRandom halfOpen;
   private final List<LockClient> clients = new ArrayList<>();
   private final Set<Long> held = new TreeSet<>();
   private int server;
@@ -34,6 +36,7 @@ final class SimLockServer {
   SimLockServer(SimEnvironment environment) {
     this.environment = environment;
     random = environment.random("liveness locks");
+    halfOpen = environment.random("half-open lock sessions");
     environment.scheduler.after(withinALease(), this::injectFault);
   }
 
@@ -67,12 +70,12 @@ final class SimLockServer {
 
   /** One process's lock and probes, and what those probes allow it to conclude. */
   final class LockClient {
-    private final long key;
     private final SimMachine machine;
     private final Consumer<StoreEvent> node;
     private final TreeMap<Long, Integer> seenHeldOn = new TreeMap<>();
     private final TreeMap<Long, Long> freeSinceNanos = new TreeMap<>();
     private final Set<Long> suspects = new TreeSet<>();
+    private long key;
     private boolean crashed;
 
     private LockClient(long key, SimMachine machine, Consumer<StoreEvent> node) {
@@ -84,8 +87,20 @@ final class SimLockServer {
     private void reset() {
       if (held.remove(key) && !crashed) {
         environment.tally.count(Exercised.LIVENESS_LOCK_LOST);
+        if (halfOpen.chance(25)) {
+          abandonKey();
+        }
         machine.after(delay(40), this::reconnect);
       }
+    }
+
+    /** The server keeps the old session for a while, so the client continues with a new key. */
+    private void abandonKey() {
+      long old = key;
+      held.add(old);
+      long millis = halfOpen.between(1, 4 * environment.scenario.shape().ttlMillis());
+      environment.scheduler.after(millis * Scheduler.MILLI, () -> held.remove(old));
+      key += 1L << 32;
     }
 
     private void reconnect() {
