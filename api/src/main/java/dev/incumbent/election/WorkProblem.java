@@ -31,7 +31,8 @@ public record WorkProblem(Kind kind, String name, String cause) {
      * call that succeeds or is skipped. It is also reported if a shard's work threw three times in
      * a row, or a bound component failed or did not stop in time, until 2 minutes after the last
      * failure. Under the name {@code locks}, the sweep has failed three times in a row, and has not
-     * succeeded since.
+     * succeeded since. Under {@code crash-detection}, the database that was given to {@code
+     * Incumbent.detectCrashesIn} has not been able to detect a crash for 20 s.
      *
      * <p>It is also reported for 2 minutes if a fence has ended three leaderships of an election as
      * stale, each within an hour of the previous one.

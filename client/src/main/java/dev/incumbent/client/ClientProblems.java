@@ -140,7 +140,8 @@ final class ClientProblems {
 
   List<WorkProblem> list() {
     expire();
-    List<WorkProblem> reported = sources.stream().flatMap(it -> it.get().stream()).toList();
+    List<WorkProblem> reported =
+        sources.stream().flatMap(it -> it.get().stream()).distinct().toList();
     List<WorkProblem> all = new ArrayList<>(reported);
     claims.values().forEach(it -> all.add(it.problem()));
     outlived.values().forEach(it -> all.add(it.problem()));

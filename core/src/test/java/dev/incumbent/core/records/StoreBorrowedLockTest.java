@@ -127,6 +127,104 @@ final class StoreBorrowedLockTest {
   }
 
   @Test
+  void aNewKeyIsAdvertisedAfterTheBackoffAndOutlivesTheOldSession() {
+    leader.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty(), true));
+    acquire(leader, 9);
+    world.run(1_000 + RENEWAL_MILLIS);
+    assertThat(AdvertisedLock.of(world.record())).contains(9L);
+
+    world.locks().remove(LOCK);
+    world.run(StoreWorld.TTL_MILLIS);
+    assertThat(takeovers()).isZero();
+    world.locks().remove(9L);
+    assertCrashIsDetected();
+  }
+
+  @Test
+  void aLockThatStaysLostIsAProblemAfterTwentySecondsUntilItIsAdvertised() {
+    world.run(30_000);
+    lose();
+    world.run(19_999);
+    assertThat(leader.detectionProblem()).isEmpty();
+    world.run(1_000);
+    assertThat(leader.detectionProblem()).get().asString().contains("database is unusable");
+
+    acquire(leader, LOCK);
+    world.run(999);
+    assertThat(leader.detectionProblem()).isPresent();
+    world.run(1_000);
+    assertThat(leader.detectionProblem()).isEmpty();
+    assertThat(standby.detectionProblem()).isEmpty();
+  }
+
+  @Test
+  void aLockThatNeverOutlastsItsBackoffIsAProblem() {
+    for (int i = 0; i < 10; i++) {
+      lose();
+      acquire(leader, LOCK);
+      world.run(3_000);
+    }
+    assertThat(leader.detectionProblem()).isPresent();
+  }
+
+  @Test
+  void aClientWithoutASessionWakesToReportTheCauseAndItsEnd() {
+    StoreClient idle = world.client("idle");
+    acquire(idle, 9);
+    idle.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.of("a pooler"), true));
+    world.run(20_000);
+    assertThat(idle.detectionProblem()).contains("a pooler");
+    assertThat(idle.spins()).isFalse();
+
+    acquire(idle, 9);
+    world.run(1_000);
+    assertThat(idle.detectionProblem()).isEmpty();
+    assertThat(idle.spins()).isFalse();
+  }
+
+  @Test
+  void aStoreWithoutLocksIsNoProblemUntilTwentySecondsAfterOneIsBorrowed() {
+    StoreClient client = world.client("plain");
+    client.open();
+    client.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.of("no locks")));
+    world.run(30_000);
+    assertThat(client.detectionProblem()).isEmpty();
+
+    client.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty(), true));
+    world.run(19_999);
+    assertThat(client.detectionProblem()).isEmpty();
+    world.run(1_000);
+    assertThat(client.detectionProblem()).isPresent();
+  }
+
+  private void failProbes() {
+    standby
+        .wire()
+        .rejects(
+            call ->
+                call instanceof StoreAction.ProbeLocks it
+                    ? Optional.of(new StoreEvent.LocksProbed(it.call(), Optional.empty()))
+                    : Optional.empty());
+    world.run(19_000);
+    assertThat(standby.detectionProblem()).isEmpty();
+    world.run(2_100);
+    assertThat(standby.detectionProblem()).contains("a lock cannot be probed");
+  }
+
+  @Test
+  void probesThatKeepFailingAreAProblemUntilOneSucceedsOrNoneIsNeeded() {
+    failProbes();
+    standby.wire().rejects(call -> Optional.empty());
+    world.run(1_100);
+    assertThat(standby.detectionProblem()).isEmpty();
+
+    failProbes();
+    leader.close();
+    world.run(100);
+    assertThat(standby.detectionProblem()).isEmpty();
+  }
+
+  @Test
   void l1_aReleaseJustBeforeACrashIsNoWithdrawal() {
     leader.release(leader.token(), EndReason.RESIGNED, Optional.empty());
     world.locks().remove(LOCK);

@@ -3,20 +3,26 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.Incumbent;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
+@Isolated
 class DetectCrashesPropertyTest {
   private static ApplicationContextRunner application(String coordinator) {
     return new ApplicationContextRunner()
@@ -40,6 +46,32 @@ class DetectCrashesPropertyTest {
         .run(
             context ->
                 assertThat(context.getBean(DatabaseSetup.class).findCrashDetector()).isEmpty());
+  }
+
+  @Test
+  void anApplicationWithItsOwnIncumbentIsWarnedThatItIsIgnored(@TempDir Path directory) {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(LeaderElections.class.getName());
+    log.setFilter(
+        it -> !it.getMessage().contains("detect-crashes") || warnings.add(it.getMessage()));
+    var own =
+        new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
+            .withBean(Incumbent.class, () -> Incumbent.connect("mem:" + UUID.randomUUID()));
+    try {
+      own.run(context -> assertThat(context).hasNotFailed());
+      application("jdbc:h2:" + directory.resolve("elections"))
+          .withPropertyValues("incumbent.fenced=false")
+          .withBean(DataSource.class, () -> pool("jdbc:h2:mem:" + UUID.randomUUID()))
+          .run(context -> assertThat(context).hasNotFailed());
+      assertThat(warnings).noneMatch(it -> it.contains("is ignored"));
+
+      own.withPropertyValues("incumbent.detect-crashes=true")
+          .run(context -> assertThat(context).hasNotFailed());
+      assertThat(warnings).singleElement().asString().contains("is ignored", "detectCrashesIn");
+    } finally {
+      log.setFilter(null);
+    }
   }
 
   @Test

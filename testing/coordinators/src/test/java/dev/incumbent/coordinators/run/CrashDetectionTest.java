@@ -6,7 +6,9 @@ import static dev.incumbent.election.EndReason.EXPIRED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.jobs.JobDefinition;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * L-1 with {@code detectCrashesIn}, while the database and the coordinator fail independently. The
@@ -244,6 +247,26 @@ final class CrashDetectionTest extends CrashFixture {
     awaitWaiters(1);
     leader.close();
     standby.assertSucceedsAfter(EXPIRED);
+  }
+
+  @Test
+  void aPoolerIsReportedOnceHoweverManySessionsTheClientHas() throws Exception {
+    PGSimpleDataSource pooler = new PGSimpleDataSource();
+    pooler.setUrl(database.url(closeLater(PgBouncer.before(database.port())).port()));
+    Member direct = leader(false);
+    Incumbent pooled = closeLater(Incumbent.connect(elections.url()));
+    pooled.coordinator().requireTtl(Duration.ofMinutes(1));
+    pooled.detectCrashesIn(pooler);
+
+    Await.until(() -> !pooled.coordinator().problems().isEmpty());
+    Leading.awaitRenewal(direct.led.get(0));
+
+    assertThat(pooled.coordinator().problems())
+        .singleElement()
+        .returns(WorkProblem.Kind.FAILING, WorkProblem::kind)
+        .returns("crash-detection", WorkProblem::name)
+        .matches(it -> it.cause().contains("the connection goes through a pooler"));
+    assertThat(direct.incumbent.coordinator().problems()).isEmpty();
   }
 
   @BothModes
