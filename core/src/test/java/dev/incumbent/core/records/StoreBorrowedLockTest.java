@@ -225,6 +225,29 @@ final class StoreBorrowedLockTest {
   }
 
   @Test
+  void aProbeThatIsNeverAnsweredIsAProblemAfterTwentySeconds() {
+    standby
+        .wire()
+        .rejects(
+            call ->
+                Optional.<StoreEvent>of(new StoreEvent.Woken())
+                    .filter(it -> call instanceof StoreAction.ProbeLocks));
+    world.run(19_900);
+    assertThat(standby.detectionProblem()).isEmpty();
+    world.run(RENEWAL_MILLIS + 200);
+    assertThat(standby.detectionProblem()).contains("a lock cannot be probed");
+  }
+
+  @Test
+  void anOutageOfTheCoordinatorIsNoProblemOfTheProbes() {
+    world.away(true);
+    for (int i = 0; i < 30; i++) {
+      world.run(1_000);
+      assertThat(standby.detectionProblem()).isEmpty();
+    }
+  }
+
+  @Test
   void l1_aReleaseJustBeforeACrashIsNoWithdrawal() {
     leader.release(leader.token(), EndReason.RESIGNED, Optional.empty());
     world.locks().remove(LOCK);

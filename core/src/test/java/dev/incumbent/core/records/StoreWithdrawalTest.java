@@ -145,6 +145,19 @@ final class StoreWithdrawalTest {
 
   @ParameterizedTest
   @EnumSource
+  void l1_aWithdrawalStillCountsIfTheOldSessionEndsAfterIt(Mode mode) {
+    start(mode);
+    standby.wire().readsTake(OTHER, 1);
+    delayWritesOfTheElection();
+    leader.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty(), true));
+    world.run(100); // The standby reads the withdrawal, and then finds the old key still held.
+    world.locks().remove(LOCK);
+    world.run(2 * StoreWorld.TTL_MILLIS);
+    assertThat(end()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void l1_aCrashWithoutNotificationsWaitsForNoRead(Mode mode) {
     start(mode);
     crash();
