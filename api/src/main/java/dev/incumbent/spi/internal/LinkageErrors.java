@@ -2,13 +2,10 @@ package dev.incumbent.spi.internal;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Explains failures that come from a missing library, or an incompatible version of one. */
 public final class LinkageErrors {
-  private static final int MAX_CAUSES = 20;
 
   private record Library(String packageName, String name) {}
 
@@ -36,8 +33,7 @@ public final class LinkageErrors {
 
   /** Returns the cause and the remedy, if a linkage error caused the failure. */
   public static Optional<String> explain(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_CAUSES)
+    return Causes.chain(failure).stream()
         .filter(LinkageError.class::isInstance)
         .reduce((outer, inner) -> inner)
         .map(LinkageErrors::describe);

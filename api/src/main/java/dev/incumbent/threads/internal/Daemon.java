@@ -27,7 +27,7 @@ public final class Daemon {
 
   private static final long IDLE_SECONDS = 5;
 
-  /** Causes can form a cycle. */
+  /** Causes can form a cycle. This class walks them itself, because it may have no heap. */
   private static final int MAX_CAUSES = 10;
 
   private static final String NO_HEAP = "a background task ran out of memory";

@@ -1,10 +1,12 @@
 package dev.incumbent.cli;
 
 import dev.incumbent.spi.Secrets;
+import dev.incumbent.spi.internal.Causes;
 import java.text.MessageFormat;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.logging.Formatter;
@@ -43,13 +45,13 @@ public final class LogLine extends Formatter {
     StringBuilder line = new StringBuilder(TIME.format(event.getInstant()));
     line.append(' ').append(event.getLevel().getName());
     line.append(' ').append(event.getLoggerName()).append(": ").append(message(event));
-    Throwable cause = event.getThrown();
-    for (int i = 0; cause != null && i < MOST_CAUSES; i++) {
+    List<Throwable> causes =
+        event.getThrown() == null ? List.of() : Causes.chain(event.getThrown());
+    for (Throwable cause : causes.subList(0, Math.min(causes.size(), MOST_CAUSES))) {
       line.append(" <- ").append(cause);
       if (cause.getCause() == null && isFault(cause)) {
         line.append(frames(cause));
       }
-      cause = cause.getCause();
     }
     return redactor.apply(line.toString()).strip().replaceAll("\\s*\\R\\s*", " | ")
         + System.lineSeparator();

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import dev.incumbent.cluster.engine.rpc.PeerIdentity;
 import dev.incumbent.cluster.engine.rpc.PeerTransport;
 import dev.incumbent.cluster.folder.DirectorySync;
+import dev.incumbent.spi.internal.Causes;
 import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.io.IOException;
@@ -123,7 +124,7 @@ public final class RaftEngine implements Engine {
     } catch (IOException | RuntimeException e) {
       engine.close();
       throw new IOException(
-          "Node " + config.group().nodeId() + " cannot start: " + Causes.message(e), e);
+          "Node " + config.group().nodeId() + " cannot start: " + messageOf(e), e);
     }
   }
 
@@ -453,25 +454,13 @@ public final class RaftEngine implements Engine {
     }
   }
 
-  /** Unwraps exceptions. */
-  private static final class Causes {
-
-    private Causes() {}
-
-    /** Returns the message of the first exception in the chain that is not just a wrapper. */
-    static String message(Throwable why) {
-      Throwable cause = why;
-      while (cause.getCause() != null && isWrapper(cause)) {
-        cause = cause.getCause();
-      }
-      return cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    }
-
-    private static boolean isWrapper(Throwable why) {
-      return why instanceof CompletionException
-          || why instanceof ExecutionException
-          || why.getMessage() == null;
-    }
+  /** Returns the message of the first exception in the chain that is not just a wrapper. */
+  private static String messageOf(Throwable why) {
+    return Causes.chain(why).stream()
+        .filter(it -> !(it instanceof CompletionException || it instanceof ExecutionException))
+        .flatMap(it -> Optional.ofNullable(it.getMessage()).stream())
+        .findFirst()
+        .orElseGet(() -> Causes.root(why).toString());
   }
 
   /**

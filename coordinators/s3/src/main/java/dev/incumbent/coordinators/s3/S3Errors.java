@@ -7,6 +7,7 @@ import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.spi.internal.Causes;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -48,13 +49,12 @@ final class S3Errors {
     if (e instanceof AwsServiceException response) {
       return ofResponse(request, isWrite, response);
     }
-    Throwable root = e;
-    while (root.getCause() != null && !(root instanceof IncumbentException)) {
-      root = root.getCause();
+    for (Throwable cause : Causes.chain(e)) {
+      if (cause instanceof IncumbentException known) {
+        return known;
+      }
     }
-    if (root instanceof IncumbentException known) {
-      return known;
-    }
+    Throwable root = Causes.root(e);
     String why = Objects.toString(root.getMessage(), root.getClass().getSimpleName());
     if (root instanceof UnknownHostException) {
       why = "unknown host " + why;

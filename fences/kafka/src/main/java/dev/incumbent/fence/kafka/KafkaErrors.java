@@ -6,10 +6,9 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.internal.RefusedLogin;
+import dev.incumbent.spi.internal.Causes;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -23,7 +22,6 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /** Classifies the Kafka client's exceptions, which it often wraps several times. */
 final class KafkaErrors {
-  private static final int MAX_CAUSES = 10;
 
   private KafkaErrors() {}
 
@@ -40,7 +38,7 @@ final class KafkaErrors {
   }
 
   static boolean has(Throwable thrown, Class<? extends Throwable> type) {
-    return causes(thrown).stream().anyMatch(type::isInstance);
+    return Causes.chain(thrown).stream().anyMatch(type::isInstance);
   }
 
   /** Returns the exception for a failure that changed nothing. */
@@ -70,13 +68,9 @@ final class KafkaErrors {
   }
 
   static String describe(Throwable thrown) {
-    List<Throwable> causes = causes(thrown);
+    List<Throwable> causes = Causes.chain(thrown);
     Throwable root = causes.get(causes.size() - 1);
     boolean named = root.getMessage() == null || root instanceof IOException;
     return named ? root.toString() : String.valueOf(root.getMessage());
-  }
-
-  private static List<Throwable> causes(Throwable thrown) {
-    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
   }
 }

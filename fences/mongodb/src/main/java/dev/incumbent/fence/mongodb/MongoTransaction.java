@@ -17,13 +17,13 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fence.mongodb.SessionSlots.Slot;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.spi.internal.Causes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class MongoTransaction<T> {
 
   private static final int MAX_DOUBLINGS = 6;
-
-  /** A chain of causes can be a cycle. */
-  private static final int MAX_CAUSES = 16;
 
   /** The server's default limit for a transaction. The lease is none, because it is renewed. */
   private static final long LIFETIME_MILLIS = 60_000;
@@ -97,8 +94,7 @@ final class MongoTransaction<T> {
    * rejection or an unknown outcome is final, whatever its cause.
    */
   private static Optional<MongoException> findDriverError(RuntimeException e) {
-    return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_CAUSES)
+    return Causes.chain(e).stream()
         .takeWhile(it -> it instanceof UnavailableException || !(it instanceof IncumbentException))
         .filter(MongoException.class::isInstance)
         .map(MongoException.class::cast)
