@@ -33,6 +33,11 @@ public interface StopSignal {
   /** Returns the first cause for which the signal was set, or empty if it is not set. */
   Optional<Cause> cause();
 
+  /** Returns whether the signal is set. It reads {@link #cause}, with the same effects. */
+  default boolean isSet() {
+    return cause().isPresent();
+  }
+
   /** Waits until the signal is set. Every end of the leadership ends the wait. */
   void await() throws InterruptedException;
 
@@ -58,7 +63,7 @@ public interface StopSignal {
    *
    * <p>Each returned stage, and each stage or future derived from it, stays on the heap until the
    * signal is set. Call this once per leadership, not once per task or poll. In a loop, use {@link
-   * #cause} or {@link #await(Duration)}, which retain nothing.
+   * #isSet} or {@link #await(Duration)}, which retain nothing.
    */
   CompletionStage<Cause> asStage();
 }

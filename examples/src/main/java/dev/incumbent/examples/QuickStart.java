@@ -32,7 +32,7 @@ public final class QuickStart {
   }
 
   private static void pay(Leadership leadership, DataSource database) throws Exception {
-    while (leadership.stopSignal().cause().isEmpty()) {
+    while (!leadership.stopSignal().isSet()) {
       Thread.sleep(2000); // slow work between the check above and the write below
       try {
         execute(database, "INSERT INTO payment VALUES (CURRENT_TIMESTAMP)");

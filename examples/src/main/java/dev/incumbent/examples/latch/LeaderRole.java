@@ -42,7 +42,7 @@ public final class LeaderRole {
 
   /** Runs one of the two on this thread. A hand-over waits for {@code asLeader}. */
   public <T> T call(Callable<T> asLeader, Callable<T> asStandby) throws Exception {
-    Optional<Leadership> leadership = current.filter(it -> it.stopSignal().cause().isEmpty());
+    Optional<Leadership> leadership = current.filter(it -> !it.stopSignal().isSet());
     return leadership.isPresent() ? leadership.get().call(asLeader) : asStandby.call();
   }
 

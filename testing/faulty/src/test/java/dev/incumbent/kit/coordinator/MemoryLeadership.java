@@ -66,7 +66,7 @@ final class MemoryLeadership implements Leadership {
   }
 
   boolean wasStopped() {
-    return signal.isSet();
+    return signal.hasCause();
   }
 
   /** Rejects new calls, and waits for those in flight. */

@@ -46,7 +46,7 @@ final class MemorySignal implements StopSignal {
     callbacks.execute(() -> stage.complete(Cause.LOST));
   }
 
-  synchronized boolean isSet() {
+  synchronized boolean hasCause() {
     return cause.isPresent();
   }
 
