@@ -77,9 +77,7 @@ final class TaskExecutor {
     }
     try {
       // Does not inherit the thread-local values of earlier work.
-      Thread thread = new Thread(null, this::run, "incumbent-task", 0, false);
-      thread.setDaemon(true);
-      starter.accept(thread);
+      starter.accept(Daemon.isolated("incumbent-task", this::run));
     } catch (OutOfMemoryError e) {
       starting.set(false);
       Daemon.report(LOG, "cannot start a thread: application work is waiting for one", e);

@@ -69,6 +69,23 @@ final class SharedPoolRules {
                         .map(JavaCodeUnitAccess::getDescription)));
   }
 
+  /** {@code Daemon} creates every thread. A subclass of Thread still calls its constructor. */
+  static ArchRule onlyDaemonCreatesThreads(Layout layout) {
+    Set<Module> modules = EnumSet.copyOf(SHIPPED);
+    modules.remove(Module.THREADS);
+    return classes()
+        .that(layout.in(modules))
+        .should(
+            haveNo(
+                "call of new Thread; use a method of Daemon",
+                type ->
+                    type.getCodeUnitAccessesFromSelf().stream()
+                        .filter(it -> it.getTargetOwner().isEquivalentTo(Thread.class))
+                        .filter(it -> it.getTarget().getName().equals("<init>"))
+                        .filter(it -> !type.isAssignableTo(Thread.class))
+                        .map(JavaCodeUnitAccess::getDescription)));
+  }
+
   private static boolean isShared(JavaCodeUnitAccess<?> access) {
     String owner = access.getTargetOwner().getName();
     String method = access.getTarget().getName();

@@ -14,6 +14,17 @@ class SharedPoolRulesTest {
   }
 
   @Test
+  void onlyDaemonCreatesThreads() {
+    SharedPoolRules.onlyDaemonCreatesThreads(Layout.PROJECT).check(Classes.PROJECT);
+  }
+
+  @Test
+  void detectsEachSeededThread() {
+    assertThat(offenders(SharedPoolRules.onlyDaemonCreatesThreads(SEEDED), Classes.seeded(SEEDED)))
+        .containsExactly("CreatesThread", "PassesThreadConstructor");
+  }
+
+  @Test
   void detectsExactlyTheSeededViolations() {
     assertThat(
             offenders(SharedPoolRules.nothingRunsOnSharedThreads(SEEDED), Classes.seeded(SEEDED)))

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates daemon threads. They do not keep the process alive; the application does that by waiting
- * for its work.
+ * for its work. The build rejects {@code new Thread} elsewhere in the shipped code.
  */
 public final class Daemon {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");
@@ -34,9 +34,24 @@ public final class Daemon {
 
   private Daemon() {}
 
+  /** Returns a daemon thread. It also serves as a shutdown hook, which the JVM always awaits. */
   public static Thread thread(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Returns a daemon thread that inherits no thread-local values from the calling thread. */
+  public static Thread isolated(String name, Runnable work) {
+    Thread thread = new Thread(null, work, name, 0, false);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Returns a thread that keeps the process alive, even if a daemon thread creates it. */
+  public static Thread keepingAlive(String name, Runnable work) {
+    Thread thread = new Thread(work, name);
+    thread.setDaemon(false);
     return thread;
   }
 
@@ -72,12 +87,7 @@ public final class Daemon {
    * {@code execute} throws {@link OutOfMemoryError} if it needs a thread and none can be started.
    */
   public static ExecutorService cachedPool(String name) {
-    ThreadFactory threads =
-        work -> {
-          Thread thread = new Thread(null, work, name, 0, false);
-          thread.setDaemon(true);
-          return thread;
-        };
+    ThreadFactory threads = work -> isolated(name, work);
     return new ThreadPoolExecutor(
         0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }

@@ -19,6 +19,7 @@ import dev.incumbent.gameday.observation.Timeline;
 import dev.incumbent.gameday.observation.TimelineEvent;
 import dev.incumbent.gameday.scenario.GameDayContext;
 import dev.incumbent.gameday.scenario.ScenarioRun;
+import dev.incumbent.threads.internal.Daemon;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,7 +113,7 @@ public final class GameDay {
             stopper.resumeAll();
             var unused = cutter.heal();
           };
-      Thread undo = new Thread(undoAll, "incumbent-gameday-cleanup");
+      Thread undo = Daemon.thread("incumbent-gameday-cleanup", undoAll);
       Runtime.getRuntime().addShutdownHook(undo);
       config.runner().onSignal(signal -> abort.abort(signal.name(), signal));
       GameDayContext context = new GameDayContext(config, plan.initial(), tools(stopper, cutter));
@@ -132,8 +133,7 @@ public final class GameDay {
   }
 
   private static Thread thread(Runnable task, String name) {
-    Thread thread = new Thread(task, "incumbent-gameday-" + name);
-    thread.setDaemon(true);
+    Thread thread = Daemon.thread("incumbent-gameday-" + name, task);
     thread.start();
     return thread;
   }

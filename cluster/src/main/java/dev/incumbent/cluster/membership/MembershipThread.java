@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.membership;
 
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -28,9 +29,7 @@ final class MembershipThread implements AutoCloseable {
   }
 
   private static Thread newThread(Runnable task) {
-    Thread thread = new Thread(task, "incumbent-membership");
-    thread.setDaemon(true);
-    return thread;
+    return Daemon.thread("incumbent-membership", task);
   }
 
   /** Returns the number of queued tasks, including delayed ones. */

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.wire;
 import dev.incumbent.cluster.tls.PlainPeerException;
 import dev.incumbent.cluster.tls.TlsChannel;
 import dev.incumbent.cluster.tls.TransportSecurity;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -60,11 +61,7 @@ public final class WireClient implements AutoCloseable {
             IDLE_MILLIS,
             TimeUnit.MILLISECONDS,
             new LinkedBlockingQueue<>(),
-            work -> {
-              Thread thread = new Thread(work, name + "-connect");
-              thread.setDaemon(true);
-              return thread;
-            });
+            work -> Daemon.thread(name + "-connect", work));
     connectors.allowCoreThreadTimeOut(true);
   }
 

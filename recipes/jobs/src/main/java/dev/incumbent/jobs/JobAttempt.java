@@ -42,8 +42,7 @@ final class JobAttempt {
 
   JobAttempt(JobRun run, JobTask task, @Nullable ClassLoader classLoader) {
     this.run = run;
-    thread = new Thread(() -> execute(task), "incumbent-job-" + run.job());
-    thread.setDaemon(true);
+    thread = Daemon.thread("incumbent-job-" + run.job(), () -> execute(task));
     thread.setContextClassLoader(classLoader);
   }
 

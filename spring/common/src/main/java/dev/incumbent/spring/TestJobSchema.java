@@ -4,6 +4,7 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobListener;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -66,8 +67,7 @@ final class TestJobSchema implements DisposableBean {
   public void destroy() throws InterruptedException {
     DataSource pool = database;
     if (pool != null && exists) {
-      Thread thread = new Thread(() -> drop(pool), "incumbent-test-schema");
-      thread.setDaemon(true);
+      Thread thread = Daemon.thread("incumbent-test-schema", () -> drop(pool));
       thread.start();
       thread.join(DROP_MILLIS);
     }

@@ -17,6 +17,7 @@ import dev.incumbent.monitor.dashboard.Dashboard;
 import dev.incumbent.output.Output;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -91,14 +92,14 @@ public final class DevCommand implements Runnable {
     ChildProcesses children = new ChildProcesses(logs(temporary));
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
+            Daemon.thread(
+                "incumbent-dev-stop",
                 () -> {
                   stopping = true;
                   children.close();
                   lab.ifPresent(Lab::close);
                   temporary.close();
-                },
-                "incumbent-dev-stop"));
+                }));
     Path directory = data == null ? temporary.path() : data;
     serve(lab.map(l -> onHosts(l, children, directory)).orElseGet(() -> here(children, directory)));
   }

@@ -10,6 +10,7 @@ import dev.incumbent.cli.doctor.Finding.Grade;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -94,9 +95,7 @@ public final class DoctorCommand implements Callable<Integer> {
               checks.run(finding -> findings.put(finding.check(), finding));
               return true;
             });
-    Thread thread = new Thread(task, "incumbent-doctor");
-    thread.setDaemon(true);
-    thread.start();
+    Daemon.thread("incumbent-doctor", task).start();
     try {
       var unused = task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
       return findings;

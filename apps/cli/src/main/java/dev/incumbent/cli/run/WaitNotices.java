@@ -15,6 +15,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.output.Output;
+import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +62,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
   private final LeaderCommand job;
   private final Listener listener;
   private final Output output;
-  private final Thread thread = new Thread(this::watch, "incumbent-run-notices");
+  private final Thread thread = Daemon.thread("incumbent-run-notices", this::watch);
 
   private Optional<Leader> leader = Optional.empty();
   private int polls;
@@ -104,7 +105,6 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
     this.job = job;
     this.output = output;
     this.listener = listener;
-    thread.setDaemon(true);
   }
 
   void begin() {

@@ -10,6 +10,7 @@ import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.output.Output;
+import dev.incumbent.threads.internal.Daemon;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -147,7 +148,7 @@ public final class ServerCommand implements Runnable {
     Optional<HttpPages> serving = settings.service().http().map(pages::serve);
     try {
       Node node = Node.start(asked);
-      Runtime.getRuntime().addShutdownHook(new Thread(node::close, "incumbent-server-exit"));
+      Runtime.getRuntime().addShutdownHook(Daemon.thread("incumbent-server-exit", node::close));
       pages.show(node);
       stop.stops(node);
       serve(node, stop);

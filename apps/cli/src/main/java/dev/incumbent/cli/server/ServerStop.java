@@ -3,6 +3,7 @@ package dev.incumbent.cli.server;
 import dev.incumbent.cli.run.Signals;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
 import dev.incumbent.cluster.node.Node;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 
@@ -66,6 +67,6 @@ final class ServerStop {
 
   /** Closing takes seconds, so it must not run on the signal thread. */
   private static void close(Node running) {
-    new Thread(running::close, "incumbent-server-stop").start();
+    Daemon.keepingAlive("incumbent-server-stop", running::close).start();
   }
 }

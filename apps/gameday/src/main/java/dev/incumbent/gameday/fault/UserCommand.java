@@ -3,6 +3,7 @@ package dev.incumbent.gameday.fault;
 import dev.incumbent.gameday.check.RuleResult;
 import dev.incumbent.gameday.config.GameDayRefusedException;
 import dev.incumbent.gameday.config.GamedayConfig;
+import dev.incumbent.threads.internal.Daemon;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -53,7 +54,7 @@ public record UserCommand(GamedayConfig config, Process process, File log) {
   /** Runs the user's test of their data, and then kills whatever is left of it. */
   public static RuleResult check(GamedayConfig config, String command) throws InterruptedException {
     UserCommand check = start(config, command, "");
-    Thread cleanup = new Thread(check::discard, "incumbent-gameday-check");
+    Thread cleanup = Daemon.thread("incumbent-gameday-check", check::discard);
     Runtime.getRuntime().addShutdownHook(cleanup);
     try {
       Optional<String> exceeded = check.awaitEnd();

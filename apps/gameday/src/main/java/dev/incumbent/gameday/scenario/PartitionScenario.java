@@ -10,6 +10,7 @@ import dev.incumbent.gameday.observation.CoordinatorCalls;
 import dev.incumbent.gameday.observation.InitialState;
 import dev.incumbent.gameday.observation.TimelineEvent;
 import dev.incumbent.session.NodeView;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -117,7 +118,7 @@ final class PartitionScenario implements ScenarioRun {
     CompletableFuture<Long> dropped =
         CompletableFuture.supplyAsync(
             () -> watch(context, observer, node),
-            task -> new Thread(task, "incumbent-gameday-partition").start());
+            task -> Daemon.keepingAlive("incumbent-gameday-partition", task).start());
     Continuity.awaitWrite(context, probe, "cutToAcknowledgedWrite", fault);
     if (!context.cutter().isCut()) {
       context.rule(

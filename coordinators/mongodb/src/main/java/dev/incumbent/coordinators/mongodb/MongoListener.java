@@ -8,6 +8,7 @@ import com.mongodb.client.MongoCursor;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Projections;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -34,9 +35,7 @@ final class MongoListener implements AutoCloseable {
   }
 
   void start(Consumer<ElectionName> changed) {
-    Thread thread = new Thread(() -> run(changed), "incumbent-mongodb-changes");
-    thread.setDaemon(true);
-    thread.start();
+    Daemon.thread("incumbent-mongodb-changes", Daemon.lasting(() -> run(changed))).start();
   }
 
   private void run(Consumer<ElectionName> changed) {

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.redis;
 
+import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 
@@ -17,8 +18,7 @@ final class RedisLoop implements AutoCloseable {
   private volatile boolean closed;
 
   private RedisLoop(String name, Attempt attempt) {
-    thread = new Thread(() -> repeat(attempt), name);
-    thread.setDaemon(true);
+    thread = Daemon.thread(name, Daemon.lasting(() -> repeat(attempt)));
   }
 
   static RedisLoop start(String name, Attempt attempt) {

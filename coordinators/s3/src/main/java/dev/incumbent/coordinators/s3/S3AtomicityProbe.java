@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.s3;
 import dev.incumbent.election.BackendReport.Atomicity;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.StoreThrottledException;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -162,8 +163,6 @@ final class S3AtomicityProbe {
   }
 
   private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "incumbent-s3-probe");
-    thread.setDaemon(true);
-    return thread;
+    return Daemon.thread("incumbent-s3-probe", task);
   }
 }

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.actions;
 
+import dev.incumbent.threads.internal.Daemon;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,8 +16,7 @@ final class LastLine {
   private volatile String last = "";
 
   private LastLine(InputStream output, String name) {
-    thread = new Thread(() -> read(output), "incumbent-output-" + name);
-    thread.setDaemon(true);
+    thread = Daemon.thread("incumbent-output-" + name, () -> read(output));
   }
 
   static LastLine of(InputStream output, String name) {

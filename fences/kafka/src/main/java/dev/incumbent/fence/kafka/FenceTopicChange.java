@@ -8,6 +8,7 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.threads.internal.Daemon;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -223,9 +224,7 @@ final class FenceTopicChange {
                 return steps.run(topic);
               }
             });
-    Thread thread = new Thread(task, "incumbent-kafka-fence");
-    thread.setDaemon(true);
-    thread.start();
+    Daemon.thread("incumbent-kafka-fence", task).start();
     try {
       while (true) {
         try {

@@ -1,0 +1,7 @@
+package seeded.pools;
+
+abstract class CreatesThread {
+  Thread create(Runnable task) {
+    return new Thread(task);
+  }
+}

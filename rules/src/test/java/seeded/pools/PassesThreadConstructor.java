@@ -1,0 +1,9 @@
+package seeded.pools;
+
+import java.util.concurrent.ThreadFactory;
+
+abstract class PassesThreadConstructor {
+  ThreadFactory factory() {
+    return Thread::new;
+  }
+}
