@@ -2,6 +2,7 @@ package dev.incumbent.hosts;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,18 +16,27 @@ import java.util.stream.Stream;
 /** Reads a process's state from {@code /proc/PID/stat}. */
 public final class ProcessFile {
   /** Indexes into {@link #stat}, whose fields start after the command name. */
-  static final int STATE = 0;
+  public static final int STATE = 0;
 
+  public static final int PARENT = 1;
+  public static final int GROUP = 2;
+  public static final int TERMINAL = 4;
   static final int USER_TICKS = 11;
   static final int SYSTEM_TICKS = 12;
-  static final int START = 19;
+  public static final int START = 19;
 
   private ProcessFile() {}
 
-  static Optional<List<String>> stat(long pid) {
+  /**
+   * Returns the fields after the command name, which may contain spaces, parentheses and bytes of
+   * any encoding. Empty if the process has exited.
+   */
+  public static Optional<List<String>> stat(long pid) {
     try {
-      String line = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-      return Optional.of(List.of(line.substring(line.lastIndexOf(')') + 2).strip().split(" ")));
+      Path file = Path.of("/proc", Long.toString(pid), "stat");
+      String line = Files.readString(file, StandardCharsets.ISO_8859_1);
+      String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", -1);
+      return fields.length > START ? Optional.of(List.of(fields)) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -1,16 +1,14 @@
 package dev.incumbent.cli.supervisor;
 
+import dev.incumbent.hosts.ProcessFile;
 import dev.incumbent.threads.internal.Daemon;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -28,15 +26,9 @@ public record ProcessGroup(long id, long startTime) {
   private static final Duration BOUND = Duration.ofSeconds(5);
   private static final Duration FALLBACK_DELAY = Duration.ofMillis(50);
 
-  /** Fields of {@code /proc/PID/stat}, counted from the one after the name. */
-  private static final int GROUP_FIELD = 2;
-
-  private static final int TERMINAL_FIELD = 4;
-  private static final int START_TIME_FIELD = 19;
-
   /** Whether this process has a controlling terminal, wherever its standard streams lead. */
   public static boolean hasTerminal() {
-    return stat(ProcessHandle.current().pid(), TERMINAL_FIELD).orElse(-1) != 0;
+    return stat(ProcessHandle.current().pid(), ProcessFile.TERMINAL).orElse(-1L) != 0;
   }
 
   /** Parses pairs of an id and a start time. */
@@ -89,12 +81,12 @@ public record ProcessGroup(long id, long startTime) {
    */
   void killCurrentMembers() {
     String[] names = new File("/proc").list((directory, name) -> Character.isDigit(name.charAt(0)));
-    if (names == null || stat(id, START_TIME_FIELD).orElse(startTime) != startTime) {
+    if (names == null || stat(id, ProcessFile.START).orElse(startTime) != startTime) {
       return;
     }
     Stream.of(names)
         .map(Long::valueOf)
-        .filter(pid -> stat(pid, GROUP_FIELD).orElse(-1) == id)
+        .filter(pid -> stat(pid, ProcessFile.GROUP).orElse(-1L) == id)
         // A shell before its children, and the end of a pipeline before its start.
         .sorted(Comparator.comparingLong(pid -> pid == id ? Long.MIN_VALUE : -pid))
         .flatMap(pid -> ProcessHandle.of(pid).stream())
@@ -103,14 +95,7 @@ public record ProcessGroup(long id, long startTime) {
   }
 
   /** Empty if the process has exited. */
-  private static OptionalLong stat(long pid, int field) {
-    try {
-      Path file = Path.of("/proc", Long.toString(pid), "stat");
-      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-      String[] fields = text.substring(text.lastIndexOf(')') + 1).strip().split(" ", -1);
-      return OptionalLong.of(Long.parseLong(fields[field]));
-    } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
-      return OptionalLong.empty();
-    }
+  private static Optional<Long> stat(long pid, int field) {
+    return ProcessFile.stat(pid).map(fields -> Long.valueOf(fields.get(field)));
   }
 }

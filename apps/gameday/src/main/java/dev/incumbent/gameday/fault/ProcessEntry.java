@@ -1,5 +1,6 @@
 package dev.incumbent.gameday.fault;
 
+import dev.incumbent.hosts.ProcessFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,34 +27,21 @@ public record ProcessEntry(long pid, long parent, long group, long startTicks, c
 
   /** Returns the process with the given id, if there is one. */
   public static Optional<ProcessEntry> find(long pid) {
-    try {
-      return parse(Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat")));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return ProcessFile.stat(pid)
+        .map(
+            fields ->
+                new ProcessEntry(
+                    pid,
+                    Long.parseLong(fields.get(ProcessFile.PARENT)),
+                    Long.parseLong(fields.get(ProcessFile.GROUP)),
+                    Long.parseLong(fields.get(ProcessFile.START)),
+                    fields.get(ProcessFile.STATE).charAt(0)));
   }
 
   /** Returns all processes, in order of id. */
   static List<ProcessEntry> all() {
     LongStream pids = ProcessHandle.allProcesses().mapToLong(ProcessHandle::pid).sorted();
     return pids.boxed().flatMap(pid -> find(pid).stream()).toList();
-  }
-
-  /** Parses the fields after the command name, which may contain spaces and parentheses. */
-  static Optional<ProcessEntry> parse(String stat) {
-    int name = stat.lastIndexOf(')');
-    String[] fields = stat.substring(name + 1).trim().split(" ", -1);
-    if (name < 0 || fields.length < 20) {
-      return Optional.empty();
-    }
-    long pid = Long.parseLong(stat.substring(0, stat.indexOf(' ')));
-    return Optional.of(
-        new ProcessEntry(
-            pid,
-            Long.parseLong(fields[1]),
-            Long.parseLong(fields[2]),
-            Long.parseLong(fields[19]),
-            fields[0].charAt(0)));
   }
 
   /** Whether this process, and not a later one with its id, is still running. */
