@@ -26,8 +26,8 @@ final class StopMessages {
       CommandEnd end, Leadership leadership, LeaseTimings timings, TimeReading clocks) {
     Optional<StopSignal.Cause> cause = leadership.stopSignal().cause();
     long gainedNanos = clocks.wallGainNanos(System::nanoTime);
-    boolean leaseOver = cause.filter(it -> it != StopSignal.Cause.LOST).isEmpty();
-    if (end.stopCause().filter(it -> it == StopCause.WALL_CLOCK).isPresent()
+    boolean leaseOver = cause.isEmpty() || cause.get() == StopSignal.Cause.LOST;
+    if (end.stopCause().equals(Optional.of(StopCause.WALL_CLOCK))
         || (leaseOver && gainedNanos > timings.margin().toNanos())) {
       return "stopped because the wall clock jumped forward or the machine was suspended";
     }
@@ -36,10 +36,8 @@ final class StopMessages {
         && !leadership.remaining().isZero()) {
       return "this host took too long to start it";
     }
-    return cause
-        .filter(it -> end.stopCause().filter(why -> why == StopCause.DEADLINE).isEmpty())
-        .map(StopMessages::of)
-        .orElseGet(() -> outage(leadership, timings));
+    boolean ranOutOfTime = end.stopCause().equals(Optional.of(StopCause.DEADLINE));
+    return ranOutOfTime || cause.isEmpty() ? outage(leadership, timings) : of(cause.get());
   }
 
   /** Describes a planned stop: a handover, or the end of the maximum tenure. */

@@ -30,7 +30,14 @@ final class PrimaryProbe {
   private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
   private static final long JUST_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final int MAX_DISCARDS = 32;
-  private static final Optional<String> NO_PRIMARY = Optional.of("");
+
+  /**
+   * What one connection of a data source has shown.
+   *
+   * @param primary the writable server; empty if it led to none
+   * @param mayTryAnother whether another connection could lead to the primary
+   */
+  private record Finding(String primary, boolean mayTryAnother) {}
 
   private final JdbcFenceConfig config;
   private final ServerIdentities servers;
@@ -51,12 +58,12 @@ final class PrimaryProbe {
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.TRACE, "Asking a connection of the data source instead of a new one", e);
     }
-    Optional<String> found = askOrDiscard(source, false);
-    if (found.equals(NO_PRIMARY) && !pool.isKnown()) {
+    Finding found = askOrDiscard(source, false);
+    if (found.mayTryAnother() && !pool.isKnown()) {
       // Draining is the only way to get a new connection from an unknown pool.
       boolean unused = pool.renew(System.nanoTime(), () -> drain(source));
     }
-    return found.orElse("");
+    return found.primary();
   }
 
   private String note(String primary, boolean isNew, long startNanos) {
@@ -71,16 +78,15 @@ final class PrimaryProbe {
    * Queries the server of one connection of a data source, and discards the connection on failure.
    *
    * @param onlyLatest also discards it unless it leads to the latest primary
-   * @return the primary; {@link #NO_PRIMARY} if another connection is worth trying; else empty
    */
-  private Optional<String> askOrDiscard(DataSource source, boolean onlyLatest) {
+  private Finding askOrDiscard(DataSource source, boolean onlyLatest) {
     long startNanos = System.nanoTime();
     Connection connection;
     try {
       connection = source.getConnection();
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
-      return Optional.empty();
+      return new Finding("", /* mayTryAnother= */ false);
     }
     try {
       boolean isUnpooled = DriverConnections.isUnpooled(connection);
@@ -88,19 +94,19 @@ final class PrimaryProbe {
       String found = note(servers.probe(connection), isNew, startNanos);
       if (isUnpooled || !onlyLatest || servers.isLatest(found)) {
         connection.close();
-        return isUnpooled && found.isEmpty() ? Optional.empty() : Optional.of(found);
+        return new Finding(found, found.isEmpty() && !isUnpooled);
       }
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
     }
     DriverConnections.discard(connection);
-    return NO_PRIMARY;
+    return new Finding("", /* mayTryAnother= */ true);
   }
 
   /** Renews a pool that has no API for that, by discarding its connections one at a time. */
   private void drain(DataSource source) {
     int discarded = 0;
-    while (discarded < MAX_DISCARDS && askOrDiscard(source, true).equals(NO_PRIMARY)) {
+    while (discarded < MAX_DISCARDS && askOrDiscard(source, true).mayTryAnother()) {
       discarded++;
     }
   }
