@@ -13,7 +13,7 @@
   <artifactId>incumbent-peers</artifactId>
 
   <name>Incumbent peers</name>
-  <description>Candidates and clients of the systems that `bench` compares, and JMH benchmarks; not published</description>
+  <description>Candidates and clients of the systems that `bench` compares; not published</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -164,35 +164,7 @@
       <version>${fabric8.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <proc combine.self="override" />
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${jmh.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 
   <profiles>
     <!-- The launcher's build; the tests need no jar with the clients. -->

@@ -76,7 +76,6 @@ class ShippedJarTest {
   void containsNothingThatOthersLicencesKeepOut() throws IOException {
     try (JarFile jar = new JarFile(SHIPPED.toFile())) {
       assertThat(jar.stream().map(JarEntry::getName))
-          .noneMatch(name -> name.startsWith("org/openjdk/jmh/"))
           .noneMatch(name -> name.startsWith("com/mysql/"))
           .noneMatch(name -> name.startsWith("org/mariadb/"))
           .noneMatch(name -> name.startsWith("javax/annotation/"))
