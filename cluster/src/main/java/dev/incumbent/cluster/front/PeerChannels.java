@@ -1,7 +1,7 @@
 package dev.incumbent.cluster.front;
 
 import dev.incumbent.cluster.folder.Address;
-import dev.incumbent.cluster.membership.PeerCalls;
+import dev.incumbent.cluster.formation.PeerCalls;
 import dev.incumbent.cluster.tls.TransportSecurity;
 import dev.incumbent.cluster.wire.Keepalive;
 import dev.incumbent.cluster.wire.StreamListener;

@@ -2,9 +2,6 @@
  * Changes to the member list of a running cluster: adding, removing and replacing voters through
  * the Raft log (S-12). Applications use {@link dev.incumbent.cluster.members.ClusterMembers}; the
  * rest runs in the nodes.
- *
- * <p>In contrast, {@code dev.incumbent.cluster.membership} handles a node's own membership outside
- * Raft: forming the cluster, and the checks at each start.
  */
 @NullMarked
 package dev.incumbent.cluster.members;

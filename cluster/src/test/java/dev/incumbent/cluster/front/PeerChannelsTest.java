@@ -3,7 +3,7 @@ package dev.incumbent.cluster.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cluster.folder.Address;
-import dev.incumbent.cluster.membership.PeerCalls;
+import dev.incumbent.cluster.formation.PeerCalls;
 import dev.incumbent.cluster.wire.StreamListener;
 import dev.incumbent.cluster.wire.WireStream;
 import dev.incumbent.hosts.Ports;

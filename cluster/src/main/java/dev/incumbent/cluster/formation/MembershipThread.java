@@ -1,4 +1,4 @@
-package dev.incumbent.cluster.membership;
+package dev.incumbent.cluster.formation;
 
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger.Level;
@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * dropped.
  */
 final class MembershipThread implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(MembershipThread.class.getName());
+  private static final System.Logger LOG =
+      System.getLogger(Membership.LOGGERS + "MembershipThread");
 
   private final ScheduledThreadPoolExecutor executor =
       new ScheduledThreadPoolExecutor(1, MembershipThread::newThread);

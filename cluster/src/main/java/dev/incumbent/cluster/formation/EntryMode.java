@@ -1,4 +1,4 @@
-package dev.incumbent.cluster.membership;
+package dev.incumbent.cluster.formation;
 
 /** How a node whose data directory belongs to no cluster becomes a member. */
 public enum EntryMode {

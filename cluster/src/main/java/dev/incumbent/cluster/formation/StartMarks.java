@@ -1,4 +1,4 @@
-package dev.incumbent.cluster.membership;
+package dev.incumbent.cluster.formation;
 
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.DataDirectory;
@@ -42,7 +42,7 @@ final class StartMarks {
    */
   static final Duration PERIOD = Duration.ofSeconds(5);
 
-  private static final System.Logger LOG = System.getLogger(StartMarks.class.getName());
+  private static final System.Logger LOG = System.getLogger(Membership.LOGGERS + "StartMarks");
 
   private final DataDirectory directory;
 

@@ -1,13 +1,13 @@
-package dev.incumbent.cluster.membership;
+package dev.incumbent.cluster.formation;
 
-import static dev.incumbent.cluster.membership.Nodes.empty;
-import static dev.incumbent.cluster.membership.Nodes.front;
+import static dev.incumbent.cluster.formation.Nodes.empty;
+import static dev.incumbent.cluster.formation.Nodes.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.RandomId;
-import dev.incumbent.cluster.membership.Formation.Action;
+import dev.incumbent.cluster.formation.Formation.Action;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
-package dev.incumbent.cluster.membership;
+package dev.incumbent.cluster.formation;
 
-import static dev.incumbent.cluster.membership.Nodes.front;
+import static dev.incumbent.cluster.formation.Nodes.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cluster.folder.RandomId;
-import dev.incumbent.cluster.membership.Joining.Action;
+import dev.incumbent.cluster.formation.Joining.Action;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
