@@ -77,6 +77,9 @@ final class StopMessages {
 
   private static String outage(Leadership leadership, LeaseTimings timings) {
     Duration unanswered = Duration.ofNanos(timings.deadlineNanos(0)).minus(leadership.remaining());
-    return "stopped because its lease could not be renewed for " + unanswered.toSeconds() + " s";
+    // After a pause of this process, a late renewal can succeed before the stop is reported.
+    return unanswered.toSeconds() == 0
+        ? "stopped because its lease could not be renewed in time"
+        : "stopped because its lease could not be renewed for " + unanswered.toSeconds() + " s";
   }
 }
