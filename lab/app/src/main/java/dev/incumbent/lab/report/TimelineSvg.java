@@ -28,20 +28,25 @@ final class TimelineSvg {
 
   private final LabRun run;
   private final int lanes;
+  private final String storeName;
   private final TimelineCanvas canvas = new TimelineCanvas();
 
   /** The timeline and its legend, for a page that includes the timeline's style sheets. */
   static String html(LabRun run) {
-    return new TimelineSvg(run, true).html();
+    return new TimelineSvg(run, true, "store").html();
   }
 
-  /** The leaders and the store, without the elections, as a file of its own. */
+  /**
+   * The leaders and the store, without the elections, as a file of its own. It is for Concepts,
+   * where "store" means a coordinator.
+   */
   static String picture(LabRun run) {
-    return new TimelineSvg(run, false).picture();
+    return new TimelineSvg(run, false, "database").picture();
   }
 
-  private TimelineSvg(LabRun run, boolean elections) {
+  private TimelineSvg(LabRun run, boolean elections, String storeName) {
     this.run = run;
+    this.storeName = storeName;
     lanes = run.nodes() + run.quorums().replicas();
     run.findings().gaps().forEach(period -> band(Mark.GAP, period));
     run.findings().overlaps().forEach(period -> band(Mark.OVERLAP, period));
@@ -127,7 +132,7 @@ final class TimelineSvg {
     if (lane < run.nodes()) {
       return Wording.name(lane);
     }
-    return run.quorums().replicas() == 1 ? "store" : "r" + (lane - run.nodes() + 1);
+    return run.quorums().replicas() == 1 ? storeName : "r" + (lane - run.nodes() + 1);
   }
 
   private void nodeEvent(Event event, List<Event> later) {
