@@ -160,6 +160,30 @@ final class ReleaseTest {
   }
 
   @Test
+  void theSiteLinksToTheJavadocAndItsSearchHasTheJavadocsNames() throws Exception {
+    workspace.run(
+        "mkdir site && tar -xzf out/incumbent-site-*.tar.gz --strip-components=1 -C site");
+    String jdbc = "javadoc/dev/incumbent/fence/jdbc/";
+
+    assertThat(workspace.file("site/docs/guides/database-fence.html"))
+        .content()
+        .contains("href=\"../../" + jdbc + "JdbcFence.html\"")
+        .contains("href=\"../../" + jdbc + "FencedDataSource.html#withoutFence%28");
+    assertThat(workspace.file("site/" + jdbc + "JdbcFence.html")).isNotEmptyFile();
+    assertThat(workspace.file("site/docs/reference/configuration.html"))
+        .content()
+        .contains("/Jobs.Builder.html\"");
+    assertThat(workspace.file("site/docs/internals/tour.html"))
+        .content()
+        .contains("/FencedDataSource.java.html\"");
+    assertThat(workspace.run("grep -oh -e 'javadoc.html#[a-z]*' -e maxTenure site/searchindex*.js"))
+        .contains("javadoc.html#campaignconfigbuilder", "maxTenure");
+    assertThat(workspace.file("site/javadoc.html"))
+        .content()
+        .contains("/CampaignConfig.Builder.html#maxTenure%28java.time.Duration%29\"");
+  }
+
+  @Test
   void thePomsAndTheDebianPackageNameThePublisher() throws Exception {
     for (String artifact : List.of("incumbent-parent", "incumbent-bom")) {
       Path pom =
