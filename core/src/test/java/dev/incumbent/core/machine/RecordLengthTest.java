@@ -120,6 +120,19 @@ final class RecordLengthTest {
   }
 
   @Test
+  void theBoundFromTheBodyIsNeverBelowWhatTheRecordNeeds() {
+    eventful();
+    for (int i = 0; i < 60; i++) {
+      String fence = i + "f".repeat(100);
+      write(new SessionId(8, i), Ops.fenced(ORDERS, new CandidateName("w" + i), fence));
+      for (int limit : List.of(1, 1_000, Integer.MAX_VALUE)) {
+        assertThat(record.within(limit).mayNeedMoreThan(record.neededBytes() - 1)).isTrue();
+      }
+    }
+    assertThat(record.turns()).hasSizeGreaterThan(60);
+  }
+
+  @Test
   void forgetsNothingThatFits() {
     RecordState whole = eventful();
     assertThat(whole.within(whole.encode().length()).record()).isSameAs(whole);

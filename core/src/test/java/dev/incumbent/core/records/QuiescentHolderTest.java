@@ -298,6 +298,17 @@ final class QuiescentHolderTest extends QuiescentWorld {
   }
 
   @Test
+  void warnsWhileQuiescentThatABorrowedLockIsUnavailable() {
+    holder.request(campaign(new ElectionName("fast"), "holder", true));
+    quiesce();
+
+    holder.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.of("a pooler"), true));
+    world.run(2 * RENEWAL_MILLIS);
+
+    assertThat(holder.logged).singleElement().asString().contains("not available: a pooler");
+  }
+
+  @Test
   void advertisesABorrowedLockWhenItsBackoffEnds() {
     ElectionName fast = new ElectionName("fast");
     holder.on(new StoreEvent.LockChanged(OptionalLong.of(7), Optional.empty(), true));
