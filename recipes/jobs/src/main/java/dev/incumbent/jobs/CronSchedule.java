@@ -51,7 +51,12 @@ public final class CronSchedule {
   private static final CronParser PARSER =
       new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.SPRING53));
 
-  private record Lookup(Instant after, Optional<Instant> next) {}
+  /** No instant lies between the two, so it also answers for every time between them. */
+  private record Lookup(Instant after, Optional<Instant> next) {
+    boolean answers(Instant time) {
+      return time.equals(after) || (time.isAfter(after) && time.isBefore(next.orElse(after)));
+    }
+  }
 
   private final String expression;
   private final ZoneId zone;
@@ -60,8 +65,10 @@ public final class CronSchedule {
   /** The schedule is their union. */
   private final List<ExecutionTime> parts;
 
-  /** Every poll of an idle job asks the same question. */
+  /** A search is slow, and every poll asks for the next instant, or also for the one after it. */
   private volatile Lookup lastLookup = new Lookup(Instant.MAX, Optional.empty());
+
+  private volatile Lookup earlierLookup = lastLookup;
 
   private CronSchedule(
       String expression, ZoneId zone, boolean adjustedForDst, List<ExecutionTime> parts) {
@@ -301,9 +308,10 @@ public final class CronSchedule {
 
   /** The first scheduled instant strictly after {@code after}. Instants are whole seconds. */
   public Optional<Instant> next(Instant after) {
-    Lookup lookup = lastLookup;
-    if (!lookup.after().equals(after)) {
+    Lookup lookup = lastLookup.answers(after) ? lastLookup : earlierLookup;
+    if (!lookup.answers(after)) {
       lookup = new Lookup(after, search(after.truncatedTo(ChronoUnit.SECONDS)));
+      earlierLookup = lastLookup;
       lastLookup = lookup;
     }
     return lookup.next();

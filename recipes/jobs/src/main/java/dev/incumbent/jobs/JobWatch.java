@@ -41,7 +41,7 @@ final class JobWatch {
   /**
    * Compares a poll with the one before, for lost state and for another replica's time zone data.
    */
-  void checkRollback(Reading reading, long nanos) {
+  void checkRollback(Reading reading, Optional<CronSchedule> own, long nanos) {
     Optional<JobRow> row = reading.row(job);
     Optional<String> lost =
         previous
@@ -49,7 +49,7 @@ final class JobWatch {
             .flatMap(it -> it.describe(reading.now()))
             .or(new LostPause(job, lastRows, reading.rows(), previous.isEmpty())::describe);
     Optional<String> mismatch =
-        row.flatMap(it -> new ZoneMismatch(previous, it).describe(reading.now()));
+        row.flatMap(it -> new ZoneMismatch(previous, it, own).describe(reading.now()));
     previous = row;
     lastRows = row.isPresent() ? reading.rows() : lastRows;
     lost.ifPresent(it -> LOG.log(Level.WARNING, it));

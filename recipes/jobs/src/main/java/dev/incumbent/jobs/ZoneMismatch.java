@@ -15,8 +15,9 @@ import java.util.Optional;
  * week after a change of the schedule.
  *
  * @param before the previous poll's row; empty at the first poll
+ * @param own this replica's schedule, which usually saves parsing and searching the stored one
  */
-record ZoneMismatch(Optional<JobRow> before, JobRow after) {
+record ZoneMismatch(Optional<JobRow> before, JobRow after, Optional<CronSchedule> own) {
   /** How old a run can be if this replica did not see it start. An older one is not repeated. */
   private static final Duration MAX_AGE = Duration.ofDays(1);
 
@@ -30,6 +31,10 @@ record ZoneMismatch(Optional<JobRow> before, JobRow after) {
         .filter(run -> before.filter(it -> it.lastRun() == run.number()).isEmpty())
         .filter(run -> !run.isManual() && run.state() != RunState.MISSED)
         .filter(run -> isOfStoredSchedule(run.scheduledFor(), now))
+        .filter(
+            run ->
+                !JobCodec.text(own).equals(after.schedule())
+                    || own.filter(it -> lacks(it, run)).isPresent())
         .flatMap(
             run ->
                 JobCodec.parse(JobCodec.scheduleColumn(after.schedule()))

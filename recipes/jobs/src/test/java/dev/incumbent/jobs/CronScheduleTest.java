@@ -39,6 +39,40 @@ class CronScheduleTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"0 30 2 * * *", "0 0,30 1-3 * * *", "0 */20 * * * *", "0 0 2 L * *"})
+  void j1_theNextInstantDoesNotDependOnEarlierCalls(String expression) {
+    Random random = new Random(1);
+    CronSchedule plain = CronSchedule.parse(expression, BERLIN);
+    for (CronSchedule used : List.of(plain, plain.adjustForDst())) {
+      for (String change : List.of("2027-03-28T01:00:00Z", "2027-10-31T01:00:00Z")) {
+        for (int i = 0; i < 100; i++) {
+          Instant time =
+              Instant.parse(change)
+                  .plusSeconds(600L * random.nextInt(-12, 13))
+                  .plusMillis(random.nextInt(-1, 2));
+          CronSchedule fresh = CronSchedule.parse(expression, BERLIN);
+          assertThat(used.next(time))
+              .as("after %s", time)
+              .isEqualTo((used.isAdjustedForDst() ? fresh.adjustForDst() : fresh).next(time));
+        }
+      }
+    }
+  }
+
+  /** A search returns a new object, so the same one shows that there was none. */
+  @Test
+  void searchesOnlyOnceForEachOfTwoConsecutiveInstants() {
+    CronSchedule schedule = CronSchedule.parse("@daily", BERLIN);
+    Instant first = schedule.next(Instant.EPOCH).orElseThrow();
+    Instant second = schedule.next(first).orElseThrow();
+
+    for (int seconds = 1; seconds < 5; seconds++) {
+      assertThat(schedule.next(first.minusSeconds(seconds))).containsSame(first);
+      assertThat(schedule.next(first.plusSeconds(seconds))).containsSame(second);
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "0 0 0 13 * FRI",

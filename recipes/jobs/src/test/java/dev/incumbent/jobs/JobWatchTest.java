@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,8 @@ class JobWatchTest {
 
   private String poll(JobRow... rows) {
     for (JobRow row : rows) {
-      watch.checkRollback(new Reading(hour(4), Map.of("mail", row), Map.of()), elapsed.toNanos());
+      watch.checkRollback(
+          new Reading(hour(4), Map.of("mail", row), Map.of()), Optional.empty(), elapsed.toNanos());
     }
     return watch.problems().stream().map(WorkProblem::cause).collect(Collectors.joining());
   }
@@ -66,7 +68,7 @@ class JobWatchTest {
   @Test
   void aRowThatWasMissingOrStartsLaterIsANewJob() {
     poll(third);
-    watch.checkRollback(new Reading(hour(4), Map.of(), Map.of()), 0);
+    watch.checkRollback(new Reading(hour(4), Map.of(), Map.of()), Optional.empty(), 0);
 
     assertThat(poll(first, plan.created(0, hour(4)))).isEmpty();
   }

@@ -7,6 +7,7 @@ import dev.incumbent.jobs.JobTable.Reading;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +23,7 @@ class LostPauseTest extends JobPlanFixture {
 
   private List<String> poll(JobRow... rows) {
     Map<String, JobRow> table = Stream.of(rows).collect(Collectors.toMap(JobRow::job, it -> it));
-    watch.checkRollback(new Reading(hour(2), table, Map.of()), 0);
+    watch.checkRollback(new Reading(hour(2), table, Map.of()), Optional.empty(), 0);
     return watch.problems().stream().map(WorkProblem::cause).toList();
   }
 

@@ -47,7 +47,9 @@ class ZoneMismatchTest extends JobPlanFixture {
             false,
             row.latest());
     watch.checkRollback(
-        new Reading(now, Map.of("job", stored), Map.of()), Duration.between(START, now).toNanos());
+        new Reading(now, Map.of("job", stored), Map.of()),
+        plan.job().schedule(),
+        Duration.between(START, now).toNanos());
     return watch.problems();
   }
 
@@ -78,6 +80,14 @@ class ZoneMismatchTest extends JobPlanFixture {
     assertThat(poll(1)).hasSize(1);
     now = hour(3).plusSeconds(1);
     assertThat(poll(0)).isEmpty();
+  }
+
+  @Test
+  void aReplicaWithAnotherScheduleThatHasTheInstantReportsItToo() {
+    runWithOtherData(hour(2));
+    plan = new JobPlan(JobDefinition.of("job", "@hourly", BERLIN));
+
+    assertThat(poll(1)).hasSize(1);
   }
 
   @Test
