@@ -85,8 +85,8 @@ class SourceMutationsTest {
         new SourceMutation(
             "dev/incumbent/core/records/ObservedDeadlines",
             directory,
-            "new Heartbeat(it.session(), it.heartbeat())",
-            "new Heartbeat(it.session(), 0)"));
+            "new LastWrite(it.session(), it.heartbeat())",
+            "new LastWrite(it.session(), 0)"));
   }
 
   @Test
