@@ -92,6 +92,21 @@ class ServerRefusalsTest {
     }
   }
 
+  /** The address is reserved for documentation. The node only tries to bind it. */
+  @Test
+  void reportsAMissingAddressAndLeavesItsDirectoryUsable() throws Exception {
+    String missing = "203.0.113.77";
+    String cause = "no network interface has this address: wait until it is assigned";
+    String certs = directory.resolve("certs").toString();
+    assertThat(CommandLineRun.of("certs", "init", certs).exitCode()).isZero();
+    String tls = "--credential=" + Path.of(certs, "node.pem");
+
+    refused(server(0, 1, "data", "--bootstrap", tls, "--bind=" + missing), missing, cause);
+    refused(server(0, 1, "data", "--bootstrap", "--http=" + missing + ":9480"), "--http", cause);
+
+    stop(started(server(0, 1, "data", "--bootstrap", tls)), "TERM");
+  }
+
   @Test
   void rejectsTheDirectoryOfAnotherNodeOrCluster() throws Exception {
     CommandProcesses.Running node = started(server(0, 1, "data", "--bootstrap"));

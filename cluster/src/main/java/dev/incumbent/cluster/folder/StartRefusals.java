@@ -3,6 +3,10 @@ package dev.incumbent.cluster.folder;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.jetbrains.annotations.ApiStatus;
 
@@ -29,6 +33,25 @@ public final class StartRefusals {
   /** Returns the {@link Failure} that {@link #refusal} wraps. */
   public static Failure failure(String message, String value, String remedy) {
     return new Failure(FailureCode.REJECTED, message + ": " + remedy, value, remedy);
+  }
+
+  /**
+   * Throws if a bind failed because this machine lacks the address. A port in use causes the same
+   * exception, whose text depends on the platform and locale, so this tries any free port.
+   *
+   * @param use what the port is for
+   */
+  public static void requireLocal(Address at, String use) {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.bind(new InetSocketAddress(at.host(), 0));
+    } catch (BindException e) {
+      throw refusal(
+          "cannot listen on " + at + " for " + use + ": no network interface has this address",
+          at.toString(),
+          "wait until it is assigned, or specify another address of this machine");
+    } catch (IOException e) {
+      // Another cause, which the caller reports.
+    }
   }
 
   /** Creates the exception for an unusable data directory. */

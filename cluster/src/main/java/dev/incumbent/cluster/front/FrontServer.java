@@ -101,6 +101,7 @@ public final class FrontServer implements AutoCloseable {
     try {
       return new FrontServer(WireServer.start(address, services.byService(), keepalive, security));
     } catch (IOException e) {
+      StartRefusals.requireLocal(listen, "clients");
       throw refusal(listen, String.valueOf(e.getMessage()));
     }
   }
@@ -109,7 +110,7 @@ public final class FrontServer implements AutoCloseable {
     return StartRefusals.refusal(
         "cannot listen on " + listen + ": " + why,
         listen.toString(),
-        "stop the process that uses this address, or specify another address of this" + " machine");
+        "stop the process that uses this address, or specify another address of this machine");
   }
 
   /**

@@ -112,11 +112,11 @@ final class ListenPolicy {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(raft.host(), raft.port()));
     } catch (IOException e) {
+      StartRefusals.requireLocal(raft, "Raft");
       throw StartRefusals.refusal(
           "cannot listen on " + raft + " for Raft: " + e.getMessage(),
           raft.toString(),
-          "stop the process that uses this port, or specify another port"
-              + " (NodeConfig.raftPort)");
+          "stop the process that uses this port, or specify another port (NodeConfig.raftPort)");
     }
   }
 

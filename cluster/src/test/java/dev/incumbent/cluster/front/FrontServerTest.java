@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
@@ -370,12 +371,12 @@ class FrontServerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"192.0.2.1", "no-such-host.invalid"})
-  void reportsThatAnAddressIsNotLocal(String host) {
+  @CsvSource({"203.0.113.77, no network interface", "no-such-host.invalid, cannot be resolved"})
+  void reportsThatAnAddressIsNotLocal(String host, String cause) {
     FrontServer.Services services =
         new FrontServer.Services(sessions, sessions, sessions, FrontServerTest::form);
     assertThatThrownBy(() -> FrontServer.start(new Address(host, port), services))
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining(host + ":" + port);
+        .hasMessageContainingAll(host + ":" + port, cause);
   }
 }

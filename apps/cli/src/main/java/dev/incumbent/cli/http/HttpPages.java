@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.output.HttpPage;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.threads.internal.Daemon;
@@ -90,6 +91,7 @@ public final class HttpPages implements AutoCloseable {
     try {
       return HttpServer.create(new InetSocketAddress(at.host(), at.port()), backlog);
     } catch (IOException | RuntimeException e) {
+      StartRefusals.requireLocal(at, "--http");
       throw CommandFailedException.badInput(
           "cannot listen on --http '"
               + at
