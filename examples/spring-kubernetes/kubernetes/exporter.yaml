@@ -34,10 +34,18 @@ spec:
       labels: {app: incumbent-exporter}
     spec:
       serviceAccountName: incumbent-exporter
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001 # the Containerfile's user
+        runAsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: exporter
           image: registry.example/incumbent:1
           args: [exporter, --coordinator, "kubernetes:/", --http, "0.0.0.0:9481"]
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           ports:
             - {name: metrics, containerPort: 9481}
           # Not /ready: an exporter that cannot read must still be scraped, to raise that alert.

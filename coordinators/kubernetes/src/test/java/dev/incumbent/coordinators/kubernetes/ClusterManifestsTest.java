@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A real API server accepts the built-in cluster's manifests and the manual's examples. */
 @Tag("packages")
@@ -86,6 +88,30 @@ final class ClusterManifestsTest {
       assertThat(response.code()).as(response.body()).isEqualTo(201);
       assertThat(response.headers("Warning")).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop.yaml, shop", "exporter.yaml, incumbent-exporter"})
+  void acceptsTheSpringExampleAndItsPodWithoutWarnings(String file, String name) throws Exception {
+    Path manifests = Path.of("../../examples/spring-kubernetes/kubernetes", file);
+    for (String manifest : Files.readString(manifests).split("\n---\n", -1)) {
+      HttpResponse<String> response = create(manifest);
+      assertThat(response.code()).as(response.body()).isEqualTo(201);
+      assertThat(response.headers("Warning")).isEmpty();
+    }
+
+    var deployment = client.apps().deployments().inNamespace(namespace).withName(name).get();
+    Pod pod =
+        new PodBuilder()
+            .withNewMetadata()
+            .withName(name)
+            .endMetadata()
+            .withSpec(deployment.getSpec().getTemplate().getSpec())
+            .build();
+    Pod created = client.pods().inNamespace(namespace).resource(pod).create();
+
+    // Without a user id, the kubelet would refuse to start an image whose user is root or a name.
+    assertThat(created.getSpec().getSecurityContext().getRunAsUser()).isEqualTo(10001);
   }
 
   @Test
