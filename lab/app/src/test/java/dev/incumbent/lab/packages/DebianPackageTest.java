@@ -106,7 +106,7 @@ final class DebianPackageTest {
     host.await(LOG, "ready a:7480");
     String pid = host.read(PID);
 
-    assertThat(host.run(INSTALL)).contains("was not restarted");
+    assertThat(host.run(INSTALL)).contains("was not restarted", "wait until /ready");
     assertThat(host.read(PID)).isNotEmpty().isEqualTo(pid);
     assertThat(host.read("/etc/incumbent/server.yaml")).contains("history: 8");
 
