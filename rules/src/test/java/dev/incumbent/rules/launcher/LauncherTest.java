@@ -388,13 +388,16 @@ class LauncherTest {
   }
 
   @Test
-  void givesTheServerTheOptimizingCompilerWhereThereIsRoomForIt() throws Exception {
+  void givesOnlyTheServerTheOptimizingCompilerAndLimitsItOnTwoProcessors() throws Exception {
     String quick = "[-XX:TieredStopAtLevel=1]";
+    String limited = "[-XX:MaxInlineLevel=4]";
     checkout.processors(3);
-    assertThat(checkout.run("server", "--bootstrap").out()).doesNotContain(quick);
-    assertThat(checkout.run("status").out()).contains(quick);
+    assertThat(checkout.run("server", "--bootstrap").out()).doesNotContain(quick, limited);
     checkout.processors(2);
-    assertThat(checkout.run("server", "--bootstrap").out()).contains(quick);
+    assertThat(checkout.run("server", "--bootstrap").out()).contains(limited).doesNotContain(quick);
+    for (String command : List.of("status", "run", "agent")) {
+      assertThat(checkout.run(command).out()).contains(quick).doesNotContain(limited);
+    }
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.incumbent.lab.bench.deployment;
 
-import dev.incumbent.cli.dev.LocalCluster;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,8 +15,22 @@ public final class BenchProcesses {
    */
   static final String QUIET = "-Dincumbent.quiet=true";
 
-  /** From this number of processors, the launcher gives a server the optimizing compiler. */
-  private static final int PROCESSORS_TO_OPTIMIZE = 3;
+  /** From this number of processors, the launcher gives a server the JVM's default options. */
+  static final int PROCESSORS_FOR_DEFAULTS = 3;
+
+  /** The options that {@code bin/java.sh} gives a server on fewer processors. */
+  static final List<String> FEW_PROCESSORS =
+      List.of(
+          "-Xmn32m",
+          "-XX:Tier0InvokeNotifyFreqLog=3",
+          "-XX:Tier3InvocationThreshold=20",
+          "-XX:Tier3MinInvocationThreshold=10",
+          "-XX:Tier3CompileThreshold=200",
+          "-XX:Tier3BackEdgeThreshold=6000",
+          "-XX:MaxInlineLevel=4",
+          "-XX:FreqInlineSize=50",
+          "-XX:InlineSmallCode=500",
+          "-XX:LoopOptsCount=5");
 
   public static final List<String> CANDIDATE_JVM_OPTIONS = List.of("-Xmx256m");
 
@@ -35,8 +48,8 @@ public final class BenchProcesses {
   }
 
   static List<String> launcherOptions() {
-    return Runtime.getRuntime().availableProcessors() < PROCESSORS_TO_OPTIMIZE
-        ? LocalCluster.FEW_PROCESSORS
+    return Runtime.getRuntime().availableProcessors() < PROCESSORS_FOR_DEFAULTS
+        ? FEW_PROCESSORS
         : List.of();
   }
 }
