@@ -16,16 +16,18 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The timing rules, and the limits across jobs, which a simulation of one job does not reach. */
 class JobDispatcherTest implements JobDispatcher.Host {
-  private final JobDispatcher dispatcher =
+  private JobDispatcher dispatcher =
       new JobDispatcher(this, new JobLoad(), new Random(1), Duration.ofSeconds(1), 2, 3);
   private final Map<String, JobRow> rows = new HashMap<>();
   private final List<Campaign> campaigns = new ArrayList<>();
@@ -44,6 +46,38 @@ class JobDispatcherTest implements JobDispatcher.Host {
     dispatcher.advance(false, nanos());
 
     assertThat(campaigns).extracting(it -> it.kind).containsOnly(Kind.AHEAD).hasSize(3);
+  }
+
+  /** Campaigns that start together share their reads, grants and reports. */
+  @Test
+  void campaignsAheadForTwoHundredJobsAtEightMomentsThatDifferBetweenReplicas() {
+    Set<Long> moments = new HashSet<>();
+    for (int replica = 1; replica <= 3; replica++) {
+      now = START;
+      campaigns.clear();
+      dispatcher =
+          new JobDispatcher(this, new JobLoad(), new Random(replica), Duration.ofSeconds(1), 2, 64);
+      for (int i = 0; i < 200; i++) {
+        add("job" + i, "@hourly");
+      }
+      // An idle poll draws the replica's jitter.
+      pollAt(START);
+      pollAt(hour(1).minusMillis(4_001));
+      while (now.isBefore(hour(1).minusSeconds(1))) {
+        now = now.plusMillis(1);
+        int before = campaigns.size();
+        for (int started = -1; started != campaigns.size(); ) {
+          started = campaigns.size();
+          dispatcher.advance(false, nanos());
+          campaigns.forEach(it -> it.occupied = true);
+        }
+        if (campaigns.size() > before) {
+          moments.add(now.toEpochMilli());
+        }
+      }
+      assertThat(campaigns).hasSize(200);
+      assertThat(moments).hasSize(8 * replica);
+    }
   }
 
   @Test
