@@ -119,7 +119,7 @@ class RealHostPartitionTest {
     String report = partition(a, "--pause 8s").output();
 
     assertThat(report)
-        .contains("3 nodes", "drop the Raft traffic between node a:7480 and b:7480, c:7480")
+        .contains("nodes: 3,", "drop the Raft traffic between node a:7480 and b:7480, c:7480")
         .contains("reported that it has no quorum", "the partitioned node returned")
         .containsPattern("reconnected: node a:7480; [1-9][0-9]* packets were dropped");
     assertThat(filters(a)).doesNotContain("incumbent-");
