@@ -13,8 +13,10 @@ import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.store.StoredRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -236,5 +238,64 @@ final class StoreStaleReadsTest {
     world.run(1_500);
     assertThat(one.answer(asked)).contains(new OperationResult.Done());
     assertThat(one.events().stream().filter(SessionEvent.Ended.class::isInstance)).hasSize(1);
+  }
+
+  /** Returns the versions that the leader wrote, and that a rollback has then discarded. */
+  private List<Optional<StoredRecord>> rollBackUnseenRenewals(int count) {
+    lead();
+    Optional<StoredRecord> replicated = world.stored();
+    two.readsOnly(replicated);
+    List<Optional<StoredRecord>> discarded = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      one.renew();
+      world.run(5);
+      discarded.add(world.stored());
+    }
+    one.stop();
+    world.put(replicated);
+    return discarded;
+  }
+
+  private long updateAndLoseTheReply() {
+    two.fate(StoreWire.Fate.LOST);
+    long asked =
+        two.request(new Operation.UpdateMetadata(StoreWorld.ELECTION, B, Bytes.utf8("text")));
+    world.run(5);
+    assertThat(world.record().hasAnswer(two.session(), asked)).isTrue();
+    return asked;
+  }
+
+  /** Such a read looks like a lost race, although the write has taken effect. */
+  @Test
+  void s9_doesNotRejectAWrittenRequestAfterAReadFromBeforeARollback() {
+    Optional<StoredRecord> discarded = rollBackUnseenRenewals(1).get(0);
+    long asked = updateAndLoseTheReply();
+    two.readsOnly(discarded);
+    world.run(StoreWorld.CALL_TIMEOUT.toMillis() + 200);
+
+    world.away(true);
+    world.run(StoreWorld.CALL_TIMEOUT.toMillis() + 100);
+
+    assertThat(two.all(ServerMessage.RequestRefused.class)).isEmpty();
+    world.away(false);
+    two.readsWhatIsThere();
+    world.run(1_500);
+    assertThat(two.answer(asked)).contains(new OperationResult.Done());
+  }
+
+  /** The client would send a postponed request again, under a new number. */
+  @Test
+  void s9_doesNotPostponeAWrittenRequestAfterReadsFromBeforeARollback() {
+    List<Optional<StoredRecord>> discarded = rollBackUnseenRenewals(15);
+    long asked = updateAndLoseTheReply();
+    for (Optional<StoredRecord> version : discarded) {
+      two.readsOnly(version);
+      world.run(100);
+    }
+
+    assertThat(two.firstAnswer(asked).orElseThrow())
+        .isInstanceOfSatisfying(
+            OperationResult.Failed.class,
+            it -> assertThat(it.failure().code()).isEqualTo(FailureCode.OUTCOME_UNKNOWN));
   }
 }
