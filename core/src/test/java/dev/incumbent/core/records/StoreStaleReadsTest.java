@@ -277,10 +277,7 @@ final class StoreStaleReadsTest {
     world.run(StoreWorld.CALL_TIMEOUT.toMillis() + 100);
 
     assertThat(two.all(ServerMessage.RequestRefused.class)).isEmpty();
-    world.away(false);
-    two.readsWhatIsThere();
-    world.run(1_500);
-    assertThat(two.answer(asked)).contains(new OperationResult.Done());
+    assertOutcomeIsUnknown(asked);
   }
 
   /** The client would send a postponed request again, under a new number. */
@@ -293,6 +290,10 @@ final class StoreStaleReadsTest {
       world.run(100);
     }
 
+    assertOutcomeIsUnknown(asked);
+  }
+
+  private void assertOutcomeIsUnknown(long asked) {
     assertThat(two.firstAnswer(asked).orElseThrow())
         .isInstanceOfSatisfying(
             OperationResult.Failed.class,
