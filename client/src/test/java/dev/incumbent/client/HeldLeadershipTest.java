@@ -105,7 +105,7 @@ class HeldLeadershipTest {
         .isInstanceOfSatisfying(
             LeadershipLostException.class, e -> assertThat(e.failure().value()).isEqualTo("3"));
     pass(10);
-    assertThatThrownBy(() -> held.call(() -> true)).hasMessageNotContaining("WriterIdentity");
+    assertThatThrownBy(() -> held.call(() -> true)).hasMessageEndingWith("has lost its lease");
   }
 
   @Test

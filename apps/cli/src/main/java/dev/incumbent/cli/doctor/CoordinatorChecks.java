@@ -110,7 +110,9 @@ final class CoordinatorChecks {
       findings.accept(Finding.ok(Check.REACHABLE, label));
       findings.accept(
           Finding.fail(
-              Check.LOGIN, cause(e), "Check the user, its password or token, and its privileges."));
+              Check.LOGIN,
+              cause(e),
+              "Check the names in the URI, and the user's password or token and privileges."));
       return;
     } catch (RejectedException e) {
       // The store is unsuitable, and the message includes the remedy.

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Thread-safe.
  */
 final class ClaimCost {
-  /** Below this, a failed claim is not blamed on the size. */
+  /** Below this, a slow request is not blamed on the size. */
   private static final int LARGE_BYTES = 64 << 10;
 
   private final String uri;
@@ -53,7 +53,11 @@ final class ClaimCost {
   }
 
   private static String remedy(S3Operation operation) {
-    return "A claim copies the object's %s KiB, which at this speed needs a TTL of at least %s s: raise the TTL, or store less in the fence"
-        .formatted((operation.bytes() + 512) >> 10, 3 * operation.slowest().toMillis() / 1_000 + 1);
+    long seconds = 3 * operation.slowest().toMillis() / 1_000 + 1;
+    return operation.bytes() < LARGE_BYTES
+        ? "The object is small, so the server or the network was slow. If that lasts, raise the TTL to at least %s s"
+            .formatted(seconds)
+        : "A claim copies the object's %s KiB, which at this speed needs a TTL of at least %s s: raise the TTL, or store less in the fence"
+            .formatted((operation.bytes() + 512) >> 10, seconds);
   }
 }

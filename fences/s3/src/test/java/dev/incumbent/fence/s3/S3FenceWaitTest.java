@@ -264,8 +264,9 @@ final class S3FenceWaitTest {
     return KeyStore.getInstance(file.toFile(), "changeit".toCharArray());
   }
 
-  @Test
-  void warnsOnceOfAWriteThatTakesAThirdOfTheTtl() {
+  @ParameterizedTest
+  @CsvSource({"1048576, 1024 KiB", "2, the server or the network was slow"})
+  void warnsOnceOfAWriteThatTakesAThirdOfTheTtl(int bytes, String cause) {
     List<String> warnings = new CopyOnWriteArrayList<>();
     Logger log = Logger.getLogger(S3Fence.class.getPackageName());
     log.setFilter(it -> !it.getMessage().contains(scope.key) || warnings.add(it.getMessage()));
@@ -273,9 +274,9 @@ final class S3FenceWaitTest {
       append(scope.fence, TestClaims.of(1), "fast");
       assertThat(warnings).isEmpty();
       quirk = SLOW;
-      fence.as(WriterIdentity.of(renewed(1))).replace(new byte[1 << 20]);
+      fence.as(WriterIdentity.of(renewed(1))).replace(new byte[bytes]);
       fence.as(WriterIdentity.of(renewed(1))).replace(new byte[1]);
-      assertThat(warnings).singleElement().asString().contains("unable to claim", "1024 KiB");
+      assertThat(warnings).singleElement().asString().contains("unable to claim", cause);
     } finally {
       log.setFilter(null);
     }
