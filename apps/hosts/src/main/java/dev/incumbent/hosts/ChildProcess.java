@@ -149,7 +149,8 @@ public final class ChildProcess {
   public long crash() {
     expectEnd();
     long before = System.nanoTime();
-    var unused = process.destroyForcibly();
+    // Process.destroyForcibly would also close stdout, and lose the lines that are still unread.
+    var unused = process.toHandle().destroyForcibly();
     return before;
   }
 

@@ -3,11 +3,14 @@ package dev.incumbent.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +53,35 @@ class ChildProcessTest {
     sleeping.signal("CONT");
     await(() -> !sleeping.isStopped());
     assertThat(sleeping.isAlive()).isTrue();
+  }
+
+  @Test
+  void deliversTheLinesThatAreUnreadAtACrash() throws Exception {
+    Path printed = directory.resolve("printed");
+    String script = "echo first; read line; echo last; : >\"$0\"; exec sleep 60";
+    CompletableFuture<Void> reading = new CompletableFuture<>();
+    CompletableFuture<Void> crashed = new CompletableFuture<>();
+    ChildProcess child =
+        ChildProcess.start(
+            "child",
+            List.of("sh", "-c", script, printed.toString()),
+            Map.of(),
+            directory.resolve("errors"),
+            watchdog,
+            line -> {
+              reading.complete(null);
+              crashed.join();
+              lines.add(line);
+            });
+    await(reading::isDone);
+    child.say("");
+    await(() -> Files.exists(printed));
+
+    child.crash();
+    crashed.complete(null);
+
+    child.onSilence().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    assertThat(lines).containsExactly("first", "last");
   }
 
   @Test
