@@ -193,12 +193,15 @@ final class SupervisorTest extends Supervised {
   void killsWhatIgnoresStopAfterTheGrace() throws Exception {
     Supervisor supervisor = rig.supervise(inMillis(FAR), job("note", "TERM"));
     stamps.awaitProcesses(1);
+    long stopNanos = System.nanoTime();
 
     supervisor.stop();
 
     assertThat(end(supervisor))
         .isEqualTo(new Signalled(9, new Stopping(Optional.of(StopCause.REQUESTED), true, true)));
-    assertThat(stamps.lastNanos() - nanosOf("TERM")).isGreaterThan(GRACE.toNanos() / 2);
+    // The command's own stamps would show only how much CPU time it got.
+    assertThat(System.nanoTime() - stopNanos).isGreaterThanOrEqualTo(GRACE.toNanos());
+    assertThat(stamps.has("TERM")).isTrue();
   }
 
   @Test
