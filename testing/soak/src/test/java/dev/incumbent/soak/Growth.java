@@ -20,7 +20,9 @@ import java.util.stream.IntStream;
  */
 final class Growth {
   static final int MIN_POINTS = 3;
-  static final int MAX_POINTS = 7;
+
+  /** A driver's statement caches, or the digits of stored counters, can rise over seven. */
+  static final int MAX_POINTS = 15;
 
   private final List<Bound> bounds;
   private final List<Point> points = new ArrayList<>();

@@ -6,6 +6,7 @@ import dev.incumbent.soak.Measure.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ final class GrowthTest {
 
   @Test
   void reportsOneObjectPerCycleAfterTheLastPoint() {
-    assertThat(judge(List.of(), 0, 10, 20, 30, 40, 50, 60).leaks()).containsExactly(FUTURES);
+    assertThat(judge(List.of(), rising(0, 10)).leaks()).containsExactly(FUTURES);
   }
 
   @Test
@@ -31,6 +32,7 @@ final class GrowthTest {
   @Test
   void waitsUntilACacheIsFull() {
     assertThat(judge(List.of(), 0, 100, 200, 250, 250).leaks()).isEmpty();
+    assertThat(judge(List.of(), 0, 84, 94, 128, 130, 151, 156, 158).leaks()).as("slowly").isEmpty();
   }
 
   @Test
@@ -38,7 +40,7 @@ final class GrowthTest {
     List<Bound> bounds = List.of(Bound.atMost(20, "agent: instances of .*", "a cache"));
 
     assertThat(judge(bounds, 0, 10, 20).leaks()).isEmpty();
-    assertThat(judge(bounds, 1, 11, 21, 31, 41, 51, 61).leaks()).containsExactly(FUTURES);
+    assertThat(judge(bounds, rising(1, 10)).leaks()).containsExactly(FUTURES);
   }
 
   @Test
@@ -46,7 +48,7 @@ final class GrowthTest {
     List<Bound> bounds = List.of(Bound.perCycle(2, "agent: .*", "a log"));
 
     assertThat(judge(bounds, 100, 120, 140).leaks()).isEmpty();
-    assertThat(judge(bounds, 0, 21, 42, 63, 84, 105, 126).leaks()).containsExactly(FUTURES);
+    assertThat(judge(bounds, rising(0, 21)).leaks()).containsExactly(FUTURES);
   }
 
   @Test
@@ -54,20 +56,24 @@ final class GrowthTest {
     List<Bound> bounds = List.of(Bound.perSecond(1, "agent: .*", "a log"));
 
     assertThat(judge(bounds, 100, 160, 220).leaks()).isEmpty();
-    assertThat(judge(bounds, 0, 61, 122, 183, 244, 305, 366).leaks()).containsExactly(FUTURES);
+    assertThat(judge(bounds, rising(0, 61)).leaks()).containsExactly(FUTURES);
   }
 
   @Test
   void ignoresTheBoundOfAnotherMeasure() {
     List<Bound> bounds = List.of(Bound.atMost(1_000, "agent: threads", "a pool"));
 
-    assertThat(judge(bounds, 0, 10, 20, 30, 40, 50, 60).leaks()).containsExactly(FUTURES);
+    assertThat(judge(bounds, rising(0, 10)).leaks()).containsExactly(FUTURES);
   }
 
   @Test
   void printsTheSlopesAndTheVerdict() {
-    assertThat(judge(List.of(), 0, 10, 20, 30, 40, 50, 60).table())
-        .containsPattern("agent: instances of Future +\\+600 +\\+1\\.0  \\[0, 10, .*, 60]  GROWS");
+    assertThat(judge(List.of(), rising(0, 10)).table())
+        .containsPattern("agent: instances of Future +\\+600 +\\+1\\.0  \\[0, 10, .*, 140]  GROWS");
+  }
+
+  private static long[] rising(long first, long step) {
+    return LongStream.iterate(first, it -> it + step).limit(Growth.MAX_POINTS).toArray();
   }
 
   /** Also checks that the verdict takes exactly these points, which are a minute apart. */

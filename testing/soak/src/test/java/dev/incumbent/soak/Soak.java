@@ -23,7 +23,7 @@ import org.springframework.util.FileSystemUtils;
  *
  * <p>A phase is idle, or repeats a cycle. Its first interval is the warm-up. Every interval ends
  * with a point, at which all processes and stores are measured, until {@link Growth} has a verdict.
- * That takes three intervals, or up to seven while something rises. An interval of cycles has a
+ * That takes three intervals, or up to fifteen while something rises. An interval of cycles has a
  * fixed number of them, so a busy machine only takes longer.
  *
  * <p>It misses what does not grow in every interval, such as a log line once a minute, or an array
