@@ -321,8 +321,9 @@ class LauncherTest {
     checkout.mavenThat(
         """
         mkdir -p api/target/surefire-reports; echo '[INFO] BUILD SUCCESS'
-        echo '<testsuite name="A" tests="3" errors="0" skipped="1" failures="0">' \\
-          >api/target/surefire-reports/TEST-A.xml
+        echo '  <testcase name="passes" classname="A" time="0"/>
+          <testcase name="isSkipped" classname="A" time="0">
+            <skipped/>' >api/target/surefire-reports/TEST-A.xml
         """);
     Path verify = checkout.root.resolve("verify");
     assertThat(checkout.runAs(verify).exitCode()).isOne();

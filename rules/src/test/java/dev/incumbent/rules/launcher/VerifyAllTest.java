@@ -20,8 +20,8 @@ class VerifyAllTest {
   private static final String PASSES =
       """
       mkdir -p api/target/surefire-reports; echo '[INFO] BUILD SUCCESS'
-      echo '<testsuite name="A" tests="3" errors="0" skipped="0" failures="'${failures:-0}'">' \\
-        >api/target/surefire-reports/TEST-A.xml
+      printf '  <testcase name="%s" classname="A" time="0">\\n' x y z >api/target/surefire-reports/TEST-A.xml
+      [ -z "${failures:-}" ] || echo '    <failure message="no"/>' >>api/target/surefire-reports/TEST-A.xml
       """;
 
   private Checkout checkout;
@@ -102,6 +102,39 @@ class VerifyAllTest {
     assertThat(verify("--offline").out())
         .contains("[ERROR] the cause\n", "== log of A.fails\nfirst\nlast\n")
         .doesNotContain("routine");
+  }
+
+  /** Surefire writes such a report for a {@code @ParameterizedClass}. */
+  @Test
+  void countsTheTestsOfAReportWhoseTotalsAreZero() throws Exception {
+    checkout.mavenThat(
+        PASSES
+            + """
+            echo '<testsuite name="B" tests="0" errors="0" skipped="0" failures="0">
+              <testcase name="passes[1]" classname="B" time="0"/>
+              <testcase name="fails[2]" classname="B" time="0">
+                <error message="no"/>
+              </testcase>
+              <testcase name="isSkipped[3]" classname="B" time="0">
+                <skipped/>
+              </testcase>' >api/target/surefire-reports/TEST-B.xml
+            """);
+
+    Checkout.Run run = verify("h2");
+
+    assertThat(run.exitCode()).isOne();
+    assertThat(run.out()).contains("h2: 4 passed, 1 failed, 1 skipped");
+    assertThat(run.err()).contains("failed: ./api/target/surefire-reports/TEST-B.xml");
+  }
+
+  @Test
+  void failsIfOnlyMavenReportsAFailedTest() throws Exception {
+    checkout.mavenThat(PASSES + "echo '[ERROR] There are test failures.'");
+
+    Checkout.Run run = verify("h2");
+
+    assertThat(run.exitCode()).isOne();
+    assertThat(run.err()).contains("a test failed without a report");
   }
 
   @Test
