@@ -76,7 +76,9 @@ final class PostgresDoctorTest {
 
   @Test
   void reportsARejectedLogin() {
-    assertFails(CommandLineRun.at(as("nobody"), "doctor"), "ok +reachable.*\nFAIL +login .*nobody");
+    assertFails(
+        CommandLineRun.at(as("nobody"), "doctor"),
+        "ok +reachable.*\nFAIL +login .*nobody.*\n +Remedy: Check the names in the URI");
     CommandLineRun status = CommandLineRun.at(as("nobody"), "status");
     assertThat(status.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(status.out()).contains("\"nobody\"").doesNotContainIgnoringCase("quorum");
