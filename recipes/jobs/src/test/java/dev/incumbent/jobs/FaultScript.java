@@ -23,6 +23,19 @@ enum FaultScript {
     }
   },
 
+  /** The clock returns to a time after a skipped instant, and an earlier instant is still due. */
+  CLOCK_RETURNS_AFTER_SKIP {
+    @Override
+    void schedule(JobSimulation world) {
+      // The pause keeps 00:10 due, and 00:15 is skipped.
+      world.at("00:06", () -> world.setPaused(true));
+      world.at("00:11", world::skipNext);
+      world.at("00:12", () -> world.setSkew(Duration.ofDays(-10)));
+      world.at("00:14", () -> world.setPaused(false));
+      world.at("00:17", () -> world.setSkew(Duration.ZERO));
+    }
+  },
+
   /** A blue/green deployment is rolled back, and the blue replicas fail to deploy at first. */
   REJOIN_FAILS {
     @Override

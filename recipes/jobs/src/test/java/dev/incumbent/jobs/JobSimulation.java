@@ -203,7 +203,11 @@ final class JobSimulation {
       case 5, 6 -> request();
       case 7 -> deploy();
       case 8 -> cancel();
-      case 9 -> skipNext();
+      case 9 -> {
+        if (skips) {
+          skipNext();
+        }
+      }
       case 10 -> resumeWithoutCatchUp();
       case 11 -> replica.fillSlots(seconds(300));
       case 12 -> drain(replica);
@@ -247,10 +251,7 @@ final class JobSimulation {
     }
   }
 
-  private void skipNext() throws SQLException {
-    if (!skips) {
-      return;
-    }
+  void skipNext() throws SQLException {
     try {
       control().skipNext().ifPresent(it -> invariants.skipped(time, it));
     } catch (IncumbentException e) {

@@ -246,12 +246,6 @@ class JobSimulationTest {
             "close(Instant.ofEpochSecond(Math.min(position, instant.getEpochSecond())), instant)",
             "neither run nor recorded"),
         arguments(
-            "a job continues after a skip when the clock returns",
-            "JobTable",
-            "row.cursor().skips()",
-            "List.of()",
-            "neither run nor recorded"),
-        arguments(
             "a resume always catches up",
             "JobControl",
             "caughtUp(row, now).resumed()",
@@ -269,6 +263,13 @@ class JobSimulationTest {
             "if (false)",
             "neither run nor recorded",
             FaultScript.CLOCK_GOES_BACK),
+        arguments(
+            "a job continues after a skip when the clock returns",
+            "JobTable",
+            "row.cursor().skips()",
+            "List.of()",
+            "neither run nor recorded",
+            FaultScript.CLOCK_RETURNS_AFTER_SKIP),
         arguments(
             "a deployment that has failed is not repeated",
             "JobDispatcher",
