@@ -122,13 +122,13 @@ class BenchCommandTest {
           jobs-burst --count 10001 | allowed 1 to 10000
           jobs-burst --latency 2s | is out of range
           jobs-burst --ttl 5s | only for 'bench shards'
-          jobs-burst --runs 0 | allowed 1 to 50
+          jobs-burst --runs 0 | expected 1 to 50
           jobs-burst --against shedlock | allowed db-scheduler, none
           jobs-burst --against missing.jar | or the jar of another version
           jobs-burst --mariadb --against db-scheduler | allowed none
           shards --mariadb | only for 'bench jobs-burst'
           jobs-burst | db-scheduler is not built
-          locks --runs 0 | allowed 1 to 50
+          locks --runs 0 | expected 1 to 50
           locks --against etcd | allowed jdbc-lock-registry, curator, none or
           locks --latency 1s | is out of range
           locks --warm-up 1h | is out of range
@@ -149,7 +149,7 @@ class BenchCommandTest {
           locks --tls | is not for 'bench locks'
           locks | jdbc-lock-registry is not built
           regions --duration 30s | expected 1m to 1h
-          regions --runs 21 | allowed 1 to 20
+          regions --runs 21 | expected 1 to 20
           regions --against zookeeper | always runs beside etcd
           jobs --count 5 | are only for
           handover --limit 5s | are only for
