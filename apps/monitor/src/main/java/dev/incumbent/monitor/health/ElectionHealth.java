@@ -164,7 +164,9 @@ public record ElectionHealth(
   private ElectionHealth judge(Optional<JobSummary> summary, boolean isRetired, Instant now) {
     Conditions conditions = view().conditions();
     // Only a later promotion clears a failed one, and an idle job has none until its next run.
-    boolean needsLeader = row.filter(it -> it.overdue().isZero()).isEmpty();
+    // A slot or a retired shard may never have one again.
+    boolean needsLeader =
+        kind != Kind.MEMBER && !isRetired && row.filter(it -> it.overdue().isZero()).isEmpty();
     // A lock may never be used again, and its callers are told of a failure.
     long since = isFencedLock() ? now.minus(LOCK_RETRY).toEpochMilli() : Long.MIN_VALUE;
     boolean isBlocked =

@@ -199,6 +199,22 @@ class AttentionRulesTest {
   }
 
   @Test
+  void aFailedPromotionBlocksNeitherASlotNorARetiredShard() {
+    var failed = new Conditions.FailedPromotion(Listing.TOKEN, Listing.ANNA, "too late", 0);
+    List<Listing> group =
+        List.of(
+            new Listing("mail/member/0").metadata("shards=1 state=active ").led(1),
+            new Listing("mail/member/1").conditions(false, false, null, failed),
+            new Listing("mail/shard/0").conditions(false, false, null, failed),
+            new Listing("mail/shard/1").conditions(false, false, null, failed));
+
+    assertThat(Listing.judge(group))
+        .filteredOn(it -> !it.problems().isEmpty())
+        .extracting(ElectionHealth::name)
+        .containsExactly("mail/shard/0");
+  }
+
+  @Test
   void aPausedJobIsNotAlsoOverdue() {
     assertThat(
             kinds(
