@@ -71,6 +71,8 @@ public final class MinioServer extends S3Server {
                 "MINIO_UPDATE", "off",
                 "MINIO_CALLHOME_ENABLE", "off",
                 "MINIO_BROWSER", "off",
+                // As the manual advises. A client that is cut off in a PUT locks its key this long.
+                "MINIO_IDLE_TIMEOUT", "10s",
                 // A built-in KMS with the key "tests", of 32 zero bytes.
                 "MINIO_KMS_SECRET_KEY", "tests:" + "A".repeat(43) + "="));
     process = builder.start();

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.s3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.codec.Bytes;
@@ -7,12 +8,21 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.store.LeaseStoreKit;
 import dev.incumbent.kit.store.StoreUnderTest;
 import dev.incumbent.store.StoredRecord;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.http.auth.spi.signer.SignedRequest;
 
 /** The store against MinIO, which closes a connection after each 412. */
 @Tag("s3")
@@ -40,6 +50,49 @@ final class MinioStoreTest extends LeaseStoreKit {
       var held = store.inspect().atomicity().orElseThrow();
       assertThat(held.atomic()).as(held.detail()).contains(true);
     }
+  }
+
+  @Test
+  void theIdleTimeoutUnlocksTheRecordOfAWriterThatVanishedInAPut() throws Exception {
+    MinioServer server = MinioServer.shared();
+    String prefix = UUID.randomUUID().toString();
+    ElectionName orders = new ElectionName("orders");
+    String url = S3Server.url("candidate", server.port(), prefix);
+    Duration belowTheDefaultIdleTimeout = Duration.ofSeconds(25);
+    try (S3LeaseStore store = S3Stores.open(url, belowTheDefaultIdleTimeout);
+        Socket vanished = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+      sendOnlyTheHeadersOfAPut(vanished, S3Stores.key(prefix, orders));
+
+      assertThat(store.compareAndSet(orders, 0, new StoredRecord(1, 1, "anna", Bytes.EMPTY)))
+          .isTrue();
+    }
+  }
+
+  /** Returns once the server waits for the body. */
+  private static void sendOnlyTheHeadersOfAPut(Socket socket, String key) throws IOException {
+    URI put =
+        URI.create("http://127.0.0.1:%s/%s/%s".formatted(socket.getPort(), S3Server.BUCKET, key));
+    SdkHttpRequest unsigned =
+        SdkHttpRequest.builder()
+            .method(SdkHttpMethod.PUT)
+            .uri(put)
+            .putHeader("If-None-Match", "*")
+            .putHeader("Content-Length", "1")
+            .build();
+    SignedRequest signed =
+        AwsV4HttpSigner.create()
+            .sign(
+                it ->
+                    it.request(unsigned)
+                        .identity(AwsBasicCredentials.create("candidate", S3Server.SECRET))
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                        .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"));
+    StringBuilder head = new StringBuilder("PUT " + put.getRawPath() + " HTTP/1.1\r\n");
+    signed
+        .request()
+        .forEachHeader((name, values) -> head.append(name + ": " + values.get(0) + "\r\n"));
+    socket.getOutputStream().write((head + "Expect: 100-continue\r\n\r\n").getBytes(UTF_8));
+    assertThat(socket.getInputStream().readNBytes(12)).asString(UTF_8).isEqualTo("HTTP/1.1 100");
   }
 
   @ParameterizedTest
