@@ -39,7 +39,13 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
   private final LeadershipRun.CandidacyResources resources;
   private final Optional<HealthChecks> checks;
   private final PendingCalls calls;
-  private final CompletableFuture<Optional<EndReason>> finished = new CompletableFuture<>();
+
+  /** Completes on the protocol thread, so no user's callback may wait on it. */
+  private final CompletableFuture<Optional<EndReason>> result = new CompletableFuture<>();
+
+  /** Follows {@link #result} on a callback thread. */
+  private final CompletableFuture<Optional<EndReason>> finished;
+
   private final CountDownLatch left = new CountDownLatch(1);
   private volatile Optional<LeadershipRun> newestRun = Optional.empty();
   private volatile boolean closed;
@@ -56,6 +62,7 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
     this.resources = resources;
     this.checks = checks;
     this.calls = calls;
+    this.finished = result.whenCompleteAsync((last, failure) -> {}, calls.callbacks());
   }
 
   String place() {
@@ -92,18 +99,13 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
   void finish(ClientAction.Finished end) {
     left.countDown();
     Optional<Throwable> thrown = newestRun.flatMap(LeadershipRun::thrown);
-    calls
-        .callbacks()
-        .execute(
-            () -> {
-              if (thrown.isPresent()) {
-                finished.completeExceptionally(thrown.get());
-              } else if (end.failure().isPresent()) {
-                finished.completeExceptionally(end.failure().get().toException());
-              } else {
-                finished.complete(end.last());
-              }
-            });
+    if (thrown.isPresent()) {
+      result.completeExceptionally(thrown.get());
+    } else if (end.failure().isPresent()) {
+      result.completeExceptionally(end.failure().get().toException());
+    } else {
+      result.complete(end.last());
+    }
   }
 
   /** Whether it is campaigning and has never been granted the election. */
@@ -193,7 +195,8 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
 
   @Override
   public CompletionStage<Optional<EndReason>> finished() {
-    return finished.minimalCompletionStage();
+    // A successor can lead before the callback thread has run (S-5).
+    return (result.isDone() ? result : finished).minimalCompletionStage();
   }
 
   /** Does not wait if the work itself calls it, because that would deadlock. */
