@@ -44,7 +44,7 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
   private final CompletableFuture<Optional<EndReason>> result = new CompletableFuture<>();
 
   /** Follows {@link #result} on a callback thread. */
-  private final CompletableFuture<Optional<EndReason>> finished;
+  private final CompletableFuture<Optional<EndReason>> finished = new CompletableFuture<>();
 
   private final CountDownLatch left = new CountDownLatch(1);
   private volatile Optional<LeadershipRun> newestRun = Optional.empty();
@@ -62,7 +62,6 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
     this.resources = resources;
     this.checks = checks;
     this.calls = calls;
-    this.finished = result.whenCompleteAsync((last, failure) -> {}, calls.callbacks());
   }
 
   String place() {
@@ -95,7 +94,7 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
     left.countDown();
   }
 
-  /** Completes {@link #finished} with the candidacy's result. */
+  /** Completes {@link #finished} with the candidacy's result. It can be repeated (L-10). */
   void finish(ClientAction.Finished end) {
     left.countDown();
     Optional<Throwable> thrown = newestRun.flatMap(LeadershipRun::thrown);
@@ -106,6 +105,17 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
     } else {
       result.complete(end.last());
     }
+    // whenCompleteAsync would swallow an OutOfMemoryError, or run users' callbacks on this thread.
+    calls.callbacks().execute(this::publish);
+  }
+
+  private void publish() {
+    var unused =
+        result.handle(
+            (last, failure) ->
+                failure == null
+                    ? finished.complete(last)
+                    : finished.completeExceptionally(failure));
   }
 
   /** Whether it is campaigning and has never been granted the election. */
