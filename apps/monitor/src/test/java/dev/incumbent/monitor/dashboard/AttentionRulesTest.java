@@ -203,8 +203,8 @@ class AttentionRulesTest {
     var failed = new Conditions.FailedPromotion(Listing.TOKEN, Listing.ANNA, "too late", 0);
     List<Listing> group =
         List.of(
-            new Listing("mail/member/0").metadata("shards=1 state=active ").led(1),
-            new Listing("mail/member/1").conditions(false, false, null, failed),
+            new Listing("mail/member/0").conditions(false, false, null, failed),
+            new Listing("mail/member/1").metadata("shards=1 state=active ").led(1),
             new Listing("mail/shard/0").conditions(false, false, null, failed),
             new Listing("mail/shard/1").conditions(false, false, null, failed));
 
