@@ -28,6 +28,9 @@ interface CandidacyContext {
 
   boolean withdraw(PendingRequest request);
 
+  /** See {@link CandidacySet#isGranted}. */
+  boolean isGranted(Operation.Campaign campaign);
+
   /** See {@link ClientReads#find}. */
   void find(ElectionName name, Consumer<ElectionName> found, Consumer<Failure> refused);
 

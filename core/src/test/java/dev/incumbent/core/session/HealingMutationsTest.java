@@ -69,11 +69,11 @@ class HealingMutationsTest {
     return Stream.of(
         arguments(
             "leads with what it has released",
-            mutation("CandidacyProtocol", "= released.largestToken", "= 0"),
+            mutation("CandidacyProtocol", "!isKnown && ", ""),
             "s5_doesNotTakeWhatItHasReleasedForANewGrant"),
         arguments(
             "gives up if its campaign came before its release",
-            mutation("CandidacyProtocol", "followsRelease = true", "followsRelease = false"),
+            mutation("CandidacyProtocol", "= duringRelease", "= false"),
             "l2_campaignsAgainIfItsCampaignCameBeforeItsRelease"));
   }
 
