@@ -9,6 +9,7 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
@@ -16,6 +17,7 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -85,12 +87,12 @@ final class PendingReleaseTest {
     rig.receive(A, new ServerMessage.SessionState(rig.session(), 2, held, List.of()));
   }
 
-  private static ServerMessage.Held heldWithOne() {
+  private static ServerMessage.Held held(ElectionName election, long token) {
     return new ServerMessage.Held(
-        ELECTION,
+        election,
         CANDIDATE,
-        ONE,
-        new GrantId(1, 9),
+        new FencingToken(token),
+        new GrantId(token, 9),
         List.of("db"),
         List.of(),
         false,
@@ -110,7 +112,7 @@ final class PendingReleaseTest {
   void s2_neverLeadsWithTheTokenThatIsBeingReleased(Origin origin) {
     ClientRig rig = campaigning(origin);
 
-    reportHeld(rig, List.of(heldWithOne()));
+    reportHeld(rig, List.of(held(ELECTION, 1)));
 
     assertThat(promotedTokens(rig)).isEmpty();
   }
@@ -122,7 +124,23 @@ final class PendingReleaseTest {
     answerLast(rig, Operation.Release.class, DONE);
     rig.campaign(NEW, Revocation.AFTER_LEASE);
 
-    reportHeld(rig, List.of(heldWithOne()));
+    reportHeld(rig, List.of(held(ELECTION, 1)));
+
+    assertThat(promotedTokens(rig)).isEmpty();
+  }
+
+  /** Elections that were stored under two Unicode forms of a name stay separate. */
+  @Test
+  void s2_aGrantUnderAnotherUnicodeFormDoesNotHideTheRelease() {
+    var composed = new ElectionName("caf\u00e9");
+    var decomposed = new ElectionName("cafe\u0301");
+    ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
+    rig.event(held(composed, 1).granted());
+    rig.event(held(decomposed, 2).granted());
+    Operation.Campaign campaign = ClientRig.operation(Revocation.AFTER_LEASE).in(composed);
+    rig.tell(new ClientEvent.Campaign(NEW, campaign, OptionalLong.empty(), true));
+
+    reportHeld(rig, List.of(held(composed, 1)));
 
     assertThat(promotedTokens(rig)).isEmpty();
   }
