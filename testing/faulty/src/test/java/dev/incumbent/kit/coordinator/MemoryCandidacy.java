@@ -35,6 +35,10 @@ final class MemoryCandidacy implements Candidacy {
   private final LeaderTask task;
   private final List<MemoryCandidacy> predecessors;
   private final CompletableFuture<Optional<EndReason>> finished = new CompletableFuture<>();
+
+  /** Completes on the scheduler's thread, before a successor can lead (S-5). */
+  private final CompletableFuture<Optional<EndReason>> result = new CompletableFuture<>();
+
   private final CountDownLatch done = new CountDownLatch(1);
   private volatile Optional<MemoryLeadershipRunner> runner = Optional.empty();
   private final MemoryHandOver handOver;
@@ -241,6 +245,7 @@ final class MemoryCandidacy implements Candidacy {
     released = false;
     handOver.end(reason.clean());
     if (active.thrown().isPresent()) {
+      result.completeExceptionally(active.thrown().orElseThrow());
       done.countDown();
       client
           .callbacks()
@@ -251,8 +256,9 @@ final class MemoryCandidacy implements Candidacy {
   }
 
   private void finish() {
-    done.countDown();
     Optional<EndReason> last = lastEnd;
+    result.complete(last);
+    done.countDown();
     client.callbacks().execute(() -> finished.complete(last));
   }
 
@@ -289,7 +295,7 @@ final class MemoryCandidacy implements Candidacy {
 
   @Override
   public CompletionStage<Optional<EndReason>> finished() {
-    return finished.minimalCompletionStage();
+    return (result.isDone() ? result : finished).minimalCompletionStage();
   }
 
   @Override
