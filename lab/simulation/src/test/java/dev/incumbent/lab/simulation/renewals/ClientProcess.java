@@ -55,7 +55,7 @@ final class ClientProcess implements Surroundings {
   private final long lock;
   private final TreeMap<String, Version> lastSeen = new TreeMap<>();
   private final TreeMap<String, Version> lastShown = new TreeMap<>();
-  private final TreeMap<String, Long> changeSeenNanos = new TreeMap<>();
+  private final TreeMap<String, TreeSet<Long>> changeSeenNanos = new TreeMap<>();
   private long lockedNanos;
   private long lockLosses;
   private long wakeUpNanos = Long.MAX_VALUE;
@@ -136,7 +136,9 @@ final class ClientProcess implements Surroundings {
   private void onSeen(Version version) {
     Version before = lastShown.put(version.name, version);
     if (before != null && before.number() != version.number()) {
-      changeSeenNanos.put(version.name, environment.scheduler.now());
+      changeSeenNanos
+          .computeIfAbsent(version.name, name -> new TreeSet<>())
+          .add(environment.scheduler.now());
     }
     if (openQueries == 0) {
       lastSeen.put(version.name, version);
@@ -155,10 +157,10 @@ final class ClientProcess implements Surroundings {
     }
   }
 
-  /** When it last saw that record change, if that was before the given time; otherwise 0. */
+  /** When it last saw that record change before the given time, or 0 if it never did. */
   long changeSeenNanos(String record, long beforeNanos) {
-    long nanos = changeSeenNanos.getOrDefault(record, 0L);
-    return nanos < beforeNanos ? nanos : 0;
+    Long nanos = changeSeenNanos.getOrDefault(record, new TreeSet<>()).lower(beforeNanos);
+    return nanos == null ? 0 : nanos;
   }
 
   boolean hasSeen(String record) {

@@ -151,7 +151,8 @@ final class QueryJudge {
               asked.by().changeSeenNanos(record.slot().orElse(""), asked.atNanos()));
       long sinceNanos = Math.max(holder.crashedNanos.getAsLong(), seenNanos);
       long deadMillis = (asked.atNanos() - sinceNanos) / Scheduler.MILLI;
-      if (ageMillis < deadMillis - SLACK_MILLIS) {
+      // The client's monotonic clock can be up to 0.5% slow.
+      if (ageMillis < deadMillis - deadMillis / 200 - SLACK_MILLIS) {
         journal.violate("L-6", holder + " has been dead for " + deadMillis + " ms: " + shown);
       }
     } else if (wasValidThroughout(asked, holder, shown) && !isAcrossEpochs) {
