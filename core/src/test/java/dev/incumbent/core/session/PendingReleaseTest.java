@@ -145,6 +145,22 @@ final class PendingReleaseTest {
     assertThat(promotedTokens(rig)).isEmpty();
   }
 
+  @Test
+  void aReleaseUnderAnotherUnicodeFormDoesNotEndALeadership() {
+    var composed = new ElectionName("caf\u00e9");
+    var decomposed = new ElectionName("cafe\u0301");
+    ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
+    rig.event(held(decomposed, 1).granted());
+    Operation.Campaign campaign = ClientRig.operation(Revocation.AFTER_LEASE).in(composed);
+    rig.tell(new ClientEvent.Campaign(NEW, campaign, OptionalLong.empty(), true));
+    rig.event(held(composed, 2).granted());
+    assertThat(promotedTokens(rig)).containsExactly(2L);
+
+    reportHeld(rig, List.of(held(composed, 2), held(decomposed, 1)));
+
+    assertThat(rig.acted(ClientAction.Stop.class)).isEmpty();
+  }
+
   @ParameterizedTest
   @EnumSource
   void l2_campaignsAgainEachTimeThatItOvertakesTheRelease(Origin origin) {
