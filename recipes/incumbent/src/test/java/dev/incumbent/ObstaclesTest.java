@@ -120,9 +120,12 @@ final class ObstaclesTest {
           }
         };
     Incumbent replica = replicas.add("a");
-    replica.lead("stuck", LeadOptions.defaults().fencedBy(stuck), it -> it.stopSignal().await());
+    var leader =
+        replica.lead(
+            "stuck", LeadOptions.defaults().fencedBy(stuck), it -> it.stopSignal().await());
 
-    Await.until(() -> !replica.coordinator().problems().isEmpty());
+    // Fences are not asked between the promotion and the work.
+    Await.until(() -> leader.findLeadership().isPresent());
     assertThat(replica.coordinator().problems())
         .containsExactly(new WorkProblem(WorkProblem.Kind.SLOW, "stuck", "A call waits."));
   }
