@@ -41,7 +41,7 @@ class LauncherTest {
     Path open = folder.resolve("open");
     checkout.mavenThat(
         "echo '[INFO] Downloaded from central: file:/a/h2-2.pom (1 kB at 2 kB/s)';"
-            + "echo '[INFO] Building Incumbent core 0.11.0    [3/17]';"
+            + "echo '[INFO] Building Incumbent core 0.12.0    [3/17]';"
             + "echo '[INFO] Building jar: core.jar';"
             + untilThereIs(open)
             + " touch "
