@@ -173,6 +173,15 @@ public final class MysqlServer implements StoreServer {
     process = serve();
   }
 
+  /** Pauses the server. Its port still accepts connections. */
+  public void stall() {
+    ProcessSignals.send("STOP", process.pid());
+  }
+
+  public void resume() {
+    ProcessSignals.send("CONT", process.pid());
+  }
+
   /** Shuts the server down cleanly and starts it with further command-line options. */
   public void restartWith(String... options) throws Exception {
     process.destroy();

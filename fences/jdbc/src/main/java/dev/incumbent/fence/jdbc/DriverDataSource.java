@@ -1,6 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.coordinators.jdbc.internal.JdbcUrls;
+import dev.incumbent.coordinators.jdbc.internal.MysqlHosts;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.spi.internal.JdbcHosts;
@@ -8,10 +9,8 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +35,12 @@ public class DriverDataSource implements DataSource {
   /** The connect timeouts for several hosts: a short round, then a longer one if that fails. */
   private static final List<Integer> CONNECT_SECONDS = List.of(1, 5);
 
-  private static final String READ_ONLY_SETTINGS =
-      "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'innodb_read_only')"
-          + " AND Value <> 'OFF'";
-
   private final String url;
   private final String user;
   private final Supplier<Optional<String>> password;
+
+  /** Null for other databases. */
+  private final @Nullable MysqlHosts mysql;
 
   /**
    * Creates the data source without connecting.
@@ -67,6 +65,11 @@ public class DriverDataSource implements DataSource {
     }
     this.user = user;
     this.password = password;
+    Supplier<Properties> login = () -> credentials(user, password.get().orElse(""));
+    this.mysql =
+        this.url.matches("(?s)jdbc:(mysql|mariadb):.*")
+            ? new MysqlHosts(this.url, DriverManager::getConnection, login)
+            : null;
   }
 
   /** Returns a data source for a URL. The password is in the URL or in {@value #PASSWORD}. */
@@ -102,8 +105,7 @@ public class DriverDataSource implements DataSource {
     return getConnection(user, password.get().orElse(""));
   }
 
-  @Override
-  public final Connection getConnection(String as, String with) throws SQLException {
+  private static Properties credentials(String as, String with) {
     Properties properties = new Properties();
     if (!as.isEmpty()) {
       properties.setProperty("user", as);
@@ -112,6 +114,12 @@ public class DriverDataSource implements DataSource {
     if (!with.isEmpty()) {
       properties.setProperty("password", with);
     }
+    return properties;
+  }
+
+  @Override
+  public final Connection getConnection(String as, String with) throws SQLException {
+    Properties properties = credentials(as, with);
     if (url.startsWith("jdbc:postgresql:")) {
       properties.setProperty("targetServerType", "primary");
       // The driver would wait without limit for a host that vanishes during the login.
@@ -120,9 +128,13 @@ public class DriverDataSource implements DataSource {
     // Each host is tried separately, and preferPrimary would then accept a standby.
     List<String> hosts =
         JdbcHosts.split(url.replace("targetServerType=preferPrimary", "targetServerType=primary"));
-    return hosts.size() > 1
-        ? firstWritable(hosts, properties)
-        : DriverManager.getConnection(url, properties);
+    return hosts.size() > 1 ? firstWritable(hosts, properties) : open(url, properties);
+  }
+
+  private Connection open(String host, Properties properties) throws SQLException {
+    return mysql == null
+        ? DriverManager.getConnection(host, properties)
+        : mysql.open(host, properties);
   }
 
   /** MySQL's drivers would take the first server that answers, which may be a replica. */
@@ -138,8 +150,8 @@ public class DriverDataSource implements DataSource {
       for (String host : List.copyOf(remaining)) {
         long begunNanos = System.nanoTime();
         try {
-          Connection connection = DriverManager.getConnection(host, properties);
-          if (postgres || isWritable(connection)) {
+          Connection connection = open(host, properties);
+          if (isUsable(host, connection)) {
             return connection;
           }
           connection.close();
@@ -158,10 +170,9 @@ public class DriverDataSource implements DataSource {
     throw none;
   }
 
-  private static boolean isWritable(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(READ_ONLY_SETTINGS)) {
-      return !rows.next();
+  private boolean isUsable(String host, Connection connection) throws SQLException {
+    try {
+      return mysql == null || mysql.admit(host, connection);
     } catch (SQLException e) {
       connection.close();
       throw e;

@@ -1,0 +1,244 @@
+package dev.incumbent.coordinators.jdbc.internal;
+
+import dev.incumbent.spi.internal.JdbcHosts;
+import dev.incumbent.threads.internal.Daemon;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.ref.WeakReference;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects to the hosts of a MySQL or MariaDB URL, and keeps elections and fences off a writable
+ * replica while the primary stalls (S-2).
+ *
+ * <p>A replica is writable by default, and a stalled primary cannot be asked. So the other hosts
+ * are compared with the one in use in advance: after the first connection, and then each minute. A
+ * host is skipped if it was writable and replicating while ours was writable and not replicating.
+ * That lasts until its replication stops or ours is read-only, as in every failover.
+ *
+ * <p>Threads: thread-safe. The checks have a thread, which ends when this is closed or unreachable.
+ * All URLs of a process with the same list of hosts share the findings.
+ */
+public final class MysqlHosts {
+  public static final String REMEDY = "Set read_only = ON on every server but the primary.";
+
+  private static final Logger LOG = System.getLogger(MysqlHosts.class.getName());
+  private static final String CHECK_MILLIS = "10000";
+  private static final Map<String, Findings> FINDINGS = new ConcurrentHashMap<>();
+
+  private static final String IDENTITY =
+      "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id) FROM DUAL"
+          + " WHERE CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF')"
+          + " AND CAST(@@GLOBAL.innodb_read_only AS CHAR) IN ('0', 'OFF')";
+
+  /** Counts the applier threads, which keep running while the primary is unreachable. */
+  private static final String MARIADB_REPLICATES =
+      "SHOW GLOBAL STATUS WHERE Variable_name = 'Slaves_running' AND Value <> '0'";
+
+  /** A group's primary has channels too, but applies nothing. */
+  private static final String MYSQL_REPLICATES =
+      "SELECT 1 FROM performance_schema.replication_applier_status AS applier"
+          + " JOIN performance_schema.replication_connection_status AS receiver USING (CHANNEL_NAME)"
+          + " WHERE CHANNEL_NAME NOT IN ('group_replication_applier', 'group_replication_recovery')"
+          + " AND (applier.SERVICE_STATE <> 'OFF' OR receiver.SERVICE_STATE <> 'OFF')";
+
+  /** Needs no privilege, but finds only a replica whose binary log is named like its source's. */
+  private static final String MYSQL_APPLIES =
+      "SELECT 1 FROM DUAL WHERE SOURCE_POS_WAIT("
+          + "CONCAT(SUBSTRING_INDEX(@@log_bin_basename, '/', -1), '.000001'), 4, 0.1) IS NOT NULL";
+
+  /** Opens a connection to one host. */
+  public interface Login {
+    Connection open(String url, Properties properties) throws SQLException;
+  }
+
+  /**
+   * @param primaries for each skipped host, the host that was in use
+   */
+  private record Findings(Map<String, String> primaries, Set<String> warned) {
+    Findings() {
+      this(new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
+    }
+  }
+
+  private final List<String> servers;
+  private final Login login;
+  private final Supplier<Properties> checkProperties;
+  private final Findings findings;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** The URL of the host that was last admitted. */
+  private final AtomicReference<@Nullable String> inUse = new AtomicReference<>();
+
+  /**
+   * Does not connect.
+   *
+   * @param properties the current credentials and settings for the checks' logins
+   */
+  public MysqlHosts(String url, Login login, Supplier<Properties> properties) {
+    this.servers = JdbcHosts.split(url);
+    this.login = login;
+    this.checkProperties = properties;
+    this.findings = FINDINGS.computeIfAbsent(MysqlLogins.hosts(url), it -> new Findings());
+  }
+
+  /**
+   * Logs in at one of the {@linkplain JdbcHosts#split hosts}, within {@link MysqlLogins}' limit.
+   */
+  public Connection open(String server, Properties properties) throws SQLException {
+    return MysqlLogins.of(server).open(login, server, properties, servers.size() == 1);
+  }
+
+  /**
+   * Judges a new connection. A URL's only host is admitted without a query.
+   *
+   * @return false if the server is read-only
+   * @throws SQLException also if it is a replica that must be skipped
+   */
+  public boolean admit(String server, Connection connection) throws SQLException {
+    if (servers.size() == 1) {
+      return true;
+    }
+    if (identifyWritable(server, connection).isEmpty()) {
+      return false;
+    }
+    String host = MysqlLogins.hosts(server);
+    String primary = findings.primaries().get(host);
+    if (primary != null && replicates(connection)) {
+      throw new SQLException(
+          "%s is a writable replica, and is not used until its replication stops or %s is read-only"
+              .formatted(host, primary),
+          "08001");
+    }
+    findings.primaries().remove(host);
+    if (inUse.getAndSet(server) == null) {
+      WeakReference<MysqlHosts> self = new WeakReference<>(this);
+      CountDownLatch end = closed;
+      Daemon.start("incumbent-jdbc-replicas", () -> watch(self, end));
+    }
+    return true;
+  }
+
+  /** Stops the checks, without waiting for one. */
+  public void close() {
+    closed.countDown();
+  }
+
+  /** Holds no reference while it waits, because a fence is never closed. */
+  private static void watch(WeakReference<MysqlHosts> self, CountDownLatch closed) {
+    try {
+      boolean isReachable;
+      do {
+        isReachable = Optional.ofNullable(self.get()).map(MysqlHosts::checkAndWarn).isPresent();
+      } while (isReachable && !closed.await(1, TimeUnit.MINUTES));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private MysqlHosts checkAndWarn() {
+    for (String problem : check(CHECK_MILLIS)) {
+      if (findings.warned().add(problem)) {
+        LOG.log(Level.WARNING, "The database server " + problem + ". " + REMEDY);
+      }
+    }
+    return this;
+  }
+
+  /**
+   * Compares the other hosts with the one in use, and describes those that are writable too. A host
+   * that cannot be asked keeps its last finding.
+   *
+   * @param millis the timeout of each step
+   */
+  public List<String> check(String millis) {
+    List<String> problems = new ArrayList<>();
+    String ours = inUse.get();
+    for (String other : servers) {
+      if (ours != null && !other.equals(ours) && closed.getCount() > 0) {
+        try {
+          compare(ours, other, MysqlLogins.withTimeout(checkProperties.get(), millis))
+              .ifPresent(problems::add);
+        } catch (SQLException | RuntimeException | OutOfMemoryError e) {
+          // The message can contain the URL.
+          LOG.log(Level.DEBUG, "A database server was not checked: {0}", e.getClass().getName());
+        }
+      }
+    }
+    return problems;
+  }
+
+  private Optional<String> compare(String ours, String other, Properties properties)
+      throws SQLException {
+    try (Connection theirs = open(other, properties)) {
+      Optional<String> otherServer = identifyWritable(other, theirs);
+      if (otherServer.isEmpty()) {
+        return Optional.empty();
+      }
+      try (Connection own = open(ours, properties)) {
+        // Two hosts can be proxies of one server.
+        if (identifyWritable(ours, own).filter(it -> !it.equals(otherServer.get())).isEmpty()) {
+          return Optional.empty();
+        }
+        String host = MysqlLogins.hosts(other);
+        String primary = MysqlLogins.hosts(ours);
+        if (replicates(own) || !replicates(theirs)) {
+          return Optional.of(
+              "%s is writable as well as %s, so a stall can move elections and fences to it"
+                  .formatted(host, primary));
+        }
+        findings.primaries().put(host, primary);
+        return Optional.of(
+            ("%s is a writable replica. This process skips it, but one that starts while %s stalls"
+                    + " would write to it and break its replication")
+                .formatted(host, primary));
+      }
+    }
+  }
+
+  /** Empty for a read-only server, whose replicas are then no longer skipped. */
+  private Optional<String> identifyWritable(String server, Connection connection)
+      throws SQLException {
+    Optional<String> identity = first(connection, IDENTITY);
+    if (identity.isEmpty()) {
+      findings.primaries().values().removeIf(MysqlLogins.hosts(server)::equals);
+    }
+    return identity;
+  }
+
+  private static boolean replicates(Connection connection) throws SQLException {
+    if (first(connection, "SELECT VERSION()").orElse("").contains("MariaDB")) {
+      return first(connection, MARIADB_REPLICATES).isPresent();
+    }
+    try {
+      return first(connection, MYSQL_REPLICATES).isPresent();
+    } catch (SQLException e) {
+      if (SqlErrorKind.ofMysql(e) != SqlErrorKind.DENIED) {
+        throw e;
+      }
+      return first(connection, MYSQL_APPLIES).isPresent();
+    }
+  }
+
+  private static Optional<String> first(Connection connection, String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      return rows.next() ? Optional.of(rows.getString(1)) : Optional.empty();
+    }
+  }
+}

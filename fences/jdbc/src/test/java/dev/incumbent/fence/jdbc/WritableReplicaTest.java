@@ -1,0 +1,64 @@
+package dev.incumbent.fence.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.coordinators.jdbc.internal.MysqlHosts;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.MysqlReplication;
+import dev.incumbent.testing.MysqlServer;
+import dev.incumbent.testing.ServerProgram;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** A fence whose URL names a real primary and its writable replica. */
+@Tag("mariadb")
+@EnabledOnOs(OS.LINUX)
+@Isolated("it reads the log")
+final class WritableReplicaTest {
+  @Test
+  @SuppressWarnings("deprecation")
+  void findsTheReplicaInTheBackgroundAndSkipsItUntilItIsPromoted(@TempDir Path directory)
+      throws Exception {
+    List<String> logged = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(MysqlHosts.class.getName());
+    log.setFilter(it -> logged.add(it.getLevel() + " " + it.getMessage()));
+    try (MysqlReplication pair = MysqlReplication.start(ServerProgram.MARIADBD, directory)) {
+      pair.resume();
+      String url = pair.url("mariadb", "elections", MysqlServer.USER);
+      DataSource database = DriverDataSource.of(url, Optional.empty(), Map.of());
+      assertThat(port(database)).isEqualTo(pair.primary().port());
+      String warning = "WARNING.*" + pair.replica().port() + " is a writable replica.*read_only.*";
+      Await.until("the log warns", () -> logged.stream().anyMatch(it -> it.matches(warning)));
+
+      pair.primary().stall();
+      assertThatThrownBy(() -> port(database)).isInstanceOf(SQLException.class);
+      pair.primary().stop();
+      assertThatThrownBy(() -> port(database)).isInstanceOf(SQLException.class);
+
+      MysqlReplication.execute(pair.replica(), "STOP REPLICA");
+      assertThat(port(database)).isEqualTo(pair.replica().port());
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  private static int port(DataSource database) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return Integer.parseInt(UnnamedStatements.column(connection, "SELECT @@port").get(0));
+    }
+  }
+}
