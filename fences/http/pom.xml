@@ -39,5 +39,10 @@
       <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-test</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -10,17 +10,22 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.StopSignal.Cause;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.spi.ForwardingLeadership;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -32,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 class HeldLeadershipTest {
   private static final long SECOND = 1_000_000_000;
+  private static final Duration MARGIN = Duration.ofSeconds(1);
 
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicLong wallMillis = new AtomicLong();
@@ -305,5 +311,78 @@ class HeldLeadershipTest {
 
     assertThat(warnings).singleElement().asString().contains("'orders'", "leadership.executor");
     assertThat(seen).hasSize(5).containsOnlyOnce(Optional.of(held));
+  }
+
+  @Test
+  void s3_endsWritesOneMarginBeforeTheDeadlineAtTheSignal() {
+    pass(2);
+    held.startDrain(Cause.CLOSING, Optional.empty(), MARGIN);
+    cell.move(until(60));
+
+    assertThat(held.drainWaitNanos(SECOND)).isEqualTo(7 * SECOND);
+    pass(7);
+    assertThat(held.drainWaitNanos(8 * SECOND)).isZero();
+    assertThat(held.remaining()).isEqualTo(Duration.ofSeconds(51));
+  }
+
+  @Test
+  void s3_reservesAtMostAQuarterOfTheDrainBound() {
+    held.startDrain(Cause.HANDOVER, Optional.of(Duration.ofSeconds(2)), MARGIN);
+
+    assertThat(held.drainWaitNanos(0)).isEqualTo(3 * SECOND / 2);
+  }
+
+  @Test
+  void s3_keepsTheLongWaitWithoutADrainBound() {
+    held.signalStop(Cause.CLOSING);
+    held.startDrain(Cause.HANDOVER, Optional.empty(), MARGIN);
+
+    assertThat(held.drainWaitNanos(0)).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void s3_followsTheEarliestDrainBound() {
+    Optional<Duration> configured = Optional.of(Duration.ofSeconds(20));
+    held.startDrain(Cause.UNHEALTHY, configured, MARGIN);
+    pass(1);
+    held.startDrain(Cause.CLOSING, configured, MARGIN);
+    assertThat(held.drainWaitNanos(0)).isEqualTo(18 * SECOND);
+
+    held.startDrain(Cause.WITHDRAWN, configured, MARGIN);
+    assertThat(held.drainWaitNanos(0)).isEqualTo(8 * SECOND);
+  }
+
+  @Test
+  void s3_leavesALastCheckpointTimeToBeSent() {
+    held.startDrain(Cause.CLOSING, Optional.of(Duration.ofSeconds(5)), MARGIN);
+
+    pass(4);
+    assertThat(held.drainWaitNanos(0)).isEqualTo(SECOND / 2);
+    pass(1);
+    assertThat(held.drainWaitNanos(0)).isEqualTo(Long.MAX_VALUE);
+    assertThat(held.drainWaitNanos(SECOND)).as("the write before it").isNegative();
+  }
+
+  /** Spring's methods and jobs with a time limit write through such a view. */
+  @Test
+  @SuppressWarnings("deprecation")
+  void s3_appliesTheDrainBoundToAViewOfTheLeadership() {
+    var view =
+        new ForwardingLeadership(held) {
+          @Override
+          public StopSignal stopSignal() {
+            return granted.stopSignal();
+          }
+
+          @Override
+          public <T> T call(Callable<T> work) throws Exception {
+            return granted.call(work);
+          }
+        };
+    held.startDrain(Cause.CLOSING, Optional.empty(), MARGIN);
+
+    WriteDeadline deadline = WriteDeadline.ofLease(WriterIdentity.of(view).remaining());
+
+    assertThat(deadline.drainLeftNanos()).isEqualTo(9 * SECOND);
   }
 }

@@ -3,7 +3,7 @@ package dev.incumbent.election.internal;
 import dev.incumbent.election.StopSignal;
 import java.util.function.Consumer;
 
-/** What locks need from a leadership: the fences of its candidacy, and its stop requests. */
+/** What locks and fences need from a leadership: its candidacy's fences, and its stop requests. */
 public interface FencedLeadership {
   /** Whether the calling thread has an open transaction in one of those fences' stores. */
   boolean isInTransaction();
@@ -13,4 +13,12 @@ public interface FencedLeadership {
 
   /** Sets the listener for all later causes, of which the signal shows one. It must not block. */
   void onStop(Consumer<StopSignal.Cause> listener);
+
+  /**
+   * How much longer a fenced write may wait so that the work can return within its drain bound
+   * (S-3), or {@link Long#MAX_VALUE} if no bound limits it.
+   *
+   * @param waitedNanos the time since the write started
+   */
+  long drainWaitNanos(long waitedNanos);
 }

@@ -1,6 +1,8 @@
 package dev.incumbent.fencing.internal;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.FencedLeadership;
+import dev.incumbent.spi.ForwardingLeadership;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -9,5 +11,13 @@ public record TimeLeft(Leadership leadership) implements Supplier<Duration> {
   @Override
   public Duration get() {
     return leadership.remaining();
+  }
+
+  /** See {@link FencedLeadership#drainWaitNanos}. */
+  @SuppressWarnings("deprecation") // ForwardingLeadership is deprecated only for applications.
+  public long drainWaitNanos(long waitedNanos) {
+    return ForwardingLeadership.unwrap(leadership) instanceof FencedLeadership held
+        ? held.drainWaitNanos(waitedNanos)
+        : Long.MAX_VALUE;
   }
 }

@@ -11,7 +11,9 @@ import java.util.function.BooleanSupplier;
  * thread closes the watch when the call returns.
  */
 public final class CallWatch implements AutoCloseable {
-  private static final long POLL_MILLIS = 100;
+  /** Well below the smallest default margin, in which the work must return after an abort. */
+  private static final long POLL_MILLIS = 25;
+
   private static final ScheduledExecutorService TIMER =
       Daemon.timer(task -> Daemon.thread("incumbent-call-watch", task));
 

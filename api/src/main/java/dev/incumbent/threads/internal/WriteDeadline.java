@@ -3,6 +3,7 @@ package dev.incumbent.threads.internal;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import dev.incumbent.fencing.internal.TimeLeft;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.ExecutionException;
@@ -12,7 +13,9 @@ import java.util.function.Supplier;
 
 /**
  * How long one fenced write waits, with all of its repeats: for the fence's timeout, but only while
- * the lease is valid. The lease is read during the wait, because renewals extend it.
+ * the lease is valid. The lease is read during the wait, because renewals extend it. If it is a
+ * leadership's own {@link TimeLeft}, the wait also ends shortly before the drain bound. Create one
+ * deadline per write, because a later one is given some of the time that the first one leaves.
  *
  * <p>Safety does not depend on this limit. The store's check rejects a write that arrives after the
  * next claim (S-3), so a request that is abandoned has an unknown outcome. Thread-safe.
@@ -50,7 +53,7 @@ public final class WriteDeadline {
     return Duration.ofMillis(Math.max(1, NANOSECONDS.toMillis(timeoutLeftNanos())));
   }
 
-  /** Returns whether the timeout or the lease has ended, after which nothing may be sent. */
+  /** Returns whether the wait has ended, after which nothing may be sent. */
   public boolean hasPassed() {
     return nextWaitNanos() <= 0;
   }
@@ -59,7 +62,7 @@ public final class WriteDeadline {
    * Waits for a reply. One that has arrived is returned even after the deadline. The caller cancels
    * a request that it abandons.
    *
-   * @throws TimeoutException if the timeout or the lease ended first; its message says which
+   * @throws TimeoutException if the wait ended first; its message says why
    */
   public <T> T await(Future<T> reply)
       throws InterruptedException, ExecutionException, TimeoutException {
@@ -69,17 +72,32 @@ public final class WriteDeadline {
         return reply.get(Math.max(0, waitNanos), NANOSECONDS);
       } catch (TimeoutException e) {
         if (waitNanos <= 0) {
-          throw new TimeoutException(
-              timeoutLeftNanos() > 0
-                  ? "the lease ended before the reply arrived"
-                  : "no reply arrived within " + timeout.toMillis() + " ms");
+          throw new TimeoutException(reason());
         }
       }
     }
   }
 
+  /** Says why the wait has ended. */
+  public String reason() {
+    if (timeoutLeftNanos() <= 0) {
+      return "no reply arrived within " + timeout.toMillis() + " ms";
+    }
+    return lease.get().toMillis() > 0 && drainLeftNanos() <= 0
+        ? "no reply arrived in time for the work to stop within its drain bound"
+        : "the lease ended before the reply arrived";
+  }
+
+  /** Returns the time that a drain bound leaves to this write, or {@link Long#MAX_VALUE}. */
+  public long drainLeftNanos() {
+    return lease instanceof TimeLeft left
+        ? left.drainWaitNanos(System.nanoTime() - startNanos)
+        : Long.MAX_VALUE;
+  }
+
   private long nextWaitNanos() {
-    return Math.min(POLL_NANOS, Math.min(timeoutLeftNanos(), NANOSECONDS.convert(lease.get())));
+    long leaseNanos = Math.min(NANOSECONDS.convert(lease.get()), drainLeftNanos());
+    return Math.min(POLL_NANOS, Math.min(timeoutLeftNanos(), leaseNanos));
   }
 
   private long timeoutLeftNanos() {

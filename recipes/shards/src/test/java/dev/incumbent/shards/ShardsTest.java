@@ -13,10 +13,12 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Outages;
+import dev.incumbent.threads.internal.WriteDeadline;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.Connection;
 import java.time.Duration;
@@ -25,8 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -99,6 +103,33 @@ class ShardsTest {
     Balance.await(c, d);
 
     assertThat(stops).containsOnly(StopSignal.Cause.HANDOVER).hasSize(4 * 4);
+  }
+
+  @Test
+  void s3_endsAHangingWriteBeforeTheDrainTimeoutOfAHandOver() throws Exception {
+    CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    Shards a =
+        member(1)
+            .drainTimeout(Duration.ofSeconds(4))
+            .start(
+                shard -> {
+                  var lease = WriterIdentity.of(shard.leadership()).remaining();
+                  try {
+                    var unused =
+                        new WriteDeadline(Duration.ofSeconds(30), lease)
+                            .await(new CompletableFuture<>());
+                  } catch (TimeoutException e) {
+                    failure.complete(e);
+                  }
+                });
+    Balance.await(a);
+    Shards b = member(1).start();
+    Await.until(() -> a.status().members() == 2);
+
+    a.close();
+
+    assertThat(failure.get()).hasMessageContaining("drain bound");
+    Balance.await(b);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.incumbent.fence.kafka;
 
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -67,6 +68,7 @@ public final class KafkaTransaction<K, V> {
 
   /** Waits until every record is accepted, for as long as the leadership lasts. */
   void awaitSends(WriterIdentity writer) throws ExecutionException, InterruptedException {
+    WriteDeadline deadline = WriteDeadline.ofLease(writer.remaining());
     while (true) {
       var unused = writer.requireMillisLeft("the transaction was not committed");
       try {
@@ -76,7 +78,9 @@ public final class KafkaTransaction<K, V> {
         }
         return;
       } catch (TimeoutException e) {
-        // Checks the leadership, and waits again.
+        if (deadline.drainLeftNanos() <= 0) {
+          throw new ExecutionException(new TimeoutException(deadline.reason()));
+        }
       }
     }
   }

@@ -186,7 +186,7 @@ public final class S3Fence implements ContentFence {
     Version before =
         object.change(
             Part.ALL,
-            new S3Operation(scope(), atMost, () -> {}),
+            new S3Operation(scope(), atMost),
             current -> {
               if (floor.isPresent() && current.state().isMovedTo(to, floor.getAsLong())) {
                 return Optional.empty();

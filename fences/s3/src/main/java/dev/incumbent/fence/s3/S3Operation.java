@@ -4,6 +4,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.StoreThrottledException;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -18,16 +19,24 @@ final class S3Operation {
   private final String uri;
   private final Duration timeout;
   private final Runnable leaseCheck;
+  private final WriteDeadline lease;
   private long startNanos = System.nanoTime();
   private long slowestNanos;
   private volatile long bytes;
+
+  /** Starts the timeout of an operation that needs no lease. */
+  S3Operation(String uri, Duration timeout) {
+    this(uri, timeout, () -> {}, WriteDeadline.after(timeout));
+  }
 
   /**
    * Starts the timeout.
    *
    * @param leaseCheck throws once the lease has ended
+   * @param lease shortens the timeout after a stop signal that starts a drain bound
    */
-  S3Operation(String uri, Duration timeout, Runnable leaseCheck) {
+  S3Operation(String uri, Duration timeout, Runnable leaseCheck, WriteDeadline lease) {
+    this.lease = lease;
     this.uri = uri;
     this.timeout = timeout;
     this.leaseCheck = leaseCheck;
@@ -38,14 +47,18 @@ final class S3Operation {
     leaseCheck.run();
     Duration left = timeoutLeft();
     if (left.toMillis() < 1) {
-      String message = "%s was not read or changed within %s ms".formatted(uri, timeout.toMillis());
+      boolean isDrained = lease.drainLeftNanos() <= left.toNanos();
+      String limit = isDrained ? "the work's drain bound" : timeout.toMillis() + " ms";
+      String message = "%s was not read or changed within %s".formatted(uri, limit);
       throw Failure.of(FailureCode.UNAVAILABLE, message).toException();
     }
     return left;
   }
 
   private Duration timeoutLeft() {
-    return timeout.minusNanos(System.nanoTime() - startNanos);
+    Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+    Duration drainLeft = Duration.ofNanos(lease.drainLeftNanos());
+    return left.compareTo(drainLeft) < 0 ? left : drainLeft;
   }
 
   /** Runs the application's code, whose time does not count. */
