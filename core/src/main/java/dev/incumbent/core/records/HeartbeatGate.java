@@ -61,10 +61,10 @@ final class HeartbeatGate {
     this.follower = follower;
   }
 
-  /** Handles a rollback or a change of server, before which this was the record. */
-  void rolledBack(RecordState before) {
+  /** Handles a rollback or a change of server, before which the record had this hint. */
+  void rolledBack(Optional<QuiescentHint> hintOfAnother) {
     lost.values().removeIf(this::hasPassed);
-    heartbeats.hintOfAnother(before).ifPresent(it -> lost.put(it, step.nanos()));
+    hintOfAnother.ifPresent(it -> lost.put(it, step.nanos()));
   }
 
   private boolean hasPassed(long lostNanos) {

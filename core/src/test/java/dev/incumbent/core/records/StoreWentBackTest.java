@@ -48,7 +48,7 @@ final class StoreWentBackTest {
     one.stop();
     world.put(before);
     two.campaign("b");
-    world.run(100);
+    world.run(StoreWorld.TTL_MILLIS + 100);
   }
 
   @Test
