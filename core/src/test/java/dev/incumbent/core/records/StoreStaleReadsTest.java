@@ -68,6 +68,32 @@ final class StoreStaleReadsTest {
     assertThat(read(two, true).ageMillis().orElseThrow()).isGreaterThan(500);
   }
 
+  /** After a conflict, an idle client accepts an older record, which may be a restored one. */
+  @Test
+  void s10_reportsNoAgeForARecordThatLacksItsLastWrite() {
+    one.open();
+    one.campaign("a");
+    world.run(50);
+    Optional<StoredRecord> old = world.stored();
+    one.release(one.token(), EndReason.RESIGNED, Optional.empty());
+    world.run(50);
+    long written = world.record().index();
+    two.open();
+    two.campaign("b");
+    world.run(50);
+    one.readsOnly(old);
+    one.campaign("a");
+    one.fate(StoreWire.Fate.DONE, StoreWire.Fate.UNAVAILABLE);
+    world.run(10);
+    one.send(new ClientMessage.Observe(1, List.of(StoreWorld.ELECTION), Optional.empty()));
+    world.run(StoreWorld.TTL_MILLIS);
+
+    for (boolean stale : List.of(false, true)) {
+      assertThat(read(one, stale).index()).isLessThan(written);
+      assertThat(read(one, stale).ageMillis()).isEmpty();
+    }
+  }
+
   @Test
   void s10_showsNothingOlderThanWhatItHasWritten() {
     lead();
