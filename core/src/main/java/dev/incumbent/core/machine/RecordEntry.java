@@ -17,7 +17,7 @@ import java.util.Map;
  * @param decided the decisions that the writer made by its own clock, in the record's next term
  *     ({@link RecordState#nextTerm})
  * @param rejoins the campaigning candidates of the writer's session that are missing from the
- *     record
+ *     record, or replace an earlier campaign of their name
  * @param asked the requests of the writer's session: numbered operations, or its close
  */
 public record RecordEntry(

@@ -7,8 +7,6 @@ import java.util.Optional;
 
 /** Builds the failure results of the state machine. */
 final class RefusedResults {
-  private static final int SHOWN_CHARACTERS = 64;
-
   private RefusedResults() {}
 
   static OperationResult failed(Failure failure) {
@@ -31,7 +29,7 @@ final class RefusedResults {
   }
 
   static OperationResult rejected(String what, String value, String allowed) {
-    return failed(Failure.rejected(what, shown(value), allowed));
+    return failed(Failure.rejected(what, OperationResult.Failed.shown(value), allowed));
   }
 
   static OperationResult notFound(String what, String value, String allowed) {
@@ -41,18 +39,5 @@ final class RefusedResults {
             "there is no " + what + " '" + value + "'; expected: " + allowed,
             value,
             allowed));
-  }
-
-  /** Truncates a value to one short line, because the message is displayed and stored. */
-  static String shown(String value) {
-    StringBuilder text = new StringBuilder();
-    value
-        .codePoints()
-        .limit(SHOWN_CHARACTERS)
-        .map(c -> Character.isISOControl(c) ? '?' : c)
-        .forEach(text::appendCodePoint);
-    return value.codePointCount(0, value.length()) <= SHOWN_CHARACTERS
-        ? text.toString()
-        : text.append('…').toString();
   }
 }

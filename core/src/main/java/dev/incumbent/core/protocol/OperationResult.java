@@ -41,6 +41,21 @@ public sealed interface OperationResult {
                 "the election's last leader has stopped renewing, but its lease or lock delay has"
                     + " not ended yet; try again"));
 
+    private static final int SHOWN_CHARACTERS = 64;
+
+    /** Truncates a value to one short line, because the message is displayed and stored. */
+    public static String shown(String value) {
+      StringBuilder text = new StringBuilder();
+      value
+          .codePoints()
+          .limit(SHOWN_CHARACTERS)
+          .map(c -> Character.isISOControl(c) ? '?' : c)
+          .forEach(text::appendCodePoint);
+      return value.codePointCount(0, value.length()) <= SHOWN_CHARACTERS
+          ? text.toString()
+          : text.append('…').toString();
+    }
+
     /** Whether the client sends the request again under a new number. */
     public boolean isPostponement() {
       return equals(CONTENDED) || equals(WATCHING);

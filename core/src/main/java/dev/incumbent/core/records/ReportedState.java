@@ -1,5 +1,7 @@
 package dev.incumbent.core.records;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
@@ -53,11 +55,13 @@ final class ReportedState {
 
   /**
    * The waiting candidates that the record lacks, because another client dropped them or it was
-   * rolled back.
+   * rolled back. A rollback can also bring back an earlier campaign of the same name, whose grant
+   * would have that one's settings.
    */
   List<Operation.Campaign> missingIn(RecordState state) {
     List<CandidateName> missing = queued();
-    missing.removeIf(name -> state.hasCandidate(session.id(), name));
+    missing.removeIf(
+        name -> state.hasCampaign(session.id(), requireNonNull(candidacies.get(name))));
     return missing.isEmpty() ? List.of() : missing.stream().map(candidacies::get).toList();
   }
 
@@ -66,9 +70,16 @@ final class ReportedState {
     candidacies.clear();
   }
 
-  /** Updates the candidacies after an operation has taken effect. */
+  /**
+   * Updates the candidacies after an operation has taken effect. A metadata update counts even if
+   * its outcome is unknown, or {@link #missingIn} would undo it.
+   */
   void applied(Operation operation, OperationResult result) {
-    if (!(result instanceof OperationResult.Done)) {
+    boolean mayHaveUpdated =
+        operation instanceof Operation.UpdateMetadata
+            && result instanceof OperationResult.Failed failed
+            && !failed.failure().code().surelyNotApplied();
+    if (!(result instanceof OperationResult.Done) && !mayHaveUpdated) {
       return;
     }
     if (operation instanceof Operation.Campaign campaign) {

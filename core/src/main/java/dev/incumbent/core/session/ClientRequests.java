@@ -158,9 +158,13 @@ final class ClientRequests {
     }
   }
 
-  boolean answered(ServerMessage.Response message) {
+  /**
+   * A campaign waits for the main node's reply, which is ordered among the session's grants (see
+   * {@link CandidacyProtocol}). A former leader's can overtake them. The request is resent anyway.
+   */
+  boolean answered(ServerMessage.Response message, boolean isFromMain) {
     PendingRequest request = find(message.session(), message.sequence());
-    if (request == null) {
+    if (request == null || (!isFromMain && request.operation() instanceof Operation.Campaign)) {
       return false;
     }
     request.replied(message.result());

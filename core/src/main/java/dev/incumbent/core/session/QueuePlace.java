@@ -17,7 +17,7 @@ final class QueuePlace {
     Operation.Campaign entering(ElectionName stored);
 
     /**
-     * The campaign was accepted. A grant is a separate event, and may already have arrived.
+     * The campaign was accepted. Its grant is a separate event.
      *
      * @param repeated whether the campaign was resent, in which case the reply may predate a grant
      *     and its end
@@ -69,13 +69,6 @@ final class QueuePlace {
         name,
         stored -> found(ofRound, () -> submit(stored)),
         failure -> found(ofRound, () -> listener.refused(failure)));
-  }
-
-  /** Abandons the name lookup if a grant arrives first. */
-  void granted() {
-    if (finding) {
-      forget();
-    }
   }
 
   private void found(long ofRound, Runnable then) {

@@ -360,7 +360,11 @@ class StoreMutationsTest {
         arguments(
             "S-2: forgets the chain of a record that was rolled back",
             standby,
-            mutation(standby, "RecordKnowledge", "gate.rolledBack(best);", ""),
+            mutation(
+                standby,
+                "RecordKnowledge",
+                "gate.rolledBack(deadlines.heartbeats().hintOfAnother(best));",
+                ""),
             "grantsNothingAfterARollbackWhileItCannotEndTheChain"),
         arguments(
             "S-2: keeps timing the heartbeats across a gap",

@@ -70,6 +70,19 @@ final class StoreWentBackTest {
   }
 
   @Test
+  void replacesAnEarlierCampaignThatARollbackBringsBack() {
+    lead();
+    Optional<StoredRecord> old = world.stored();
+    two.request(new Operation.Cancel(StoreWorld.ELECTION, new CandidateName("b")));
+    two.campaign("b", 7, false);
+    world.run(50);
+    world.put(old);
+    world.run(100);
+
+    assertThat(world.view().queue()).singleElement().matches(it -> it.priority() == 7);
+  }
+
+  @Test
   void healingKeepsACompletedRunAndAPause() {
     lead();
     Optional<StoredRecord> old = world.stored();

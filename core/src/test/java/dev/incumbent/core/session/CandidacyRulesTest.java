@@ -153,6 +153,7 @@ class CandidacyRulesTest {
         new ClientEvent.Campaign(
             1, ClientRig.operation(Revocation.AFTER_LEASE), OptionalLong.empty(), false));
     rig.open(A);
+    rig.answer(A, rig.lastRequest(Operation.Campaign.class), DONE);
     rig.grant(1);
     rig.tell(new ClientEvent.Claimed(1, ONE));
     rig.advance(ClientRig.VALID_MILLIS);
@@ -286,6 +287,7 @@ class CandidacyRulesTest {
         new ClientEvent.Campaign(
             1, ClientRig.operation(Revocation.AFTER_LEASE), OptionalLong.of(10_000 * MILLI), true));
     rig.open(A);
+    rig.answer(A, rig.lastRequest(Operation.Campaign.class), DONE);
     rig.grant(1);
     rig.tell(new ClientEvent.Claimed(1, ONE));
     rig.tell(new ClientEvent.Leave(1));

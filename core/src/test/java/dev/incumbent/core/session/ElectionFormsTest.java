@@ -90,7 +90,7 @@ class ElectionFormsTest {
   }
 
   @Test
-  void aGrantThatComesWhileTheNameIsAskedForIsTaken() {
+  void releasesAGrantThatArrivesDuringTheLookupOfTheName() {
     ClientRig rig = standing();
     rig.event(granted(1));
     rig.tell(
@@ -103,8 +103,9 @@ class ElectionFormsTest {
     rig.event(granted(2));
     answerRead(rig, COMPOSED, COMPOSED);
 
-    assertThat(rig.acted(ClientAction.Promote.class)).hasSize(2);
-    assertThat(entered(rig)).hasSize(1);
+    assertThat(rig.acted(ClientAction.Promote.class)).hasSize(1);
+    assertThat(rig.lastRelease().token()).isEqualTo(new FencingToken(2));
+    assertThat(entered(rig)).hasSize(2);
   }
 
   @Test

@@ -30,6 +30,7 @@ final class HandOverRulesTest {
         new ClientEvent.Campaign(
             1, ClientRig.operation(Revocation.AFTER_LEASE), OptionalLong.empty(), false));
     rig.open(A);
+    rig.answer(A, rig.lastRequest(Operation.Campaign.class), DONE);
     rig.grant(1);
     rig.tell(new ClientEvent.Claimed(1, ONE));
     rig.event(handOver());

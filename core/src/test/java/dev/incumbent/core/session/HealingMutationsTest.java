@@ -54,7 +54,7 @@ class HealingMutationsTest {
             "l2_campaignsAgainOnlyAfterAnUnusedGrantIsReleased"),
         arguments(
             "takes a refusal because it stands for the last word",
-            mutation("CandidacyProtocol", "count > 1", "count > 99"),
+            mutation("CandidacyProtocol", "MAX_LEFTOVERS = 3", "MAX_LEFTOVERS = 0"),
             "l2_keepsACandidacyThatALaggingLeaderOmitted"),
         arguments(
             "waits a whole TTL for an open's answer",

@@ -249,24 +249,13 @@ class HealingTest {
   @Test
   void l2_keepsACandidacyThatALaggingLeaderOmitted() {
     ClientRig rig = refusedBecauseItStands();
-    int attaches = rig.sentTo(A, ClientMessage.Attach.class).size();
 
-    rig.receive(
-        A, state(rig, List.of(new ServerMessage.Queued(ClientRig.ELECTION, ClientRig.CANDIDATE))));
+    rig.answer(A, rig.lastRequest(Operation.Cancel.class), new OperationResult.Done());
+    rig.answer(A, rig.lastRequest(Operation.Campaign.class), new OperationResult.Done());
     rig.grant(1);
 
-    assertThat(attaches).isEqualTo(2);
     assertThat(rig.acted(ClientAction.Finished.class)).isEmpty();
     assertThat(rig.acted(ClientAction.Promote.class)).hasSize(1);
-  }
-
-  @Test
-  void aRejectedCandidacyThatIsNotQueuedFinishes() {
-    ClientRig rig = refusedBecauseItStands();
-
-    rig.receive(A, state(rig, List.of()));
-
-    assertThat(rig.acted(ClientAction.Finished.class)).hasSize(1);
   }
 
   @Test

@@ -5,6 +5,8 @@ import static dev.incumbent.core.session.ClientRig.CANDIDATE;
 import static dev.incumbent.core.session.ClientRig.ELECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.core.protocol.Answer;
+import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
@@ -153,6 +155,12 @@ final class PendingReleaseTest {
     rig.event(held(decomposed, 1).granted());
     Operation.Campaign campaign = ClientRig.operation(Revocation.AFTER_LEASE).in(composed);
     rig.tell(new ClientEvent.Campaign(NEW, campaign, OptionalLong.empty(), true));
+    long lookup = rig.last(ClientMessage.Read.class).id();
+    var none = new Answer.Elections(List.of(), List.of(), false);
+    rig.receive(A, new ServerMessage.ReadAnswer(lookup, none, 1, true, OptionalLong.empty()));
+    lookup = rig.last(ClientMessage.Read.class).id();
+    rig.receive(A, new ServerMessage.ReadAnswer(lookup, none, 1, true, OptionalLong.empty()));
+    answerLast(rig, Operation.Campaign.class, DONE);
     rig.event(held(composed, 2).granted());
     assertThat(promotedTokens(rig)).containsExactly(2L);
 
@@ -188,8 +196,8 @@ final class PendingReleaseTest {
     answerLast(rig, Operation.Campaign.class, REJECTED);
     rig.advance(300);
 
-    answerLast(rig, Operation.Campaign.class, REJECTED);
-    reportHeld(rig, List.of());
+    Failure full = Failure.rejected("number of candidates", "257", "0 to 256");
+    answerLast(rig, Operation.Campaign.class, new OperationResult.Failed(full));
 
     assertThat(rig.acted(ClientAction.Finished.class))
         .filteredOn(it -> it.candidacy() == NEW)
