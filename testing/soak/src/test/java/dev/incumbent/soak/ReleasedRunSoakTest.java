@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 final class ReleasedRunSoakTest {
   @Test
   void detectsTheLeakOfAnIdleLeader() throws Exception {
-    Path jar = ReleasedJar.TENTH.path();
+    Path jar = ReleasedJar.V0_10.path();
     try (Soak soak = new Soak("released-run")) {
       String run = "run service --coordinator jdbc:sqlite:" + soak.file("elections.db") + " --";
       soak.incumbent(jar, "leader", run, "sh", "-c", "echo command started; exec sleep infinity")

@@ -27,26 +27,21 @@ import java.util.concurrent.TimeUnit;
 
 /** The stored files of each released version. Each test opens copies of its own. */
 public enum Released {
-  FIRST("35dde1e"),
-  SECOND("7e80856c"),
-  THIRD("d789940a"),
-  FOURTH("65062365"),
-  FIFTH("2f0aa298"),
-  SIXTH("1c662c70"),
-  SEVENTH("7c66c5f7"),
-  EIGHTH("ad3bf07d"),
-  NINTH("502dd70a"),
-  TENTH("c8d1979e");
+  V0_1("35dde1e"),
+  V0_2("7e80856c"),
+  V0_3("d789940a"),
+  V0_4("65062365"),
+  V0_5("2f0aa298"),
+  V0_6("1c662c70"),
+  V0_7("7c66c5f7"),
+  V0_8("ad3bf07d"),
+  V0_9("502dd70a"),
+  V0_10("c8d1979e");
 
   private final String commit;
 
   Released(String commit) {
     this.commit = commit;
-  }
-
-  @Override
-  public String toString() {
-    return commit;
   }
 
   /** Copies a file to a folder. */

@@ -34,7 +34,7 @@ final class ReleasedClusterTest {
 
   /** What the one-node cluster said, of which there is a backup, too. */
   private static List<EarlierAnswer> answersOfNode(Released release) throws Exception {
-    String own = release == Released.FIRST ? "node.jsonl" : "daily.json";
+    String own = release == Released.V0_1 ? "node.jsonl" : "daily.json";
     List<EarlierAnswer> answers =
         new ArrayList<>(release.answers("nightly.json", "last-run.json", own));
     answers.add(EarlierAnswer.parse("{\"key\":\"schlüssel\",\"value\":\"wert ✓\"}"));
@@ -43,7 +43,7 @@ final class ReleasedClusterTest {
   }
 
   private static long lastTokenOfNode(Released release) {
-    return release == Released.FIRST ? 5 : 6;
+    return release == Released.V0_1 ? 5 : 6;
   }
 
   @ParameterizedTest
@@ -100,14 +100,14 @@ final class ReleasedClusterTest {
     release.unpack("restored.tgz", directory);
     long offset =
         switch (release) {
-          case FIRST, SECOND, THIRD -> 1L << 32;
-          case FOURTH -> 7_787_126_322_994L;
-          case FIFTH -> 7_825_738_888_244L;
-          case SIXTH -> 7_842_134_583_994L;
-          case SEVENTH -> 7_871_693_690_744L;
-          case EIGHTH -> 7_890_136_204_744L;
-          case NINTH -> 7_910_662_773_244L;
-          case TENTH -> 7_931_406_297_244L;
+          case V0_1, V0_2, V0_3 -> 1L << 32;
+          case V0_4 -> 7_787_126_322_994L;
+          case V0_5 -> 7_825_738_888_244L;
+          case V0_6 -> 7_842_134_583_994L;
+          case V0_7 -> 7_871_693_690_744L;
+          case V0_8 -> 7_890_136_204_744L;
+          case V0_9 -> 7_910_662_773_244L;
+          case V0_10 -> 7_931_406_297_244L;
         };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());
@@ -129,7 +129,7 @@ final class ReleasedClusterTest {
       for (EarlierAnswer answer : release.answers("cluster.jsonl")) {
         answer.assertStillGivenBy(nodes.uri());
       }
-      boolean endsAt9002 = Set.of(Released.THIRD, Released.FIFTH, Released.TENTH).contains(release);
+      boolean endsAt9002 = Set.of(Released.V0_3, Released.V0_5, Released.V0_10).contains(release);
       assertNextTokenIsAbove(endsAt9002 ? 9_002 : 9_003, nodes.uri());
     }
   }

@@ -35,7 +35,7 @@ import org.postgresql.PGConnection;
 @Tag("postgresql")
 @Tag("ci")
 @ParameterizedClass
-@EnumSource(value = Released.class, from = "FOURTH")
+@EnumSource(value = Released.class, from = "V0_4")
 final class ReleasedControlsTest {
   private static final Pattern COPY = Pattern.compile("(?ms)^(COPY .*? stdin);\n(.*?)^\\\\\\.$");
   private static final String INSERT = "INSERT INTO shipment VALUES (2)";
@@ -124,7 +124,7 @@ final class ReleasedControlsTest {
   }
 
   private boolean hasLockGroup() {
-    return release.compareTo(Released.SIXTH) >= 0;
+    return release.compareTo(Released.V0_6) >= 0;
   }
 
   @Test
@@ -148,7 +148,7 @@ final class ReleasedControlsTest {
   }
 
   private boolean hasWideGroup() {
-    return release.compareTo(Released.SEVENTH) >= 0;
+    return release.compareTo(Released.V0_7) >= 0;
   }
 
   @Test

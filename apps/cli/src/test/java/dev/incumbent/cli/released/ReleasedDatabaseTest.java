@@ -42,7 +42,7 @@ final class ReleasedDatabaseTest {
   void opensElectionsInSqlite(Released release) throws Exception {
     String uri = "jdbc:sqlite:" + release.copy("elections.db", directory);
     List<EarlierAnswer> answers =
-        release == Released.FIRST
+        release == Released.V0_1
             ? release.answers("sqlite-nightly.json")
             : release.answers("sqlite-nightly.json", "sqlite-daily.json");
     for (EarlierAnswer answer : answers) {
@@ -50,7 +50,7 @@ final class ReleasedDatabaseTest {
     }
     try (Coordinator coordinator = Released.connect(uri)) {
       assertThat(Released.lead(coordinator, "nightly").token().value())
-          .isGreaterThan(release == Released.FIRST ? 4 : 3);
+          .isGreaterThan(release == Released.V0_1 ? 4 : 3);
     }
   }
 
@@ -87,7 +87,7 @@ final class ReleasedDatabaseTest {
   }
 
   @ParameterizedTest
-  @EnumSource(from = "THIRD")
+  @EnumSource(from = "V0_3")
   void opensTheSchedulesAndOutcomesOfCommands(Released release) throws Exception {
     String uri = "jdbc:sqlite:" + release.copy("elections.db", directory);
     for (String election : List.of("report", "broken", "tick")) {
@@ -96,7 +96,7 @@ final class ReleasedDatabaseTest {
   }
 
   @ParameterizedTest
-  @EnumSource(from = "THIRD")
+  @EnumSource(from = "V0_3")
   void continuesAFileFence(Released release) throws Exception {
     String uri = "jdbc:sqlite:" + release.copy("elections.db", directory);
     release.unpack("reports.tgz", directory);

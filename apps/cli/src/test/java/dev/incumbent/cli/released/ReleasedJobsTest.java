@@ -30,7 +30,7 @@ import org.sqlite.SQLiteDataSource;
 /** The jobs and shards in the tables of a released version come back whole, and continue. */
 @Timeout(180)
 @ParameterizedClass
-@EnumSource(value = Released.class, from = "THIRD")
+@EnumSource(value = Released.class, from = "V0_3")
 final class ReleasedJobsTest {
   @Parameter Released release;
   @TempDir Path directory;

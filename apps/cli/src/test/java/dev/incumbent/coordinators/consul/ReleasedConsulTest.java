@@ -15,13 +15,13 @@ final class ReleasedConsulTest {
   /** The value of the key {@code incumbent/coordinator}. */
   private static final Map<Released, String> IDS =
       Map.of(
-          Released.SECOND,
+          Released.V0_2,
           "16f59259-09d0-4782-9b41-734df91c3fb5",
-          Released.THIRD,
+          Released.V0_3,
           "4d1aa97d-11aa-43fd-ad0b-87086f0c35d3");
 
   @ParameterizedTest
-  @EnumSource(names = {"SECOND", "THIRD"})
+  @EnumSource(names = {"V0_2", "V0_3"})
   void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
     Map<String, String> answers = new HashMap<>();
     for (JsonElement entry : ReleasedRecords.dump(release, "consul").getAsJsonArray()) {

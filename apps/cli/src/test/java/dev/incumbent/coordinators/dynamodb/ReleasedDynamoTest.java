@@ -23,7 +23,7 @@ final class ReleasedDynamoTest {
       URI.create("dynamodb://test:test@elections?region=eu-west-1&endpoint=http://127.0.0.1:1");
 
   @ParameterizedTest
-  @EnumSource(names = "THIRD")
+  @EnumSource(names = "V0_3")
   void opensTheItemsOfAReleasedVersion(Released release) throws Exception {
     Map<String, Map<String, AttributeValue>> items = new HashMap<>();
     for (JsonElement entry : ReleasedRecords.dump(release, "dynamodb").getAsJsonArray()) {

@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ReleasedEtcdTest {
   private static final Map<Released, String> IDS =
       Map.of(
-          Released.SECOND,
+          Released.V0_2,
           "806c8506-6322-428b-863e-1c4c29ab9de7",
-          Released.THIRD,
+          Released.V0_3,
           "23395b9f-f5ff-4a2f-8598-6c9428490c33");
 
   @ParameterizedTest
-  @EnumSource(names = {"SECOND", "THIRD"})
+  @EnumSource(names = {"V0_2", "V0_3"})
   void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
     Map<ByteSequence, ByteSequence> keys = new LinkedHashMap<>();
     for (JsonElement entry : ReleasedRecords.dump(release, "etcd").getAsJsonArray()) {

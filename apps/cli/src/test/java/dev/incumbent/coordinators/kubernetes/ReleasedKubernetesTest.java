@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** S-1: the Leases that released versions left in Kubernetes come back whole. */
 final class ReleasedKubernetesTest {
   @ParameterizedTest
-  @EnumSource(names = {"SECOND", "THIRD"})
+  @EnumSource(names = {"V0_2", "V0_3"})
   void opensTheLeasesOfAReleasedVersion(Released release) throws Exception {
     String list = ReleasedRecords.dump(release, "kubernetes").toString();
     Map<String, Lease> leases = new HashMap<>();

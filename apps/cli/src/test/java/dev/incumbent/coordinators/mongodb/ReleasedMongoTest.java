@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** S-1: the documents that released versions left in MongoDB come back whole. */
 final class ReleasedMongoTest {
   @ParameterizedTest
-  @EnumSource(names = "THIRD")
+  @EnumSource(names = "V0_3")
   void opensTheDocumentsOfAReleasedVersion(Released release) throws Exception {
     Map<BsonValue, BsonDocument> documents = new HashMap<>();
     for (JsonElement entry : ReleasedRecords.dump(release, "mongodb").getAsJsonArray()) {

@@ -28,7 +28,7 @@ final class ReleasedRedisTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @EnumSource(names = "THIRD")
+  @EnumSource(names = "V0_3")
   void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
     int port = Ports.free(1).get(0);
     Path log = directory.resolve("log");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** S-1: the objects that released versions left in an S3 bucket come back whole. */
 final class ReleasedS3Test {
   @ParameterizedTest
-  @EnumSource(names = "THIRD")
+  @EnumSource(names = "V0_3")
   void opensTheObjectsOfAReleasedVersion(Released release) throws Exception {
     JsonObject objects = ReleasedRecords.dump(release, "s3").getAsJsonObject();
     String id =

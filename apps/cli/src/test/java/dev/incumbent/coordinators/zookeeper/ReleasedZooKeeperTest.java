@@ -16,7 +16,7 @@ final class ReleasedZooKeeperTest {
   private static final String ROOT = "/incumbent";
 
   @ParameterizedTest
-  @EnumSource(names = {"SECOND", "THIRD"})
+  @EnumSource(names = {"V0_2", "V0_3"})
   void opensTheNodesOfAReleasedVersion(Released release) throws Exception {
     JsonObject nodes = ReleasedRecords.dump(release, "zookeeper").getAsJsonObject();
 

@@ -22,15 +22,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("postgresql")
 @ParameterizedClass
 @CsvSource({
-  "SIXTH, false",
-  "SEVENTH, false",
-  "SEVENTH, true",
-  "EIGHTH, false",
-  "EIGHTH, true",
-  "NINTH, false",
-  "NINTH, true",
-  "TENTH, false",
-  "TENTH, true"
+  "V0_6, false",
+  "V0_7, false",
+  "V0_7, true",
+  "V0_8, false",
+  "V0_8, true",
+  "V0_9, false",
+  "V0_9, true",
+  "V0_10, false",
+  "V0_10, true"
 })
 final class MixedLockedCountersTest extends PostgresLockedCountersTest {
   /** Has no class of this version but the program. */

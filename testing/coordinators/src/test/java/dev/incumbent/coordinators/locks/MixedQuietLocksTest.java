@@ -48,7 +48,7 @@ final class MixedQuietLocksTest {
   @BeforeAll
   static void buildRelease() throws Exception {
     var program = ObservingProgram.class.getProtectionDomain().getCodeSource().getLocation();
-    released = ReleasedJar.SEVENTH.path() + File.pathSeparator + Path.of(program.toURI());
+    released = ReleasedJar.V0_7.path() + File.pathSeparator + Path.of(program.toURI());
   }
 
   @BeforeEach

@@ -41,13 +41,13 @@ final class MixedOutageTest extends OutageFixture {
 
   @BeforeAll
   static void buildReleasedJar() throws Exception {
-    ReleasedJar.EIGHTH.path();
-    ReleasedJar.NINTH.path();
-    ReleasedJar.TENTH.path();
+    ReleasedJar.V0_8.path();
+    ReleasedJar.V0_9.path();
+    ReleasedJar.V0_10.path();
   }
 
   @ParameterizedTest
-  @EnumSource(from = "EIGHTH")
+  @EnumSource(from = "V0_8")
   void l11_itWaitsDuringAnOutageAndReplacesAnIsolatedLeader(ReleasedJar release) throws Exception {
     Replica leader = leader();
     Path log = directory.resolve("standby.log");

@@ -57,7 +57,7 @@ final class CrashDetectionTest extends CrashFixture {
 
   @BeforeAll
   static void buildReleasedJar() throws Exception {
-    ReleasedJar.NINTH.path();
+    ReleasedJar.V0_9.path();
   }
 
   private Member candidate(String name, boolean survives) throws Exception {
@@ -82,7 +82,7 @@ final class CrashDetectionTest extends CrashFixture {
   }
 
   private CrashProcess released(String name, boolean survives) throws Exception {
-    return process(ReleasedJar.NINTH.path(), name, database.port(), survives);
+    return process(ReleasedJar.V0_9.path(), name, database.port(), survives);
   }
 
   private void assertDetectionResumes(Member leader, Member standby) throws Exception {

@@ -60,13 +60,13 @@ final class MixedFastFailoverTest {
 
   @BeforeAll
   static void buildReleasedJars() throws Exception {
-    ReleasedJar.FOURTH.path();
-    ReleasedJar.FIFTH.path();
-    ReleasedJar.SIXTH.path();
-    ReleasedJar.SEVENTH.path();
-    ReleasedJar.EIGHTH.path();
-    ReleasedJar.NINTH.path();
-    ReleasedJar.TENTH.path();
+    ReleasedJar.V0_4.path();
+    ReleasedJar.V0_5.path();
+    ReleasedJar.V0_6.path();
+    ReleasedJar.V0_7.path();
+    ReleasedJar.V0_8.path();
+    ReleasedJar.V0_9.path();
+    ReleasedJar.V0_10.path();
   }
 
   @BeforeEach
@@ -85,7 +85,7 @@ final class MixedFastFailoverTest {
 
   @Test
   void l1_aLeaderIsReplacedEarlyOnlyIfItAndTheStandbyAreNew() throws Exception {
-    start(ReleasedJar.FOURTH.path());
+    start(ReleasedJar.V0_4.path());
     awaitLeader(1);
     assertThat(killForSuccessor(1, RunnableJar.JAR)).contains(EndReason.EXPIRED);
 
@@ -93,12 +93,12 @@ final class MixedFastFailoverTest {
     assertThat(killForSuccessor(2, RunnableJar.JAR)).contains(EndReason.CRASHED);
 
     Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
-    assertThat(killForSuccessor(3, ReleasedJar.FOURTH.path())).contains(EndReason.EXPIRED);
+    assertThat(killForSuccessor(3, ReleasedJar.V0_4.path())).contains(EndReason.EXPIRED);
     assertThat(record().holderHint("lock")).as("of the old version's leader").isEmpty();
   }
 
   @ParameterizedTest
-  @EnumSource(from = "FIFTH")
+  @EnumSource(from = "V0_5")
   void l1_thisVersionAndAReleaseReplaceEachOtherEarly(ReleasedJar release) throws Exception {
     start(release.path());
     awaitLeader(1);

@@ -87,7 +87,7 @@ final class MixedJobTableTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SECOND")
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_2")
   void j5_anOldReplicaObeysCancellationsAndSkipsAndRunsBesideANewOne(ReleasedJar release)
       throws Exception {
     start("old", release.path(), REPLICA.formatted("", ""));
@@ -108,7 +108,7 @@ final class MixedJobTableTest {
 
   @Test
   void j1_jointClaimsAlternateWithTheSeparateClaimsOfARelease() throws Exception {
-    Path release = ReleasedJar.EIGHTH.path();
+    Path release = ReleasedJar.V0_8.path();
     Process old = start("old", release, REPLICA.formatted("", ""));
     awaitTickAfter(0);
     Process current = start("new", RunnableJar.JAR, REPLICA.formatted("", ""));
@@ -143,7 +143,7 @@ final class MixedJobTableTest {
     String stored = "invoices .*(cron '54 12 7-28/7 \\* \\*' CET.*next run \\S+)";
     Matcher own = Pattern.compile(stored).matcher(jobs(RunnableJar.JAR, "list"));
     assertThat(own.find()).isTrue();
-    assertThat(jobs(ReleasedJar.FIFTH.path(), "list")).contains(own.group(1));
+    assertThat(jobs(ReleasedJar.V0_5.path(), "list")).contains(own.group(1));
   }
 
   private void cancelsARun() throws Exception {

@@ -23,7 +23,7 @@ final class MixedJobsTest {
 
   @BeforeAll
   static void buildReleasedJars() throws Exception {
-    ReleasedJar.SECOND.path();
+    ReleasedJar.V0_2.path();
   }
 
   @Test
@@ -52,7 +52,7 @@ final class MixedJobsTest {
     Process node =
         new ProcessBuilder(
                 RunnableJar.line(
-                    ReleasedJar.SECOND.path(), List.of(), List.of(words.split(" ", -1))))
+                    ReleasedJar.V0_2.path(), List.of(), List.of(words.split(" ", -1))))
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("node.log").toFile())
@@ -78,7 +78,7 @@ final class MixedJobsTest {
   }
 
   private void shareAJob() throws Exception {
-    Path old = ReleasedJar.SECOND.path();
+    Path old = ReleasedJar.V0_2.path();
     command(RunnableJar.JAR, 1, "run job --as new-1 --at 02:00 --zone UTC -- false");
     command(old, 0, "run job --as old-1 --every 24h -- true");
     assertThat(command(RunnableJar.JAR, 0, SHOW))

@@ -41,7 +41,7 @@ final class MixedQuiescentTest {
 
   @BeforeAll
   static void buildReleasedJar() throws Exception {
-    released = ReleasedJar.TENTH.path();
+    released = ReleasedJar.V0_10.path();
   }
 
   @BeforeEach

@@ -85,7 +85,7 @@ final class MixedVersionsTest {
     assertThat(list).contains("led by old-1");
     assertThat(list.contains("last renewal unknown"))
         .as(list)
-        .isEqualTo(release == ReleasedJar.SECOND);
+        .isEqualTo(release == ReleasedJar.V0_2);
 
     Replica second = standby(RunnableJar.JAR, "new-1");
     first.signal("KILL");

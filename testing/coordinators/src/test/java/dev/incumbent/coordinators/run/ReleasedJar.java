@@ -14,15 +14,15 @@ import java.util.concurrent.TimeUnit;
  * on, it also contains the classes of {@code incumbent-locks}.
  */
 public enum ReleasedJar {
-  SECOND("7e80856c"),
-  THIRD("d789940a"),
-  FOURTH("65062365"),
-  FIFTH("2f0aa298"),
-  SIXTH("1c662c70"),
-  SEVENTH("7c66c5f7"),
-  EIGHTH("ad3bf07d"),
-  NINTH("502dd70a"),
-  TENTH("c8d1979e");
+  V0_2("7e80856c"),
+  V0_3("d789940a"),
+  V0_4("65062365"),
+  V0_5("2f0aa298"),
+  V0_6("1c662c70"),
+  V0_7("7c66c5f7"),
+  V0_8("ad3bf07d"),
+  V0_9("502dd70a"),
+  V0_10("c8d1979e");
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final long BUILD_MINUTES = 15;
@@ -31,11 +31,6 @@ public enum ReleasedJar {
 
   ReleasedJar(String commit) {
     this.commit = commit;
-  }
-
-  @Override
-  public String toString() {
-    return commit;
   }
 
   /** Call it from {@code BeforeAll}, so that a build does not count against a test's timeout. */

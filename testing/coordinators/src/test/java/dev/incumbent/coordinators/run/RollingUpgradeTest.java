@@ -112,7 +112,7 @@ final class RollingUpgradeTest {
   @Test
   @Timeout(600)
   void membersChangeOnlyOnceEveryNodeIsUpgradedAndThenNoneRollsBack() throws Exception {
-    Path released = ReleasedJar.SECOND.path();
+    Path released = ReleasedJar.V0_2.path();
     startNode(released, 0, "--bootstrap");
     startNode(RunnableJar.JAR, 1, "--bootstrap");
     startNode(RunnableJar.JAR, 2, "--bootstrap");
