@@ -36,7 +36,8 @@ public enum Released {
   V0_7("7c66c5f7"),
   V0_8("ad3bf07d"),
   V0_9("502dd70a"),
-  V0_10("c8d1979e");
+  V0_10("c8d1979e"),
+  V0_11("1a46070f");
 
   private final String commit;
 

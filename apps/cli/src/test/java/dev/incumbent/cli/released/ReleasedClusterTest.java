@@ -108,6 +108,7 @@ final class ReleasedClusterTest {
           case V0_8 -> 7_890_136_204_744L;
           case V0_9 -> 7_910_662_773_244L;
           case V0_10 -> 7_931_406_297_244L;
+          case V0_11 -> 7_964_456_007_744L;
         };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());
@@ -129,7 +130,8 @@ final class ReleasedClusterTest {
       for (EarlierAnswer answer : release.answers("cluster.jsonl")) {
         answer.assertStillGivenBy(nodes.uri());
       }
-      boolean endsAt9002 = Set.of(Released.V0_3, Released.V0_5, Released.V0_10).contains(release);
+      boolean endsAt9002 =
+          Set.of(Released.V0_3, Released.V0_5, Released.V0_10, Released.V0_11).contains(release);
       assertNextTokenIsAbove(endsAt9002 ? 9_002 : 9_003, nodes.uri());
     }
   }

@@ -178,6 +178,20 @@ final class ReleasedControlsTest {
     }
   }
 
+  private boolean hasQuiescentRecord() {
+    return release.compareTo(Released.V0_11) >= 0;
+  }
+
+  /** S-2. The wait ends long before the TTL of ten minutes that such a record stores. */
+  @Test
+  @EnabledIf("hasQuiescentRecord")
+  void replacesTheDeadHolderOfAQuiescentRecordAfterItsRealTtl() throws Exception {
+    long stored = Long.parseLong(release.text("quiescent.txt").strip());
+    try (Coordinator coordinator = Released.connect(server.url())) {
+      assertThat(Released.lead(coordinator, "quiescent").token().value()).isGreaterThan(stored);
+    }
+  }
+
   @Test
   void keepsTheCancelledRunAndTheSkippedInstant() throws Exception {
     String history =

@@ -30,7 +30,9 @@ import org.junit.jupiter.params.provider.CsvSource;
   "V0_9, false",
   "V0_9, true",
   "V0_10, false",
-  "V0_10, true"
+  "V0_10, true",
+  "V0_11, false",
+  "V0_11, true"
 })
 final class MixedLockedCountersTest extends PostgresLockedCountersTest {
   /** Has no class of this version but the program. */

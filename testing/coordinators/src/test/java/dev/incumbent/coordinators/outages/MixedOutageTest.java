@@ -41,9 +41,7 @@ final class MixedOutageTest extends OutageFixture {
 
   @BeforeAll
   static void buildReleasedJar() throws Exception {
-    ReleasedJar.V0_8.path();
-    ReleasedJar.V0_9.path();
-    ReleasedJar.V0_10.path();
+    ReleasedJar.buildFrom(ReleasedJar.V0_8);
   }
 
   @ParameterizedTest

@@ -56,8 +56,9 @@ final class CrashDetectionTest extends CrashFixture {
   @TempDir Path directory;
 
   @BeforeAll
-  static void buildReleasedJar() throws Exception {
+  static void buildReleasedJars() throws Exception {
     ReleasedJar.V0_9.path();
+    ReleasedJar.V0_11.path();
   }
 
   private Member candidate(String name, boolean survives) throws Exception {
@@ -72,13 +73,15 @@ final class CrashDetectionTest extends CrashFixture {
     return candidate("standby", survives).awaitProbe();
   }
 
-  private CrashProcess process(Path jar, String name, int databasePort, boolean survives)
-      throws Exception {
+  private CrashProcess.Group group(String name, int databasePort, boolean survives) {
     String url =
         database.url(databasePort) + "&prepareThreshold=0&ApplicationName=" + election + name;
-    return closeLater(
-        new CrashProcess.Group(directory, elections.url(), url, election, survives)
-            .start(jar, name));
+    return new CrashProcess.Group(directory, elections.url(), url, election, survives);
+  }
+
+  private CrashProcess process(Path jar, String name, int databasePort, boolean survives)
+      throws Exception {
+    return closeLater(group(name, databasePort, survives).start(jar, name));
   }
 
   private CrashProcess released(String name, boolean survives) throws Exception {
@@ -336,6 +339,22 @@ final class CrashDetectionTest extends CrashFixture {
     old.close();
     standby.awaitLeading();
     assertThat(ends(election)).containsExactly(EXPIRED, EXPIRED);
+  }
+
+  @BothModes
+  void thisVersionAndAReleaseWithTheOptionDetectEachOthersCrashes(boolean survives)
+      throws Exception {
+    Member leader = leader(survives);
+    CrashProcess old =
+        closeLater(
+            group("old", database.port(), survives).start(ReleasedJar.V0_11.path(), "old", true));
+    old.await("is probing");
+    leader.crash();
+    old.await("leads after");
+    Member standby = standby(survives);
+    old.close();
+    standby.awaitLeading();
+    assertThat(ends(election)).containsExactly(CRASHED, CRASHED);
   }
 
   @BothModes

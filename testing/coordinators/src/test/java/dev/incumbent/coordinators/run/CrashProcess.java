@@ -19,6 +19,10 @@ record CrashProcess(Process process, Path log) implements AutoCloseable {
       boolean survivesOutages) {
     /** Only this version's jar detects crashes. */
     CrashProcess start(Path jar, String name) throws Exception {
+      return start(jar, name, jar.equals(RunnableJar.JAR));
+    }
+
+    CrashProcess start(Path jar, String name, boolean detectsCrashes) throws Exception {
       var driver = com.mysql.cj.jdbc.Driver.class.getProtectionDomain().getCodeSource();
       Path log = Files.createTempFile(directory, name, ".log");
       return new CrashProcess(
@@ -37,7 +41,7 @@ record CrashProcess(Process process, Path log) implements AutoCloseable {
                   database,
                   election,
                   name,
-                  Boolean.toString(jar.equals(RunnableJar.JAR)),
+                  Boolean.toString(detectsCrashes),
                   Boolean.toString(survivesOutages))
               .redirectErrorStream(true)
               .redirectOutput(log.toFile())

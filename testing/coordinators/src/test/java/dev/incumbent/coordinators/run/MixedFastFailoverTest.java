@@ -60,13 +60,7 @@ final class MixedFastFailoverTest {
 
   @BeforeAll
   static void buildReleasedJars() throws Exception {
-    ReleasedJar.V0_4.path();
-    ReleasedJar.V0_5.path();
-    ReleasedJar.V0_6.path();
-    ReleasedJar.V0_7.path();
-    ReleasedJar.V0_8.path();
-    ReleasedJar.V0_9.path();
-    ReleasedJar.V0_10.path();
+    ReleasedJar.buildFrom(ReleasedJar.V0_4);
   }
 
   @BeforeEach

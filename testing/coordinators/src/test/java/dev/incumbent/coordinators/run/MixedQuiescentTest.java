@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Release 0.10.0, which knows no heartbeats, beside {@code run --shared-renewals}. */
+/** Releases beside {@code run --shared-renewals}: 0.10.0 knows no heartbeats, and 0.11.0 does. */
 @Tag("postgresql")
 @Timeout(900)
 @EnabledOnOs(OS.LINUX)
@@ -40,7 +42,8 @@ final class MixedQuiescentTest {
   private JobLog jobs;
 
   @BeforeAll
-  static void buildReleasedJar() throws Exception {
+  static void buildReleasedJars() throws Exception {
+    ReleasedJar.buildFrom(ReleasedJar.V0_10);
     released = ReleasedJar.V0_10.path();
   }
 
@@ -65,8 +68,8 @@ final class MixedQuiescentTest {
     return replica;
   }
 
-  private Replica quiescentHolder(String name) throws Exception {
-    Replica holder = start(RunnableJar.JAR, name, "--shared-renewals");
+  private Replica quiescentHolder(Path jar, String name) throws Exception {
+    Replica holder = start(jar, name, "--shared-renewals");
     holder.awaitSaid("leads 'nightly'");
     probe.await(NIGHTLY);
     return holder;
@@ -84,7 +87,7 @@ final class MixedQuiescentTest {
 
   @Test
   void s2_earlierReleaseRespectsAndWakesQuiescentRecords() throws Exception {
-    Replica first = quiescentHolder("new-1");
+    Replica first = quiescentHolder(RunnableJar.JAR, "new-1");
     assertThat(old("list"))
         .contains("led by new-1")
         .doesNotContain("overdue", "incumbent-heartbeat");
@@ -100,7 +103,7 @@ final class MixedQuiescentTest {
     second.signal("TERM");
 
     // Its revocation reaches a holder that no longer writes the record.
-    Replica third = quiescentHolder("new-2");
+    Replica third = quiescentHolder(RunnableJar.JAR, "new-2");
     old("revoke", "nightly", "--token", "3");
     third.awaitSaid("with token 4");
     probe.await(NIGHTLY);
@@ -113,6 +116,27 @@ final class MixedQuiescentTest {
     assertThat(fourth.said()).doesNotContain("leads 'nightly'");
     old("confirm-dead", "nightly", "--token", "4");
     jobs.awaitTakeoverFrom(third);
+    jobs.assertOneAtATime();
+  }
+
+  /** A successor that ignored the heartbeat would wait for the stored TTL of ten minutes. */
+  @ParameterizedTest
+  @EnumSource(from = "V0_11")
+  void s2_thisVersionAndAReleaseFollowEachOthersHeartbeats(ReleasedJar release) throws Exception {
+    Replica holder = quiescentHolder(release.path(), "old-1");
+    for (Path jar : List.of(RunnableJar.JAR, release.path(), RunnableJar.JAR)) {
+      String name = "successor-" + replicas.size();
+      Replica standby = start(jar, name, "--shared-renewals");
+      JobLog.await(() -> isQueued(name), standby::said);
+      probe.await(NIGHTLY);
+      Thread.sleep(RENEWAL.multipliedBy(10).toMillis()); // Two of the holder's real TTLs.
+      assertThat(standby.said()).doesNotContain("leads 'nightly'");
+
+      holder.signal("KILL");
+
+      jobs.awaitTakeoverFrom(holder);
+      holder = standby;
+    }
     jobs.assertOneAtATime();
   }
 

@@ -22,7 +22,8 @@ public enum ReleasedJar {
   V0_7("7c66c5f7"),
   V0_8("ad3bf07d"),
   V0_9("502dd70a"),
-  V0_10("c8d1979e");
+  V0_10("c8d1979e"),
+  V0_11("1a46070f");
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final long BUILD_MINUTES = 15;
@@ -35,8 +36,15 @@ public enum ReleasedJar {
 
   /** Call it from {@code BeforeAll}, so that a build does not count against a test's timeout. */
   static void buildAll() throws IOException, InterruptedException {
+    buildFrom(V0_2);
+  }
+
+  /** The same for one release and all later ones. */
+  public static void buildFrom(ReleasedJar oldest) throws IOException, InterruptedException {
     for (ReleasedJar release : values()) {
-      release.path();
+      if (release.compareTo(oldest) >= 0) {
+        release.path();
+      }
     }
   }
 

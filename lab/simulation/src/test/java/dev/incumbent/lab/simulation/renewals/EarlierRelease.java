@@ -1,5 +1,6 @@
 package dev.incumbent.lab.simulation.renewals;
 
+import dev.incumbent.lab.simulation.renewals.host.CurrentReplica;
 import dev.incumbent.lab.simulation.renewals.host.ReleasedReplica;
 import dev.incumbent.lab.simulation.renewals.port.Replica;
 import dev.incumbent.lab.simulation.renewals.port.Surroundings;
@@ -20,50 +21,71 @@ import javax.tools.ToolProvider;
 
 /** Creates replicas that run the classes of an earlier release, in a class loader of their own. */
 final class EarlierRelease extends URLClassLoader {
-  private static final String COMMIT = "c8d1979e";
+  enum Release {
+    V0_10("c8d1979e", ReleasedReplica.class),
+    V0_11("1a46070f", CurrentReplica.class);
+
+    private final String commit;
+    private final Class<? extends Replica> host;
+
+    Release(String commit, Class<? extends Replica> host) {
+      this.commit = commit;
+      this.host = host;
+    }
+
+    /** Such a release is judged as strictly as this version, in the plans that are not mixed. */
+    boolean knowsHeartbeats() {
+      return host == CurrentReplica.class;
+    }
+  }
+
   private static final Path ROOT = Path.of("..", "..");
 
+  private final Release release;
   private final Constructor<? extends Replica> constructor;
 
   /**
    * @param classes a jar or directory with that release's {@code api} and {@code core}
    */
-  private EarlierRelease(Path classes) throws IOException, ReflectiveOperationException {
+  private EarlierRelease(Release release, Path classes)
+      throws IOException, ReflectiveOperationException {
     super(
         new URL[] {
           classes.toUri().toURL(),
           ReleasedReplica.class.getProtectionDomain().getCodeSource().getLocation()
         },
         EarlierRelease.class.getClassLoader());
+    this.release = release;
     constructor =
-        loadClass(ReleasedReplica.class.getName())
+        loadClass(release.host.getName())
             .asSubclass(Replica.class)
             .getConstructor(Replica.Settings.class, Surroundings.class);
   }
 
   /**
-   * Release 0.10.0, compiled from the git history and cached under {@code target}. As for the other
-   * tests of mixed versions, {@code INCUMBENT_JAR_c8d1979e} can name a ready jar instead.
+   * Compiles the release from the git history, and caches it under {@code target}. As for the other
+   * tests of mixed versions, {@code INCUMBENT_JAR_<commit>} can name a ready jar instead.
    */
-  static synchronized EarlierRelease last()
+  static synchronized EarlierRelease of(Release release)
       throws IOException, InterruptedException, ReflectiveOperationException {
-    String ready = System.getenv().getOrDefault("INCUMBENT_JAR_" + COMMIT, "");
-    Path classes = ready.isEmpty() ? Path.of("target", "released-" + COMMIT) : ROOT.resolve(ready);
+    String commit = release.commit;
+    String ready = System.getenv().getOrDefault("INCUMBENT_JAR_" + commit, "");
+    Path classes = ready.isEmpty() ? Path.of("target", "released-" + commit) : ROOT.resolve(ready);
     if (ready.isEmpty() && !Files.exists(classes)) {
       Path building = Files.createTempDirectory(classes.getParent(), "release");
       Path sources = building.resolve("sources.zip").toAbsolutePath();
-      archive(sources);
+      archive(commit, sources);
       compile(sources, building);
       Files.delete(sources);
       Files.move(building, classes, StandardCopyOption.ATOMIC_MOVE);
     }
-    return new EarlierRelease(classes);
+    return new EarlierRelease(release, classes);
   }
 
-  private static void archive(Path zip) throws IOException, InterruptedException {
+  private static void archive(String commit, Path zip) throws IOException, InterruptedException {
     Process git =
         new ProcessBuilder(
-                "git", "archive", "--output=" + zip, COMMIT, "api/src/main", "core/src/main")
+                "git", "archive", "--output=" + zip, commit, "api/src/main", "core/src/main")
             .directory(ROOT.toFile())
             .redirectErrorStream(true)
             .start();
@@ -71,7 +93,7 @@ final class EarlierRelease extends URLClassLoader {
     if (git.waitFor() != 0) {
       throw new IOException(
           "Cannot build %1$s: %2$s. Fetch the full git history, or set INCUMBENT_JAR_%1$s to its jar."
-              .formatted(COMMIT, output.strip()));
+              .formatted(commit, output.strip()));
     }
   }
 
@@ -87,9 +109,17 @@ final class EarlierRelease extends URLClassLoader {
       String annotations = System.getProperty("java.class.path");
       List<String> options = List.of("-proc:none", "-cp", annotations, "-d", classes.toString());
       if (!compiler.getTask(null, files, null, options, null, sources).call()) {
-        throw new IOException(COMMIT + " does not compile");
+        throw new IOException(zip + " does not compile");
       }
     }
+  }
+
+  /**
+   * Whether it runs in place of this version. A release that knows heartbeats does so in every
+   * second process, so restarts both upgrade and downgrade a member.
+   */
+  boolean replaces(Plan plan, int process) {
+    return release.knowsHeartbeats() && (plan.seed() / 2 + process) % 2 == 0;
   }
 
   Replica newReplica(Replica.Settings settings, Surroundings surroundings) {

@@ -23,7 +23,7 @@ class IdleMutationsTest {
   public static final class Search implements BiPredicate<long[], String> {
     @Override
     public boolean test(long[] seeds, String rule) {
-      try (EarlierRelease earlier = EarlierRelease.last()) {
+      try (EarlierRelease earlier = EarlierRelease.of(EarlierRelease.Release.V0_10)) {
         for (long seed : seeds) {
           Journal journal = IdleSimulation.run(Plan.of(seed), Optional.of(earlier), false);
           if (journal.violations.containsKey(rule)) {

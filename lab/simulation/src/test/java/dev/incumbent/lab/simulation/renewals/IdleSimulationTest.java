@@ -17,10 +17,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs seeds of the {@link IdleSimulation}. Odd seeds have processes of an earlier release, and so
- * need the git history. A failure leaves the trace of its minimal plan in {@code target}.
+ * Runs seeds of the {@link IdleSimulation}. Odd seeds have processes of 0.10.0, and even seeds run
+ * with and without those of each later release. Releases need the git history. A failure leaves the
+ * trace of its minimal plan in {@code target}.
  */
 class IdleSimulationTest {
   private static final long FROM = Long.getLong("seeds.from", 1);
@@ -31,23 +34,25 @@ class IdleSimulationTest {
   @Tag("simulation")
   @Tag("ci")
   void violatesNothingInThisVersion() throws IOException {
-    assertNoViolation(Optional.empty());
+    assertNoViolation(Optional.empty(), false);
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @Tag("simulation")
-  void violatesNothingBesideAnEarlierRelease() throws Exception {
-    try (EarlierRelease earlier = EarlierRelease.last()) {
-      assertNoViolation(Optional.of(earlier));
+  void violatesNothingBesideAnEarlierRelease(EarlierRelease.Release release) throws Exception {
+    try (EarlierRelease earlier = EarlierRelease.of(release)) {
+      assertNoViolation(Optional.of(earlier), !release.knowsHeartbeats());
     }
   }
 
-  private static void assertNoViolation(Optional<EarlierRelease> earlier) throws IOException {
+  private static void assertNoViolation(Optional<EarlierRelease> earlier, boolean mixed)
+      throws IOException {
     Map<Reached, Integer> reached = new EnumMap<>(Reached.class);
     List<String> failures = new ArrayList<>();
     for (long seed : LongStream.range(FROM, FROM + SEEDS).toArray()) {
       Plan plan = Plan.of(seed);
-      if (plan.isMixed() == earlier.isPresent()) {
+      if (plan.isMixed() == mixed) {
         Journal journal = IdleSimulation.run(plan, earlier, false);
         journal.reached.forEach(it -> reached.merge(it, 1, Integer::sum));
         for (String rule : journal.violations.keySet()) {
@@ -62,7 +67,7 @@ class IdleSimulationTest {
     if (FROM == 1) { // A few other seeds need not reach the rarest ones.
       assertThat(Stream.of(Reached.values()).filter(it -> !reached.containsKey(it)))
           .as("situations that no seed reached")
-          .allMatch(it -> it.needsEarlierRelease() != earlier.isPresent());
+          .allMatch(it -> it.needsEarlierRelease() != mixed);
     }
   }
 

@@ -83,9 +83,11 @@ final class IdleWorld {
     }
     Plan.Member member = seat.member();
     seat.machine().start();
+    boolean isReleased =
+        member.earlier() || earlier.filter(it -> it.replaces(plan, processes.size())).isPresent();
     Replica.Settings settings =
         new Replica.Settings(
-            (member.earlier() ? "old" : "new") + seat.number() + "." + processes.size(),
+            (isReleased ? "old" : "new") + seat.number() + "." + processes.size(),
             ttlMillis,
             plan.pollMillis(),
             plan.notifications() != Notifications.OFF,
@@ -97,7 +99,7 @@ final class IdleWorld {
             environment,
             seat,
             settings,
-            member.earlier() ? earlier.orElseThrow()::newReplica : CurrentReplica::new,
+            isReleased ? earlier.orElseThrow()::newReplica : CurrentReplica::new,
             leases);
     processes.put(process.name, process);
     latest.put(seat.number(), process);

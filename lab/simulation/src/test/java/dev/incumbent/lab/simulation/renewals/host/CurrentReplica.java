@@ -8,7 +8,10 @@ import dev.incumbent.lab.simulation.renewals.port.Surroundings;
 import dev.incumbent.store.Sighting;
 import java.util.Optional;
 
-/** Adds what earlier releases lack: shared renewals, and notifications that carry the record. */
+/**
+ * Adds what 0.10.0 lacks: shared renewals, and notifications that carry the record. It also runs
+ * with 0.11.0, so it may use only what that release has.
+ */
 public final class CurrentReplica extends ReleasedReplica {
   public CurrentReplica(Settings settings, Surroundings surroundings) {
     super(settings, surroundings);
