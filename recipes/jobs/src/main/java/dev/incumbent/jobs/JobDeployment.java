@@ -132,8 +132,7 @@ final class JobDeployment {
     if (row.isEmpty()) {
       long lastRun = table.history(connection, name, 1).stream().mapToLong(RunRecord::number).sum();
       JobRow created = plan.created(lastRun, now);
-      table.insertJob(connection, created);
-      return Optional.of(created);
+      return table.insertJob(connection, created) ? Optional.of(created) : Optional.empty();
     }
     Optional<JobRow> changed = plan.deployed(row.get(), now);
     if (changed.isEmpty() || !settings.cronEnabled()) {

@@ -338,10 +338,15 @@ final class JobTable {
     return isMysql() ? " LIMIT " + Integer.MAX_VALUE : "";
   }
 
-  void insertJob(Connection connection, JobRow row) throws SQLException {
-    update(
+  /**
+   * If the row exists, this fails, or returns false on MySQL and MariaDB, whose driver may log
+   * every error as a warning.
+   */
+  boolean insertJob(Connection connection, JobRow row) throws SQLException {
+    return update(
         connection,
-        "INSERT INTO {table} (run, job, revision, schedule, attempts, closed, paused, last_run)"
+        (isMysql() ? "INSERT IGNORE" : "INSERT")
+            + " INTO {table} (run, job, revision, schedule, attempts, closed, paused, last_run)"
             + " VALUES (0, ?, 0, ?, ?, ?, 0, ?)",
         row.job(),
         JobCodec.scheduleColumn(row.schedule()),

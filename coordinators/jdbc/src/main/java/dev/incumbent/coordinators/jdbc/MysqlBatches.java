@@ -110,14 +110,14 @@ final class MysqlBatches implements BatchStatements {
     return write(context, writes, sql, values);
   }
 
-  /** One existing row makes the server reject the whole statement. */
+  /** Ignores existing rows, because MariaDB's driver logs every error as a warning. */
   @Override
   public List<RowOutcome> insert(BatchContext context, List<RowWrite> writes) throws SQLException {
     String row =
         "SELECT ?, ?, ?, ?, ? FROM incumbent_coordinator WHERE one = 1 AND cluster_id = ? AND "
             + MysqlStoreDialect.THERE;
     String sql =
-        "INSERT INTO incumbent_election (election, token, holder, body, version) "
+        "INSERT IGNORE INTO incumbent_election (election, token, holder, body, version) "
             + repeat(row, " UNION ALL ", writes.size());
     List<Object> values = new ArrayList<>();
     for (RowWrite write : writes) {

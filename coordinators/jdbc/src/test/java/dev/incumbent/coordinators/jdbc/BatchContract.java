@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class BatchContract {
   static final Duration PATIENT = Duration.ofMinutes(2);
   static final String UPDATES = "UPDATE incumbent_election";
-  static final String INSERTS = "INSERT INTO incumbent_election";
+  static final String INSERTS = " INTO incumbent_election";
   static final String READS = "LEFT JOIN incumbent_election";
   private static final ElectionName ABSENT = new ElectionName("absent");
 
