@@ -110,10 +110,26 @@ final class MysqlLogins {
       return login.open(url, properties);
     } catch (SQLException e) {
       timedOut = Causes.chain(e).stream().anyMatch(SocketTimeoutException.class::isInstance);
-      throw e;
+      throw needsTls(url, e) ? withTlsRemedy(e) : e;
     } finally {
       record(timedOut);
     }
+  }
+
+  /**
+   * MariaDB's driver itself refuses to send a password for MySQL's default authentication: with
+   * S1009 without TLS, and with 42000 if its default mode has found a self-signed certificate.
+   */
+  private static boolean needsTls(String url, SQLException e) {
+    boolean hasMode = url.matches("(?is).*[?&]sslMode=.*");
+    return url.startsWith("jdbc:mariadb:")
+        && e.getErrorCode() <= 0
+        && ("S1009".equals(e.getSQLState()) || ("42000".equals(e.getSQLState()) && !hasMode));
+  }
+
+  private static SQLException withTlsRemedy(SQLException e) {
+    String remedy = ". To log in to MySQL, set sslMode=REQUIRED in the URL";
+    return new SQLException(e.getMessage() + remedy, e.getSQLState(), e.getErrorCode(), e);
   }
 
   private synchronized void record(boolean timedOut) {
