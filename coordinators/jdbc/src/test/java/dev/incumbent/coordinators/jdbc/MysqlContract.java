@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.Sighting;
+import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.Await;
 import dev.incumbent.testing.MysqlServer;
 import java.net.URI;
 import java.sql.Connection;
@@ -160,7 +163,7 @@ abstract class MysqlContract extends StoreContract {
   final void needsOnlyTheDocumentedPrivileges() throws Exception {
     String url = emptyDatabase();
     Stores.execute(url, new JdbcProvider().schema(URI.create(url)).toArray(String[]::new));
-    String database = url.replaceFirst(".*/(\\w+)\\?.*", "$1");
+    String database = databaseOf(url);
     String clerk = "clerk" + database.substring(0, 9);
     Stores.execute(
         url,
@@ -181,7 +184,7 @@ abstract class MysqlContract extends StoreContract {
   @Test
   final void reportsAWrongPasswordAndAReadOnlyUserAsFinal() throws Exception {
     String url = emptyDatabase();
-    String database = url.replaceFirst(".*/(\\w+)\\?.*", "$1");
+    String database = databaseOf(url);
     String reader = "reader" + database.substring(0, 9);
     Stores.execute(
         url,
@@ -204,6 +207,85 @@ abstract class MysqlContract extends StoreContract {
       Stores.execute(url, "GRANT INSERT ON " + database + ".* TO " + reader);
       assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
     }
+  }
+
+  @Test
+  final void acceptsAPoolWithAnAddressACatalogAndSettingsOfItsOwn() throws Exception {
+    String url = emptyDatabase();
+    String address = "//address=(host=127.0.0.1)(port=" + server().port() + ")/?";
+    String settings = "allowLoadLocalInfile=true&connectionCollation=utf8mb4_bin&";
+    try (HikariDataSource pool = pool(url.replaceFirst("//.*\\?", address + settings))) {
+      pool.setCatalog(databaseOf(url));
+      try (JdbcLeaseStore store = open(pool)) {
+        assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
+      }
+    }
+    assertThat(Stores.query(url, "SELECT version FROM incumbent_election")).containsExactly("1");
+  }
+
+  @Test
+  final void rejectsAPoolWithoutADatabase() {
+    try (HikariDataSource pool = pool(server().url().replace("/elections?", "/?"))) {
+      assertThatThrownBy(() -> open(pool))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("selects no database");
+    }
+  }
+
+  @Test
+  final void discardsABorrowedConnectionThatUsesAnotherDatabase() throws Exception {
+    try (HikariDataSource pool = pool(emptyDatabase())) {
+      pool.setMaximumPoolSize(2);
+      try (JdbcLeaseStore store = open(pool)) {
+        assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
+        try (Connection other = pool.getConnection();
+            Statement statement = other.createStatement()) {
+          statement.execute("USE nowhere");
+        }
+        // The second call needs the second connection.
+        assertThatThrownBy(() -> store.writing(first -> store.read(ORDERS), "a test", true))
+            .isInstanceOf(UnavailableException.class)
+            .hasMessageContaining("uses the database 'nowhere'");
+        assertThat(store.read(ORDERS)).contains(Stores.record(1, "first"));
+      }
+    }
+  }
+
+  /** MariaDB's driver accepts only utf8mb4. */
+  @Test
+  final void rejectsOnlyFourByteNamesWithUtf8mb3() throws Exception {
+    String url =
+        emptyDatabase().replace("jdbc:mariadb:", "jdbc:mysql:").replace("=disable&", "=DISABLED&");
+    ElectionName narrow = new ElectionName("bücher-€");
+    ElectionName wide = new ElectionName("orders-😀");
+    try (HikariDataSource pool = pool(url + "&connectionCollation=utf8_general_ci");
+        JdbcLeaseStore store = open(pool)) {
+      assertThat(store.compareAndSet(narrow, 0, Stores.record(1, "first"))).isTrue();
+      assertThat(store.list("bü", "", 10)).containsExactly(narrow);
+      assertThat(Await.answer(store.sightLater(wide)).stored()).isEmpty();
+      assertThatThrownBy(() -> store.compareAndSet(wide, 0, Stores.record(1, "first")))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("four-byte character");
+      StoredRecord held = new StoredRecord(2, 2, "😀", Stores.record(2, "second").body());
+      assertThatThrownBy(
+              () -> Await.answer(store.compareAndSetLater(narrow, 1, held, Optional.empty())))
+          .hasMessageContaining("four-byte character");
+    }
+  }
+
+  private static HikariDataSource pool(String url) {
+    HikariDataSource pool = new HikariDataSource();
+    pool.setJdbcUrl(url);
+    return pool;
+  }
+
+  private static JdbcLeaseStore open(HikariDataSource pool) {
+    JdbcAddress address = JdbcAddress.of(pool, Optional.empty());
+    return new JdbcLeaseStore(address, Stores.PATIENT, address.dialect().capabilities());
+  }
+
+  private static String databaseOf(String url) {
+    return url.replaceFirst(".*/(\\w+)\\?.*", "$1");
   }
 
   /** As behind a proxy that sends some statements elsewhere. */

@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.coordinators.jdbc.internal.MysqlSettings;
 import dev.incumbent.spi.internal.JdbcHosts;
@@ -77,6 +78,43 @@ final class MysqlSettingsTest {
     assertThat(MysqlStoreDialect.lossySettings(with())).isEmpty();
     MysqlSettings unlogged = with("sync_binlog", "0", "log_bin", "OFF");
     assertThat(MysqlStoreDialect.lossySettings(unlogged)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "jdbc:mysql:///db?cloudSqlInstance=p:r:i&socketFactory=a.SocketFactory | true",
+        "jdbc:mysql://address=(host=h)(port=1)(autoReconnect=false)/db | true",
+        "jdbc:mariadb://address=(localSocket=/run/my.sock)/db | true",
+        "jdbc:mysql://(host=h,port=1)/db | true",
+        "jdbc:mariadb:sequential://anna:a,(b@[::1]:2/db | true",
+        "jdbc:mysql://h/db?queryInterceptors=a.B,c.D&allowLoadLocalInfile=true | true",
+        "jdbc:mysql://h/db?connectionCollation=utf8_general_ci&characterEncoding=UTF-8 | true",
+        "jdbc:mysql://h:1 | false",
+        "jdbc:mysql://h/?connectionCollation=utf8mb3_bin | false",
+      })
+  void acceptsAPoolWithOneServer(String url, boolean namesDatabase) {
+    assertThat(MysqlUrl.requireForPool(url, "pool")).isEqualTo(namesDatabase);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "jdbc:mysql://h,i/db | several servers",
+        "jdbc:mysql://address=(host=h),address=(host=i)/db | several servers",
+        "jdbc:mysql://anna:x@[h,i]/db | several servers",
+        "jdbc:mysql:loadbalance://h/db | multi-host mode",
+        "jdbc:mysql:///db?autoReconnect=true | may repeat",
+        "jdbc:mysql://address=(host=h)(autoReconnect=true)/db | may repeat",
+        "jdbc:mysql://(host=h, autoReconnect = true)/db | may repeat",
+        "jdbc:mysql://address=(host=h)(auto%52econnect=true)/db | percent-encoded",
+        "jdbc:mysql://address=(host=h)(characterEncoding=latin1)/db | would corrupt",
+        "jdbc:mysql://h/db?connectionCollation=latin1_bin | would corrupt",
+      })
+  void rejectsAPoolThatCouldRepeatOrCorruptAWrite(String url, String why) {
+    assertThatThrownBy(() -> MysqlUrl.requireForPool(url, "pool")).hasMessageContaining(why);
   }
 
   @Test
