@@ -17,6 +17,7 @@ import java.util.Set;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.http.SdkHttpResponse;
 
 /** Translates the SDK's exceptions into "not applied" and "unknown". */
 final class S3Errors {
@@ -25,6 +26,10 @@ final class S3Errors {
   private static final Set<String> WRONG_REGION =
       Set.of("PermanentRedirect", "AuthorizationHeaderMalformed");
 
+  /** AWS reports a key that is pending deletion as an invalid state. The last code is MinIO's. */
+  private static final String UNUSABLE_KEY =
+      "KMS\\.(NotFound|Disabled|KMSInvalidState|InvalidKeyUsage)Exception|kms:KeyNotFound";
+
   private S3Errors() {}
 
   /** Returns S3's error code, such as {@code NoSuchKey}; empty if the response has none. */
@@ -32,9 +37,14 @@ final class S3Errors {
     return Optional.ofNullable(e.awsErrorDetails()).map(AwsErrorDetails::errorCode).orElse("");
   }
 
+  static Optional<SdkHttpResponse> findResponse(RuntimeException e) {
+    return e instanceof AwsServiceException response
+        ? Optional.ofNullable(response.awsErrorDetails()).map(AwsErrorDetails::sdkHttpResponse)
+        : Optional.empty();
+  }
+
   static boolean isFromMinio(AwsServiceException e) {
-    return Optional.ofNullable(e.awsErrorDetails())
-        .map(AwsErrorDetails::sdkHttpResponse)
+    return findResponse(e)
         .filter(it -> it.firstMatchingHeader("Server").orElse("").startsWith("MinIO"))
         .isPresent();
   }
@@ -77,8 +87,9 @@ final class S3Errors {
       return new StoreDeniedException(
           message + ": check the credentials, their privileges and this host's clock" + policy);
     }
-    if (code.matches("KMS\\.(NotFound|Disabled)Exception")) {
-      return new StoreDeniedException(message + ": enable the KMS key, or correct kms-key");
+    if (code.matches(UNUSABLE_KEY)) {
+      return new StoreDeniedException(
+          message + ": restore or enable the KMS key, or correct kms-key");
     }
     if (status == 301 || WRONG_REGION.contains(code)) {
       return new StoreDeniedException(message + ": specify the bucket's region");
@@ -97,7 +108,8 @@ final class S3Errors {
         || (!isWrite && code.startsWith("SlowDown"))) {
       return new StoreThrottledException(message, THROTTLE_PAUSE);
     }
-    return failed(message, isWrite && (status >= 500 || status < 300), e);
+    // Ceph sends 408 when it stops waiting for a write that may still succeed.
+    return failed(message, isWrite && (status >= 500 || status < 300 || status == 408), e);
   }
 
   static IncumbentException failed(String message, boolean unknown, Throwable cause) {

@@ -2,9 +2,11 @@ package dev.incumbent.coordinators.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.kit.store.LeaseStoreKit;
 import dev.incumbent.kit.store.StoreUnderTest;
 import dev.incumbent.store.StoredRecord;
@@ -112,5 +114,32 @@ final class MinioStoreTest extends LeaseStoreKit {
         .map(key -> server.admin().headObject(it -> it.bucket(S3Server.BUCKET).key(key)))
         .map(it -> it.serverSideEncryptionAsString())
         .containsExactly(algorithm, algorithm, algorithm);
+  }
+
+  @Test
+  void reportsAnUnknownKmsKeyAsADenial() throws Exception {
+    String url =
+        S3Server.url("candidate", MinioServer.shared().port(), UUID.randomUUID().toString());
+    try (S3LeaseStore store = S3Stores.open(url + "&kms-key=unknown", PATIENT)) {
+      assertThatThrownBy(store::clusterId)
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("correct kms-key");
+    }
+  }
+
+  @Test
+  void writesThroughAProxyThatDoesNotRepeatConnectionClose() throws Exception {
+    try (RequestProxy proxy = new RequestProxy(MinioServer.shared().port());
+        S3LeaseStore store =
+            S3Stores.open(
+                S3Server.url("candidate", proxy.port(), UUID.randomUUID().toString()), PATIENT)) {
+      proxy.closeSilently();
+      for (long version = 0; version < 3; version++) {
+        StoredRecord next = new StoredRecord(version + 1, 1, "anna", Bytes.EMPTY);
+        assertThat(store.compareAndSet(new ElectionName("orders"), version, next)).isTrue();
+      }
+      var held = store.inspect().atomicity().orElseThrow();
+      assertThat(held.atomic()).as(held.detail()).contains(true);
+    }
   }
 }

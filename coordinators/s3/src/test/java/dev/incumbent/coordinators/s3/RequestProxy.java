@@ -21,6 +21,8 @@ import javax.net.ServerSocketFactory;
 public final class RequestProxy implements AutoCloseable {
   private static final Pattern LENGTH = Pattern.compile("(?i)\r\ncontent-length: *(\\d+)");
 
+  private static final String CLOSE = "\r\nConnection: close";
+
   /** Handles one PUT. */
   @FunctionalInterface
   public interface PutFault {
@@ -60,6 +62,7 @@ public final class RequestProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final AtomicReference<Runnable> nextStall = new AtomicReference<>();
+  private volatile boolean closesSilently;
   private final int target;
   private final Quirk quirk;
   private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -100,6 +103,14 @@ public final class RequestProxy implements AutoCloseable {
     nextStall.set(action);
   }
 
+  /**
+   * Stops repeating a request's {@code Connection: close} in the response. The connection is then
+   * closed as late as possible, so that the client cannot notice before it reuses it.
+   */
+  public void closeSilently() {
+    closesSilently = true;
+  }
+
   public void failNextRead() {
     nextRead.set(FAIL);
   }
@@ -134,7 +145,14 @@ public final class RequestProxy implements AutoCloseable {
           head.contains(S3Conditions.SCRATCH)
               ? Upstream::send
               : (head.startsWith("PUT") ? nextPut : nextRead).getAndSet(Upstream::send);
-      client.getOutputStream().write(fault.respond(server));
+      byte[] response = fault.respond(server);
+      if (closesSilently && head.contains(CLOSE)) {
+        String silent = new String(response, ISO_8859_1).replace(CLOSE, "");
+        client.getOutputStream().write(silent.getBytes(ISO_8859_1));
+        var unused = in.read();
+      } else {
+        client.getOutputStream().write(response);
+      }
     } catch (Exception e) {
       // The client sees a closed connection.
     }

@@ -183,6 +183,8 @@ final class S3BucketFaultsTest {
       assertThatThrownBy(() -> advance(store, 1)).isInstanceOf(StoreThrottledException.class);
       proxy.onNextPut(status(404));
       assertThatThrownBy(() -> advance(store, 1)).isInstanceOf(UnavailableException.class);
+      proxy.onNextPut(status(408));
+      assertThatThrownBy(() -> advance(store, 1)).isInstanceOf(OutcomeUnknownException.class);
       proxy.onNextPut(status(503));
       assertThatThrownBy(() -> advance(store, 1)).isInstanceOf(OutcomeUnknownException.class);
       assertThat(store.read(ORDERS).orElseThrow().version()).isEqualTo(1);

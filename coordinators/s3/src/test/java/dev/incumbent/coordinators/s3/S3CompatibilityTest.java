@@ -155,4 +155,19 @@ final class S3CompatibilityTest {
     quirk.set(S3Quirks.answers(head -> head.contains("\r\nExpect:"), 417, "ExpectationFailed"));
     assertThat(advance(ORDERS, 0)).isTrue();
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "KMS.NotFoundException",
+        "KMS.DisabledException",
+        "KMS.KMSInvalidStateException",
+        "KMS.InvalidKeyUsageException"
+      })
+  void reportsAnUnusableKmsKeyAsADenial(String code) {
+    quirk.set(S3Quirks.answers(head -> true, 400, code));
+    assertThatThrownBy(() -> store.read(ORDERS))
+        .isInstanceOf(StoreDeniedException.class)
+        .hasMessageContaining("KMS key");
+  }
 }
