@@ -82,7 +82,7 @@ public final class GlobalOptions {
       scope = ScopeType.INHERIT,
       description =
           "The time limit for a call to the coordinator. Default: 5s, unless the command "
-              + "states otherwise.")
+              + "states otherwise. It also limits each request to a fence (default on S3: 30s).")
   private @Nullable Duration timeout;
 
   @Option(

@@ -55,7 +55,7 @@ public final class FenceCreateCommand implements Callable<Integer> {
               : new TokenSpace(cluster, name);
       boolean created =
           target.callWithin(
-              options.timeout(), FailureCode.OUTCOME_UNKNOWN, () -> fence.create(space));
+              target.timeout(options), FailureCode.OUTCOME_UNKNOWN, () -> fence.create(space));
       JsonObject object = FenceSpaces.json(fence.scope(), space);
       object.addProperty("created", created);
       String text =

@@ -39,6 +39,9 @@ public final class FenceLocation {
   /** The option that replaces the name under which an election records the fence. */
   private static final String NAME = "name";
 
+  /** As in the library: a request may have to look up credentials and transfer 16 MiB. */
+  private static final Duration S3_TIMEOUT = Duration.ofSeconds(30);
+
   private static final Set<String> SCOPED = Set.of("jdbc", "mongodb", "mongodb+srv");
 
   private static final Pattern OPTIONS =
@@ -160,7 +163,12 @@ public final class FenceLocation {
     Map<String, String> own = new TreeMap<>(options);
     own.remove(NAME);
     return Fences.open(
-        uri.text(), new FenceSettings(own, global.surroundings().environment(), global.timeout()));
+        uri.text(), new FenceSettings(own, global.surroundings().environment(), timeout(global)));
+  }
+
+  /** Returns the timeout that was given, or the default for this kind of fence. */
+  Duration timeout(GlobalOptions global) {
+    return uri.scheme().equals("s3") ? global.givenTimeout().orElse(S3_TIMEOUT) : global.timeout();
   }
 
   /** Removes the URI's secrets from a failure. */

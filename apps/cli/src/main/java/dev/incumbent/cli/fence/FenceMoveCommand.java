@@ -63,7 +63,7 @@ public final class FenceMoveCommand implements Callable<Integer> {
           cluster == null
               ? FenceSpaces.fromCoordinator(options, name, "--to-cluster")
               : new TokenSpace(cluster, name);
-      long set = target.call(() -> fence.move(to, wanted, options.timeout()));
+      long set = target.call(() -> fence.move(to, wanted, target.timeout(options)));
       JsonObject object = FenceSpaces.json(fence.scope(), to);
       object.addProperty("floor", set);
       String text =

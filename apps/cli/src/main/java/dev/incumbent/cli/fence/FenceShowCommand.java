@@ -38,7 +38,7 @@ public final class FenceShowCommand implements Callable<Integer> {
               .formatted(fence.scope());
       FenceState state =
           target
-              .callWithin(options.timeout(), FailureCode.UNAVAILABLE, fence::findState)
+              .callWithin(target.timeout(options), FailureCode.UNAVAILABLE, fence::findState)
               .orElseThrow(() -> Failure.of(FailureCode.NOT_FOUND, missing).toException());
       List<ProtectedTable> tables =
           target.isPostgres() ? new ProtectedTables(target, options).of(state.scope()) : List.of();

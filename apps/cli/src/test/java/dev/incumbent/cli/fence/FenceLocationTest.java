@@ -2,9 +2,11 @@ package dev.incumbent.cli.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.cli.GlobalOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class FenceLocationTest {
   @ParameterizedTest
@@ -45,5 +47,14 @@ class FenceLocationTest {
     assertThat(FenceLocation.mayHaveSecret("jdbc:mysql://(host=h,password=p)/db")).isTrue();
     assertThat(FenceLocation.mayHaveSecret("jdbc:mysql://address=(host=h)(password=p)")).isTrue();
     assertThat(FenceLocation.mayHaveSecret("jdbc:mysql://h:3306/db?user=u")).isFalse();
+  }
+
+  @Test
+  void givesOnlyS3ALongerDefaultTimeout() {
+    GlobalOptions given = CommandLine.populateCommand(new GlobalOptions(), "--timeout", "PT2S");
+    FenceLocation s3 = FenceLocation.of("s3://bucket/key");
+    assertThat(s3.timeout(new GlobalOptions())).hasSeconds(30);
+    assertThat(s3.timeout(given)).hasSeconds(2);
+    assertThat(FenceLocation.of("redis://cache/orders").timeout(new GlobalOptions())).hasSeconds(5);
   }
 }

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -52,14 +51,15 @@ public final class S3Fence implements ContentFence {
   private final String lastPart;
   private volatile boolean probed;
 
-  private S3Fence(Supplier<S3Bucket> bucket, String key, Duration timeout) {
+  private S3Fence(
+      Supplier<S3Bucket> bucket, String key, Duration timeout, boolean limitsEachRequest) {
     this.lastPart = key.substring(key.lastIndexOf('/') + 1);
     if (lastPart.isEmpty()) {
       throw new IllegalArgumentException(
           "the S3 fence has no object: specify its key, as in s3://BUCKET/KEY");
     }
     this.name = Names.require("fence name", "s3:" + key);
-    this.object = new S3FenceObject(bucket.get(), key, timeout);
+    this.object = new S3FenceObject(bucket.get(), key, timeout, limitsEachRequest);
   }
 
   /**
@@ -71,15 +71,16 @@ public final class S3Fence implements ContentFence {
    * @throws IllegalArgumentException if the URI is invalid, or the key exceeds 252 bytes
    */
   public static S3Fence of(URI uri) {
-    return of(
-        CoordinatorUri.of(uri.toString()),
-        new FenceSettings(Map.of(), System.getenv(), DEFAULT_TIMEOUT));
+    S3Address address = S3Address.of(CoordinatorUri.of(uri.toString()), System.getenv());
+    return new S3Fence(
+        () -> S3Bucket.open(address, DEFAULT_TIMEOUT), address.path(), DEFAULT_TIMEOUT, false);
   }
 
+  /** The settings' timeout is that of one request, and is often too short for a whole write. */
   static S3Fence of(CoordinatorUri uri, FenceSettings settings) {
     S3Address address = S3Address.of(uri, settings.environment());
     return new S3Fence(
-        () -> S3Bucket.open(address, settings.timeout()), address.path(), settings.timeout());
+        () -> S3Bucket.open(address, settings.timeout()), address.path(), settings.timeout(), true);
   }
 
   /**
@@ -90,7 +91,7 @@ public final class S3Fence implements ContentFence {
    *     be disabled for one request
    */
   public static S3Fence of(S3Client client, String bucket, String key) {
-    return new S3Fence(() -> S3Bucket.using(client, bucket), key, DEFAULT_TIMEOUT);
+    return new S3Fence(() -> S3Bucket.using(client, bucket), key, DEFAULT_TIMEOUT, false);
   }
 
   @Override

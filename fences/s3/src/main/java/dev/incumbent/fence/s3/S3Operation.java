@@ -10,8 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * The time of one read, write, claim or move. One timeout covers all of its requests and pauses.
- * The lease is checked throughout but shortens no request's limit, because renewals extend it.
+ * The time of one read, write, claim or move. One timeout covers all of its requests and pauses,
+ * unless it {@linkplain #limitEachRequest limits each request}. The lease is checked throughout but
+ * shortens no request's limit, because renewals extend it.
  *
  * <p>Used only by the caller's thread, except for {@link #setBytes}.
  */
@@ -21,6 +22,7 @@ final class S3Operation {
   private final Runnable leaseCheck;
   private final WriteDeadline lease;
   private long startNanos = System.nanoTime();
+  private boolean limitsEachRequest;
   private long slowestNanos;
   private volatile long bytes;
 
@@ -42,10 +44,16 @@ final class S3Operation {
     this.leaseCheck = leaseCheck;
   }
 
+  /** Gives each request the whole timeout. No pause for a repeat starts after it has passed. */
+  S3Operation limitEachRequest(boolean value) {
+    limitsEachRequest = value;
+    return this;
+  }
+
   /** Returns the limit for a request, or throws if the timeout or the lease has ended. */
   Duration timeLeft() {
     leaseCheck.run();
-    Duration left = timeoutLeft();
+    Duration left = limitsEachRequest ? withinDrainBound(timeout) : timeoutLeft();
     if (left.toMillis() < 1) {
       boolean isDrained = lease.drainLeftNanos() <= left.toNanos();
       String limit = isDrained ? "the work's drain bound" : timeout.toMillis() + " ms";
@@ -56,7 +64,10 @@ final class S3Operation {
   }
 
   private Duration timeoutLeft() {
-    Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+    return withinDrainBound(timeout.minusNanos(System.nanoTime() - startNanos));
+  }
+
+  private Duration withinDrainBound(Duration left) {
     Duration drainLeft = Duration.ofNanos(lease.drainLeftNanos());
     return left.compareTo(drainLeft) < 0 ? left : drainLeft;
   }

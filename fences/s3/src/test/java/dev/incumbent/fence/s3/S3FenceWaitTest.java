@@ -177,6 +177,41 @@ final class S3FenceWaitTest {
   }
 
   @Test
+  void createsAndClaimsOnAServerThatDoesNotRepeatConnectionClose() {
+    scope.server.keys(scope.key.replace("state", "")).forEach(scope.server::delete);
+    proxy.closeSilently();
+    assertThat(fence.create(SPACE)).isTrue();
+    S3Fence successor = scope.open("candidate", proxy.port());
+    successor.claim(TestClaims.of(2));
+    append(successor, TestClaims.of(2), "first");
+    assertThat(scope.lines()).containsExactly("first");
+  }
+
+  @Test
+  void appliesAnUpdateOnceIfItsPutSucceedsWithStatus408() {
+    proxy.onNextPut(
+        server -> {
+          server.send();
+          return answer(408, "RequestTimeout", () -> {}).respond(server);
+        });
+    append(fence, renewed(1), "once");
+    assertThat(scope.lines()).containsExactly("once");
+  }
+
+  @Test
+  void givesEachRequestTheTimeoutOfItsSettings() {
+    S3Fence timed = withTimeout(Duration.ofSeconds(6));
+    timed.rehearse();
+    quirk =
+        (head, server) -> {
+          pause(Duration.ofMillis(3_100));
+          return server.send();
+        };
+    append(timed, renewed(1), "slow");
+    assertThat(scope.lines()).containsExactly("slow");
+  }
+
+  @Test
   void repeatsAPutAfterRequestTimeout() {
     proxy.onNextPut(answer(400, "RequestTimeout", () -> {}));
     append(fence, renewed(1), "once");
