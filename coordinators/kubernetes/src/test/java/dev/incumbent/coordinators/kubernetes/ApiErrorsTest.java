@@ -3,6 +3,8 @@ package dev.incumbent.coordinators.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.incumbent.error.FailureCode;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -10,9 +12,11 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
@@ -40,5 +44,24 @@ final class ApiErrorsTest {
 
       assertThat(ApiErrors.explain(failure)).isEqualTo("could not connect");
     }
+  }
+
+  @Test
+  void reportsAWriteAsNotAppliedOnlyIfItCannotHaveBeenSent() {
+    // The JDK throws this if the response to a request in a proxy's tunnel is late.
+    Throwable timeout =
+        new HttpConnectTimeoutException("HTTP connect timed out").initCause(new ConnectException());
+    Throwable untrusted =
+        new SSLHandshakeException("no trust").initCause(new CertificateException());
+
+    assertThat(unwritten(timeout)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+    assertThat(unwritten(new SSLHandshakeException("terminated")))
+        .isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+    assertThat(unwritten(untrusted)).isEqualTo(FailureCode.UNAVAILABLE);
+    assertThat(unwritten(new ConnectException())).isEqualTo(FailureCode.UNAVAILABLE);
+  }
+
+  private static FailureCode unwritten(Throwable cause) {
+    return ApiErrors.unwritten("the Lease", new KubernetesClientException("failed", cause)).code();
   }
 }
