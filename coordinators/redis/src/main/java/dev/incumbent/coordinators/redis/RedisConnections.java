@@ -70,7 +70,7 @@ public final class RedisConnections implements AutoCloseable {
    * Runs a script that returns an array.
    *
    * @param arguments each is a {@code byte[]}, or is sent as its text
-   * @param timeout called before connecting and again before sending, which it can prevent by
+   * @param timeout called during a Sentinel lookup and before each request, which it can prevent by
    *     throwing
    */
   public List<?> run(
@@ -92,9 +92,16 @@ public final class RedisConnections implements AutoCloseable {
     List<Object> request = new ArrayList<>(List.of(script.digest(), keys.size()));
     request.addAll(keys);
     request.addAll(arguments);
+    Runnable requireTime =
+        () -> {
+          var unused = timeout.get();
+          if (write.filter(WriteDeadline::hasPassed).isPresent()) {
+            throw RedisErrors.unavailable(address, "no time is left; nothing was written");
+          }
+        };
     Function<RedisLink, Object> evaluate =
         link -> {
-          var unused = timeout.get();
+          requireTime.run();
           try {
             return link.send(deadlineNanos, "EVALSHA", request);
           } catch (JedisDataException e) {
@@ -102,10 +109,11 @@ public final class RedisConnections implements AutoCloseable {
               throw e;
             }
             request.set(0, script.source());
+            requireTime.run();
             return link.send(deadlineNanos, "EVAL", request);
           }
         };
-    return (List<?>) use(script.writes(), deadlineNanos, write, evaluate);
+    return (List<?>) use(script.writes(), deadlineNanos, write, requireTime, evaluate);
   }
 
   /** Runs a command that changes nothing. */
@@ -115,6 +123,7 @@ public final class RedisConnections implements AutoCloseable {
         false,
         deadlineNanos,
         Optional.empty(),
+        () -> {},
         link -> link.send(deadlineNanos, command, List.of(arguments)));
   }
 
@@ -124,15 +133,20 @@ public final class RedisConnections implements AutoCloseable {
   }
 
   InetSocketAddress primary(long deadlineNanos) {
-    return sentinels.map(it -> it.primary(deadlineNanos)).orElse(address.hosts().get(0));
+    return primary(deadlineNanos, () -> {});
+  }
+
+  private InetSocketAddress primary(long deadlineNanos, Runnable check) {
+    return sentinels.map(it -> it.primary(deadlineNanos, check)).orElse(address.hosts().get(0));
   }
 
   private Object use(
       boolean writes,
       long deadlineNanos,
       Optional<WriteDeadline> write,
+      Runnable requireTime,
       Function<RedisLink, Object> request) {
-    Checked connection = borrow(deadlineNanos, write);
+    Checked connection = borrow(primary(deadlineNanos, requireTime), deadlineNanos, write);
     boolean reusable = false;
     try {
       if (deadlineNanos - System.nanoTime() <= 0) {
@@ -164,8 +178,8 @@ public final class RedisConnections implements AutoCloseable {
     }
   }
 
-  private Checked borrow(long deadlineNanos, Optional<WriteDeadline> write) {
-    InetSocketAddress primary = primary(deadlineNanos);
+  private Checked borrow(
+      InetSocketAddress primary, long deadlineNanos, Optional<WriteDeadline> write) {
     Optional<Checked> kept = poll();
     if (kept.isPresent()) {
       RedisLink link = kept.get().link();

@@ -43,8 +43,12 @@ final class RedisSentinels implements AutoCloseable {
     this.name = name;
   }
 
-  /** Returns the primary. While no Sentinel answers, it is the last one that they named. */
-  synchronized InetSocketAddress primary(long deadlineNanos) {
+  /**
+   * Returns the primary. While no Sentinel answers, it is the last one that they named.
+   *
+   * @param check called during the wait for the first answers, which it can end by throwing
+   */
+  synchronized InetSocketAddress primary(long deadlineNanos, Runnable check) {
     if (loops.isEmpty() && !closed) {
       for (int i = 0; i < address.hosts().size(); i++) {
         int index = i;
@@ -53,6 +57,7 @@ final class RedisSentinels implements AutoCloseable {
     }
     try {
       while (!isSettled() && deadlineNanos - System.nanoTime() > 0) {
+        check.run();
         long leftNanos = deadlineNanos - System.nanoTime();
         TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, POLL_EVERY.toNanos() / 5));
       }
