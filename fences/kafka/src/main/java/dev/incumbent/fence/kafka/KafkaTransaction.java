@@ -1,6 +1,9 @@
 package dev.incumbent.fence.kafka;
 
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.threads.internal.CallWatch;
 import dev.incumbent.threads.internal.WriteDeadline;
 import java.util.Map;
 import java.util.Queue;
@@ -15,10 +18,13 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open transaction of a {@link KafkaFence}. Its methods throw {@link IllegalStateException} once
- * the work has returned, and otherwise what the producer's methods throw. Not thread-safe.
+ * the work has returned, and otherwise what the producer's methods throw. A call that blocks ends
+ * with the lease (S-3), and then throws {@link dev.incumbent.error.LeadershipLostException}. Not
+ * thread-safe.
  */
 public final class KafkaTransaction<K, V> {
   private static final long CHECK_EVERY_MILLIS = 50;
@@ -32,10 +38,24 @@ public final class KafkaTransaction<K, V> {
 
   private final Producer<K, V> producer;
   private final Queue<Future<RecordMetadata>> sent = new ConcurrentLinkedQueue<>();
+  private final WriterIdentity writer;
   private volatile boolean open = true;
 
-  KafkaTransaction(Producer<K, V> producer) {
+  /** One for all calls, because a timer for each record would cost more than sending it. */
+  private final CallWatch watch;
+
+  /** The call of the producer that is in progress. */
+  private volatile @Nullable Call call;
+
+  /** The thread whose interrupt came from {@link #watch}, until that is cleared. */
+  private @Nullable Thread interrupted;
+
+  private record Call(Thread thread, WriteDeadline deadline) {}
+
+  KafkaTransaction(Producer<K, V> producer, WriterIdentity writer) {
     this.producer = producer;
+    this.writer = writer;
+    watch = CallWatch.aborting(this::isOverdue, this::interruptCall);
   }
 
   /**
@@ -43,31 +63,75 @@ public final class KafkaTransaction<K, V> {
    * accepted, so you need not wait for the result.
    */
   public Future<RecordMetadata> send(ProducerRecord<K, V> record) {
-    requireOpen();
-    Future<RecordMetadata> result = producer.send(record);
-    sent.add(result);
-    return result;
+    try {
+      enter();
+      Future<RecordMetadata> result = producer.send(record);
+      sent.add(result);
+      return result;
+    } finally {
+      leave();
+    }
   }
 
   /** Commits a consumer group's offsets with this transaction. */
   public void sendOffsets(
       Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group) {
-    requireOpen();
-    producer.sendOffsetsToTransaction(offsets, group);
+    try {
+      enter();
+      producer.sendOffsetsToTransaction(offsets, group);
+    } finally {
+      leave();
+    }
   }
 
-  private void requireOpen() {
+  private synchronized void enter() {
     if (!open) {
       throw new IllegalStateException("the transaction has ended: send only inside its work");
+    }
+    requireNotAborted();
+    call = new Call(Thread.currentThread(), WriteDeadline.ofLease(writer.remaining()));
+  }
+
+  private synchronized void leave() {
+    call = null;
+    if (Thread.currentThread().equals(interrupted)) {
+      interrupted = null;
+      var unused = Thread.interrupted();
+    }
+    if (open) {
+      requireNotAborted();
+    }
+  }
+
+  private boolean isOverdue() {
+    Call current = call;
+    return current != null && current.deadline().hasPassed();
+  }
+
+  private synchronized void interruptCall() {
+    Call current = call;
+    if (current != null && !current.thread().isInterrupted()) {
+      interrupted = current.thread();
+      interrupted.interrupt();
+    }
+  }
+
+  private void requireNotAborted() {
+    if (watch.hasAborted()) {
+      var unused = writer.requireMillisLeft("the transaction was not committed");
+      String message = "the transaction was not committed: a send outlasted the work's drain bound";
+      throw Failure.of(FailureCode.UNAVAILABLE, message).toException();
     }
   }
 
   void end() {
     open = false;
+    watch.close();
   }
 
   /** Waits until every record is accepted, for as long as the leadership lasts. */
-  void awaitSends(WriterIdentity writer) throws ExecutionException, InterruptedException {
+  void awaitSends() throws ExecutionException, InterruptedException {
+    requireNotAborted();
     WriteDeadline deadline = WriteDeadline.ofLease(writer.remaining());
     while (true) {
       var unused = writer.requireMillisLeft("the transaction was not committed");

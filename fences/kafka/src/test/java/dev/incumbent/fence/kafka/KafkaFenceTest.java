@@ -20,8 +20,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -148,6 +152,48 @@ final class KafkaFenceTest {
         };
     assertThatThrownBy(() -> fence.transaction(expiring, slow))
         .isInstanceOf(LeadershipLostException.class);
+    scope.send(fence, 1, "next");
+    assertThat(scope.committedUpTo("next")).containsExactly("next");
+  }
+
+  /** Both calls would block for {@code max.block.ms}. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @ResourceLock(KafkaBroker.WIRE)
+  void s3_endsABlockedSendWithTheLease(boolean sendsOffsets) throws Exception {
+    TcpProxy wire = scope.broker.wire;
+    fence = scope.open(wire.port(), Map.of("max.block.ms", 40_000));
+    lead();
+    AtomicReference<Duration> left = new AtomicReference<>(AT_MOST);
+    WriterIdentity expiring =
+        new WriterIdentity(SPACE, writer(1).token(), writer(1).grant(), left::get);
+    AtomicLong startNanos = new AtomicLong();
+    try (var consumer =
+        new KafkaConsumer<>(
+            Map.of("bootstrap.servers", "127.0.0.1:" + scope.broker.port, "group.id", scope.data),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      KafkaTransaction.Sends<String, String> blocked =
+          transaction -> {
+            wire.fallSilent();
+            startNanos.set(System.nanoTime());
+            CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
+                .execute(() -> left.set(Duration.ZERO));
+            if (sendsOffsets) {
+              var offsets = Map.of(new TopicPartition(scope.data, 0), new OffsetAndMetadata(7));
+              transaction.sendOffsets(offsets, consumer.groupMetadata());
+            } else {
+              var unused = transaction.send(scope.record("blocked"));
+            }
+          };
+      assertThatThrownBy(() -> fence.transaction(expiring, blocked))
+          .isInstanceOf(LeadershipLostException.class);
+    } finally {
+      wire.mend();
+    }
+    assertThat(Duration.ofNanos(System.nanoTime() - startNanos.get()))
+        .isLessThan(Duration.ofSeconds(30));
+    assertThat(Thread.interrupted()).isFalse();
     scope.send(fence, 1, "next");
     assertThat(scope.committedUpTo("next")).containsExactly("next");
   }
