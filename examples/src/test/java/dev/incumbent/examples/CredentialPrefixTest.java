@@ -82,6 +82,30 @@ class CredentialPrefixTest {
   }
 
   @Test
+  void removingAJobIsDeniedWithoutRetries() throws Exception {
+    JdbcDataSource pool = new JdbcDataSource();
+    pool.setURL("jdbc:h2:mem:credential-removal;DB_CLOSE_DELAY=-1");
+    CountDownLatch ran = new CountDownLatch(1);
+    try (Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(pool)).build()) {
+      jobs.scheduleTransactional(
+          JobDefinition.of("orders.retired", "* * * * * *", ZoneOffset.UTC),
+          (run, connection) -> ran.countDown());
+      Await.until(ran);
+      jobs.unschedule("orders.retired");
+      long startNanos = System.nanoTime();
+
+      assertThatThrownBy(() -> jobs.remove("orders.retired"))
+          .isInstanceOfSatisfying(
+              PermissionDeniedException.class,
+              denial -> assertThat(denial.permission()).startsWith("incumbent:operate:"));
+
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+          .as("less than the wait for a running attempt")
+          .isLessThan(Duration.ofSeconds(5));
+    }
+  }
+
+  @Test
   void candidacyOutsideThePrefixFailsInsteadOfRetrying() {
     assertThatThrownBy(() -> Await.answer(incumbent.lead("billing", leadership -> {}).finished()))
         .cause()
