@@ -72,6 +72,8 @@ final class HttpFenceTest {
             OutcomeUnknownException.class,
             204,
             OutcomeUnknownException.class,
+            408,
+            OutcomeUnknownException.class,
             504,
             OutcomeUnknownException.class,
             307,
