@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import dev.incumbent.lab.simulation.SimRun;
 import dev.incumbent.lab.simulation.SimSoak;
 import dev.incumbent.output.Output;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -48,11 +49,38 @@ final class SoakText {
 
   private static void append(StringBuilder text, SimRun run) {
     run.lastLines().forEach(line -> text.append(line).append('\n'));
-    text.append("\nseed ").append(run.scenario().seed()).append(" violates ");
-    text.append(violationMessage(run)).append("\nwith these faults:\n");
+    text.append('\n').append(outcome(run)).append("\nwith these faults:\n");
     run.scenario().faults().forEach(fault -> text.append("  ").append(fault).append('\n'));
-    text.append("again: ./incumbent simulate --seeds 1 --from ");
-    text.append(run.scenario().seed()).append("\n\n");
+    if (!run.features().isEmpty()) {
+      text.append("and these features: ").append(String.join(", ", run.features())).append('\n');
+    }
+    text.append("again: ./incumbent simulate --seeds 1 --from ").append(run.scenario().seed());
+    text.append(" --only ").append(Output.word(run.kind())).append("\n\n");
+  }
+
+  private static String outcome(SimRun run) {
+    return Output.word(run.kind())
+        + " seed "
+        + run.scenario().seed()
+        + " violates "
+        + violationMessage(run);
+  }
+
+  static String traces(List<SimRun> runs) {
+    return runs.stream()
+        .map(run -> String.join("\n", run.lastLines()) + "\n" + outcome(run))
+        .collect(Collectors.joining("\n\n"));
+  }
+
+  static JsonObject tracesAsJson(List<SimRun> runs) {
+    JsonObject object = new JsonObject();
+    for (SimRun run : runs) {
+      JsonArray lines = new JsonArray();
+      run.lastLines().forEach(lines::add);
+      lines.add(outcome(run));
+      object.add(Output.word(run.kind()), lines);
+    }
+    return object;
   }
 
   static JsonObject json(SoakResult result) {
@@ -80,10 +108,14 @@ final class SoakText {
   private static JsonObject violation(SimRun run) {
     JsonObject object = new JsonObject();
     object.addProperty("seed", run.scenario().seed());
+    object.addProperty("simulation", Output.word(run.kind()));
     object.addProperty("why", violationMessage(run));
     JsonArray faults = new JsonArray();
     run.scenario().faults().forEach(fault -> faults.add(fault.toString()));
     object.add("faults", faults);
+    JsonArray features = new JsonArray();
+    run.features().forEach(features::add);
+    object.add("features", features);
     return object;
   }
 

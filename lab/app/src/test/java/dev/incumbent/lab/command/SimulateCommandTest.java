@@ -33,6 +33,36 @@ class SimulateCommandTest {
   }
 
   @Test
+  void runsBothSimulationsUnlessOneIsChosen() {
+    long steady = events("--only=steady");
+    long churn = events("--only=churn");
+
+    assertThat(steady).isPositive().isNotEqualTo(churn);
+    assertThat(events("--minutes=0")).isEqualTo(steady + churn);
+  }
+
+  private static long events(String option) {
+    CommandLineRun run = CommandLineRun.of("simulate", "--seeds=2", "--json", option);
+    return JsonParser.parseString(run.out()).getAsJsonObject().get("events").getAsLong();
+  }
+
+  @Test
+  void printsTheTraceOfASeed() {
+    CommandLineRun run = CommandLineRun.of("simulate", "--from=7", "--only=churn", "--trace");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.DONE);
+    assertThat(run.out()).contains("p1 Started", "world heals", "churn seed 7 violates nothing");
+  }
+
+  @Test
+  void rejectsAnUnknownSimulation() {
+    CommandLineRun run = CommandLineRun.of("simulate", "--only", "idle");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run.err()).contains("--only 'idle' is not a simulation: allowed steady or churn");
+  }
+
+  @Test
   void rejectsNumbersOutOfRange() {
     CommandLineRun run = CommandLineRun.of("simulate", "--seeds", "0");
 

@@ -248,7 +248,7 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
   }
 
   /** This scenario without the fault at that index. */
-  SimScenario without(int index) {
+  public SimScenario without(int index) {
     List<SimFault> fewer = new ArrayList<>(faults);
     fewer.remove(index);
     return new SimScenario(seed, shape, fewer);

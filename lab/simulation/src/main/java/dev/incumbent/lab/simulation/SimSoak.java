@@ -6,17 +6,23 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs consecutive seeds until one violates an invariant, all have run, or the caller stops it.
+ * Runs consecutive seeds, each in every chosen simulation, until one violates an invariant, all
+ * have run, or the caller stops it.
  *
  * <p>It is single-threaded and reads no clock: the caller enforces any time limit.
  */
 public final class SimSoak {
-  /** A soak of at least this many seeds must cover every {@link Exercised} constant. */
+  /**
+   * A soak of at least this many seeds of the steady simulation must cover every {@link Exercised}
+   * constant.
+   */
   public static final long FULL_COVERAGE_SEEDS = 10_000;
 
   private final long from;
   private final long seeds;
+  private final List<SimKind> kinds;
   private final Tally tally = new Tally();
+  private final Tally steadyTally = new Tally();
   private long done;
   private Optional<SimRun> violated = Optional.empty();
 
@@ -24,7 +30,8 @@ public final class SimSoak {
    * @param from the first seed
    * @param seeds the maximum number of seeds
    */
-  public SimSoak(long from, long seeds) {
+  public SimSoak(long from, long seeds, List<SimKind> kinds) {
+    this.kinds = List.copyOf(kinds);
     this.from = from;
     this.seeds = seeds;
   }
@@ -35,12 +42,20 @@ public final class SimSoak {
       if (!keepGoing.getAsBoolean()) {
         return true;
       }
-      SimRun run = Simulation.run(from + done);
+      for (int i = 0; i < kinds.size() && violated.isEmpty(); i++) {
+        add(kinds.get(i).run(from + done, false));
+      }
       done++;
-      tally.add(run.tally());
-      violated = Optional.of(run).filter(it -> it.violation().isPresent());
     }
     return false;
+  }
+
+  private void add(SimRun run) {
+    tally.add(run.tally());
+    if (run.kind() == SimKind.STEADY) {
+      steadyTally.add(run.tally());
+    }
+    violated = Optional.of(run).filter(it -> it.violation().isPresent());
   }
 
   /** The number of seeds run so far. */
@@ -55,14 +70,16 @@ public final class SimSoak {
 
   /** The run that violated an invariant, shrunk to a minimal set of faults. */
   public Optional<SimRun> violated() {
-    return violated.map(run -> Shrinker.shrink(run, Mutation.NONE));
+    return violated.map(run -> run.kind().shrink(run));
   }
 
   /** The faults and outcomes that never occurred. Empty below {@link #FULL_COVERAGE_SEEDS}. */
   public List<Exercised> missing() {
     List<Exercised> missing = new ArrayList<>();
     for (Exercised kind : Exercised.values()) {
-      if (done >= FULL_COVERAGE_SEEDS && tally.of(kind) == 0) {
+      if (done >= FULL_COVERAGE_SEEDS
+          && kinds.contains(SimKind.STEADY)
+          && steadyTally.of(kind) == 0) {
         missing.add(kind);
       }
     }

@@ -9,6 +9,7 @@
  *
  * <ul>
  *   <li>{@code check}: the invariants.
+ *   <li>{@code churn}: a second simulation in the same world, with impatient users.
  *   <li>{@code fault}: the kinds of fault, and their injection.
  *   <li>{@code client}: the application processes, which run the production client.
  *   <li>{@code workload}: what those processes do, and the fenced storage that they write to.

@@ -13,8 +13,9 @@ final class Digests {
   static String of(long from, long seeds) {
     StringJoiner digests = new StringJoiner(" ");
     for (long seed = from; seed < from + seeds; seed++) {
-      SimRun run = Simulation.run(SimScenario.of(seed), Mutation.NONE, true);
-      digests.add(Long.toHexString(run.digest()));
+      for (SimKind kind : SimKind.values()) {
+        digests.add(Long.toHexString(kind.run(seed, true).digest()));
+      }
     }
     return digests.toString();
   }

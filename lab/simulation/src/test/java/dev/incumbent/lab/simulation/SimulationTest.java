@@ -62,7 +62,7 @@ class SimulationTest {
   }
 
   private static SimSoak assertNoViolationIn(long seeds) {
-    SimSoak soak = new SimSoak(FROM, seeds);
+    SimSoak soak = new SimSoak(FROM, seeds, List.of(SimKind.STEADY));
 
     soak.run(() -> true);
 
@@ -89,12 +89,12 @@ class SimulationTest {
         new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
 
     assertThat(Digests.of(1, 25)).isEqualTo(otherDigests);
-    assertThat(otherDigests.split(" ")).hasSize(25).doesNotHaveDuplicates();
+    assertThat(otherDigests.split(" ")).hasSize(50).doesNotHaveDuplicates();
   }
 
   @Test
   void soakStopsWhenItsCallerAsks() {
-    SimSoak soak = new SimSoak(1, SEEDS);
+    SimSoak soak = new SimSoak(1, SEEDS, List.of(SimKind.STEADY));
 
     assertThat(soak.run(() -> soak.done() < 3)).isTrue();
 

@@ -8,6 +8,8 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.Tally;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -47,14 +49,18 @@ public final class ReplyCheck {
     }
   }
 
-  /** Records that a write of this process took effect. */
-  void onWrite(RecordState after) {
+  /** Records that a write of this process took effect. Returns the requests that are new in it. */
+  List<Operation> onWrite(RecordState after) {
+    List<Operation> applied = new ArrayList<>();
     for (TrackedRequest tracked : requests.values()) {
       ClientMessage.Request request = tracked.request;
-      OperationResult storedReply = after.answerTo(request.session(), request.sequence());
-      tracked.written |= !isUnknown(storedReply);
-      tracked.checkPostponed();
+      if (!tracked.written && !isUnknown(after.answerTo(request.session(), request.sequence()))) {
+        tracked.written = true;
+        tracked.checkPostponed();
+        applied.add(request.operation());
+      }
     }
+    return applied;
   }
 
   private static boolean isUnknown(OperationResult result) {

@@ -12,23 +12,24 @@ final class ClusterTransport implements SimTransport {
   private static final long STREAM_IDS_PER_CLIENT = 1_000_000;
 
   private final SimEnvironment environment;
-  private final RaftGroup group;
+  private final SimCluster cluster;
   private final SimClient client;
   private final long firstStreamId;
   private final TreeMap<Long, SimStream> streams = new TreeMap<>();
   private long streamsOpened;
 
-  ClusterTransport(SimEnvironment environment, RaftGroup group, SimClient client, long clientId) {
+  ClusterTransport(
+      SimEnvironment environment, SimCluster cluster, SimClient client, long clientId) {
     this.environment = environment;
-    this.group = group;
+    this.cluster = cluster;
     this.client = client;
     firstStreamId = clientId * STREAM_IDS_PER_CLIENT;
   }
 
   @Override
   public void connect(long connection, String address) {
-    group
-        .find(address)
+    cluster
+        .nodeAt(address)
         .ifPresent(
             node -> {
               long id = firstStreamId + ++streamsOpened;

@@ -7,6 +7,7 @@ import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.protocol.LogEntry;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimEnvironment;
+import dev.incumbent.lab.simulation.check.InvariantChecks;
 import dev.incumbent.lab.simulation.check.LeaseCheck;
 import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
@@ -54,6 +55,8 @@ final class RaftGroup {
 
   private final SimEnvironment environment;
   private final List<SimProcess> processes;
+  private final String clusterId;
+  private final InvariantChecks invariants;
   private final SeededRandom random;
   private final List<RaftMember> members = new ArrayList<>();
   private final RaftLog log;
@@ -64,18 +67,36 @@ final class RaftGroup {
   private long term;
   private boolean electionScheduled;
 
-  RaftGroup(SimEnvironment environment, List<SimProcess> processes, SimNode.Listener listener) {
+  /**
+   * @param invariants the checks of this cluster's log and terms
+   */
+  RaftGroup(
+      SimEnvironment environment,
+      List<SimProcess> processes,
+      SimNode.Listener listener,
+      String clusterId,
+      InvariantChecks invariants,
+      List<SimMachine> machines) {
     this.environment = environment;
     this.processes = processes;
+    this.clusterId = clusterId;
+    this.invariants = invariants;
     random = environment.random("raft");
     Duration maxTtl = Duration.ofMillis(environment.scenario.shape().maxTtlMillis());
     log = new RaftLog(StateConfig.defaults().withMaxTtl(maxTtl));
-    for (int i = 0; i < environment.scenario.shape().nodes(); i++) {
-      SimMachine machine = environment.newMachine(i, "n" + (i + 1));
+    for (SimMachine machine : machines) {
       members.add(new RaftMember(new SimNode(environment, this, machine, listener)));
     }
     notifier = new RaftNotifier(environment, this, random);
     backpressure = new LogBackpressure(environment);
+  }
+
+  String clusterId() {
+    return clusterId;
+  }
+
+  InvariantChecks invariants() {
+    return invariants;
   }
 
   List<RaftMember> members() {
@@ -189,7 +210,7 @@ final class RaftGroup {
           environment.mutation.logEntry(committed.term, committed.entry.get(), log.state());
       ApplyResult applied = log.append(committed.term, entry);
       current.unanswered.remove(entry);
-      environment.invariants.onCommit(applied, log.state());
+      invariants.onCommit(applied, log.state());
       if (environment.scenario.shape().withinRateBound()) {
         LeaseCheck.checkExpiries(processes, applied, log.state());
       }

@@ -1,0 +1,180 @@
+package dev.incumbent.lab.simulation.store;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.election.Conditions;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.lab.simulation.check.RecordCheck;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.store.StoredRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What one process has seen of each record, as far as its messages and store calls show. The
+ * promises of S-1 and S-2 after a rollback depend on that. Nothing here asks the production code
+ * what it remembers, because that is what the checks test.
+ */
+final class SeenRecords {
+  /** Why a process may have read a record. */
+  enum Purpose {
+    /** It was idle, so the read only showed which server answers. Nothing decodes such a reply. */
+    PING,
+    /** A query was open. Its reads count as seen, but are not used to repair a record. */
+    MAYBE_A_QUERY,
+    /** It campaigns in the election, observes it, or has asked to change it. */
+    FOLLOWING
+  }
+
+  private static final class Seen {
+    private long version;
+    private long largestToken;
+    private Optional<RecordState> last = Optional.empty();
+
+    /** The newest record that it has followed; empty if its calls do not show which that is. */
+    private Optional<RecordState> followed = Optional.empty();
+
+    /** Whether it has since read a record that cannot descend from {@link #followed}. */
+    private boolean sawRollback;
+  }
+
+  private final SimClient client;
+  private final RecordCheck check;
+  private final boolean hasStaleReads;
+  private final TreeMap<ElectionName, Seen> byElection = new TreeMap<>();
+  private final TreeMap<Long, Operation> openRequests = new TreeMap<>();
+  private final TreeSet<Long> openQueries = new TreeSet<>();
+  private boolean observes;
+  private boolean sweeps;
+
+  SeenRecords(SimClient client, RecordCheck check, boolean hasStaleReads) {
+    this.client = client;
+    this.check = check;
+    this.hasStaleReads = hasStaleReads;
+  }
+
+  void onMessage(ClientMessage message) {
+    if (message instanceof ClientMessage.Request it) {
+      openRequests.put(it.sequence(), it.operation());
+    } else if (message instanceof ClientMessage.Read it) {
+      openQueries.add(it.id());
+    } else if (message instanceof ClientMessage.Open) {
+      openRequests.clear(); // A new session abandons the requests of the last one.
+    }
+    observes |= message instanceof ClientMessage.Observe;
+  }
+
+  void onReply(ServerMessage message) {
+    if (message instanceof ServerMessage.Response it) {
+      openRequests.remove(it.sequence());
+    } else if (message instanceof ServerMessage.RequestRefused it) {
+      openRequests.remove(it.sequence());
+    } else if (message instanceof ServerMessage.ReadAnswer it) {
+      openQueries.remove(it.id());
+    } else if (message instanceof ServerMessage.ReadFailed it) {
+      openQueries.remove(it.id());
+    }
+  }
+
+  /** The sweep for dead holders' locks writes without what the client has seen. */
+  void onSweep() {
+    sweeps = true;
+  }
+
+  /** The purpose of a read that starts now. */
+  Purpose purpose(ElectionName name) {
+    if (!openQueries.isEmpty()) {
+      return Purpose.MAYBE_A_QUERY;
+    }
+    Seen seen = byElection.get(name);
+    boolean isIdle =
+        seen != null
+            && !observes
+            && openRequests.values().stream().noneMatch(it -> it.election().equals(name))
+            && (client.application().candidacies().isEmpty()
+                || seen.last.filter(this::listsSession).isEmpty());
+    return isIdle ? Purpose.PING : Purpose.FOLLOWING;
+  }
+
+  private boolean listsSession(RecordState state) {
+    return client.session().filter(it -> !state.candidatesOf(it).isEmpty()).isPresent();
+  }
+
+  void onRead(ElectionName name, Optional<StoredRecord> stored, Purpose purpose) {
+    Seen seen = byElection.computeIfAbsent(name, it -> new Seen());
+    RecordState read = check.state(name, stored);
+    if (purpose != Purpose.PING) {
+      see(seen, stored, read);
+    }
+    Optional<RecordState> followed = seen.followed;
+    if (followed.filter(it -> isRolledBack(read, it)).isPresent()) {
+      seen.sawRollback = true;
+      seen.followed = followed.filter(it -> hasNoLaterOperatorAct(read, it));
+    } else if (seen.sawRollback
+        || !followed.flatMap(RecordState::lastMark).equals(read.lastMark())) {
+      boolean isSuccessor =
+          !check.wasRolledBack(name)
+              || followed.flatMap(RecordState::lastMark).flatMap(read::has).orElse(false);
+      boolean follows = purpose == Purpose.FOLLOWING && !seen.sawRollback && isSuccessor;
+      seen.followed = Optional.of(read).filter(it -> follows);
+    }
+  }
+
+  /** The store has confirmed one of its writes. */
+  void onWritten(ElectionName name, StoredRecord stored) {
+    Seen seen = byElection.computeIfAbsent(name, it -> new Seen());
+    RecordState written = check.state(name, Optional.of(stored));
+    see(seen, Optional.of(stored), written);
+    seen.followed = Optional.of(written);
+    seen.sawRollback = false;
+  }
+
+  private static void see(Seen seen, Optional<StoredRecord> stored, RecordState state) {
+    seen.version = stored.map(StoredRecord::version).orElse(0L);
+    seen.largestToken = Math.max(seen.largestToken, stored.map(StoredRecord::token).orElse(0L));
+    seen.last = Optional.of(state);
+  }
+
+  private static boolean isRolledBack(RecordState read, RecordState earlier) {
+    return read.index() < earlier.index() || !earlier.lastMark().flatMap(read::has).orElse(true);
+  }
+
+  /** Whether the record was deleted, or shows that no operator has acted since its rollback. */
+  private static boolean hasNoLaterOperatorAct(RecordState read, RecordState lost) {
+    return read.index() == 0
+        || (read.view().isPresent()
+            && lost.view().isPresent()
+            && notes(read).stream().limit(1).allMatch(notes(lost)::contains));
+  }
+
+  private static List<Conditions.Note> notes(RecordState state) {
+    return state.view().orElseThrow().conditions().notes();
+  }
+
+  /** What it knows as it sends a write of that record. */
+  RecordCheck.Knowledge knowledge(ElectionName name) {
+    Seen seen = byElection.getOrDefault(name, new Seen());
+    Optional<RecordState> lost =
+        seen.followed.filter(it -> seen.sawRollback && !hasStaleReads && !sweeps);
+    boolean isOperating =
+        openRequests.values().stream()
+            .filter(it -> it instanceof Operation.Operate || it instanceof Operation.Remove)
+            .anyMatch(it -> it.election().equals(name));
+    return new RecordCheck.Knowledge(
+        seen.largestToken, lost, lost.filter(this::listsSession).isPresent(), isOperating);
+  }
+
+  boolean lastSaw(ElectionName name, long version) {
+    Seen seen = byElection.get(name);
+    return seen != null && seen.version == version;
+  }
+
+  boolean hasSeen(ElectionName name) {
+    return LockNames.isWide(name) ? !byElection.isEmpty() : byElection.containsKey(name);
+  }
+}
