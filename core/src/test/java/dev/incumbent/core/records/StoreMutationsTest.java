@@ -154,8 +154,8 @@ class StoreMutationsTest {
             mutation(
                 StoreStaleReadsTest.class,
                 "Participation",
-                "return !step.capabilities().staleReads() || known.version() == 0;",
-                "return known.version() >= 0;"),
+                "return !step.capabilities().staleReads() ||",
+                "return known.version() >= 0 ||"),
             "s10_refusesNothingByWhatItReads"),
         arguments(
             "S-10: counts an age from a read that may be stale",
@@ -163,8 +163,8 @@ class StoreMutationsTest {
             mutation(
                 StoreStaleReadsTest.class,
                 "RecordSync",
-                "if (!step.capabilities().staleReads()) {",
-                "if (sentNanos != 0) {"),
+                "if (wasReadable && !step.capabilities().staleReads()) {",
+                "if (wasReadable) {"),
             "s10_marksNoReadAsLinearizableAndReportsItsMaximumAge"));
   }
 
