@@ -137,6 +137,16 @@ public enum Exercised {
    * A failover lost the grant of a wide key, which another process then read for the first time.
    */
   WIDE_GRANT_LOST,
+  /** A planned hand-over was timed. */
+  HANDOVER_TIMED,
+  /** A release and the next grant were timed. */
+  RELEASE_TIMED,
+  /** Closing a candidacy or a client was timed. */
+  CLOSE_TIMED,
+  /** The cluster's replacement of a leader whose connections closed was timed. */
+  CRASH_TIMED,
+  /** A fast failover on a store was timed. */
+  FAST_FAILOVER_TIMED,
   /** A holder whose claim was rejected raised the floor. */
   FLOOR_RAISED,
   /** A node denied a client's requests for lack of a permission. */

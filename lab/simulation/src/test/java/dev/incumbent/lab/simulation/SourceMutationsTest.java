@@ -22,6 +22,129 @@ class SourceMutationsTest {
     }
   }
 
+  /** The violation must be that of one bound, which its message starts with. */
+  private void assertTooSlow(long knownSeed, String bound, String type, String from, String to)
+      throws Exception {
+    try (var mutation = new SourceMutation("dev/incumbent/core/" + type, directory, from, to)) {
+      for (long seed : Seeds.from(knownSeed, 1_000)) {
+        if (mutation.violation(seed).filter(it -> it.startsWith(bound + " took")).isPresent()) {
+          return;
+        }
+      }
+      throw new AssertionError("no seed reports that " + bound + " is late");
+    }
+  }
+
+  @Test
+  void l1_detectsFastFailoverThatIsSwitchedOff() throws Exception {
+    assertTooSlow(
+        10,
+        "L-1: the end of a crashed leader",
+        "records/CrashDetector",
+        "seen.isDue = true;",
+        "seen.isDue = false;");
+  }
+
+  @Test
+  void l1_detectsALockThatIsNotAdvertised() throws Exception {
+    assertTooSlow(
+        10,
+        "L-1: the end of a crashed leader",
+        "records/AdvertisedLock",
+        "boolean all = !campaigns.isEmpty();",
+        "boolean all = false;");
+  }
+
+  @Test
+  void l1_detectsAGracePeriodThatIsTwiceAsLong() throws Exception {
+    assertTooSlow(
+        10,
+        "L-1: the end of a crashed leader",
+        "records/CrashDetector",
+        "GRACE_NANOS = 120_000_000;",
+        "GRACE_NANOS = 240_000_000;");
+  }
+
+  @Test
+  void l1_detectsAClusterThatIgnoresClosedConnections() throws Exception {
+    assertTooSlow(
+        3,
+        "L-1: the end of a crashed leader",
+        "node/ClosedSessionDetector",
+        "if (proposed.putIfAbsent(one.token(), session) == null) {",
+        "if (proposed.putIfAbsent(one.token(), session) != null) {");
+  }
+
+  @Test
+  void l4_detectsAHandOverThatDoesNotStopTheWork() throws Exception {
+    assertTooSlow(
+        6,
+        "L-4: the stop signal of a hand-over",
+        "session/LeadershipProtocol",
+        "reasons.handOverTo(to);\n      stop(Cause.HANDOVER);",
+        "reasons.handOverTo(to);");
+  }
+
+  @Test
+  void l4_detectsASuccessorThatIsPassedOver() throws Exception {
+    assertTooSlow(
+        21,
+        "L-4: the grant to a named successor",
+        "machine/HolderOperations",
+        "if (release.successor().isPresent()) {",
+        "if (release.token().value() < 0) {");
+  }
+
+  @Test
+  void l4_detectsAReleaseThatWaitsForATimer() throws Exception {
+    assertTooSlow(
+        6,
+        "L-4: the release",
+        "session/LeadershipProtocol",
+        "releasing.release(reason);",
+        "step().after(tenureTimer(), 100_000_000, () -> releasing.release(reason));");
+  }
+
+  @Test
+  void l4_detectsAWaiterThatIgnoresNotifications() throws Exception {
+    assertTooSlow(
+        147,
+        "L-4: the grant to the next waiter",
+        "records/PollSchedule",
+        "} else if (followed) {",
+        "} else if (followed && !notified) {");
+  }
+
+  @Test
+  void close_detectsACandidacyThatStaysInTheQueue() throws Exception {
+    assertTooSlow(
+        9,
+        "close: the end of a closed candidacy",
+        "session/CandidacyProtocol",
+        "case WAITING -> leaveQueue();\n      case LEADING, FINISHED",
+        "case WAITING -> context.step().after(timer(), 100_000_000, this::leaveQueue);\n      case LEADING, FINISHED");
+  }
+
+  @Test
+  void close_detectsAClientThatWaitsForItsTimeout() throws Exception {
+    assertTooSlow(
+        3,
+        "close: closing a client whose work has returned",
+        "session/SessionProtocol",
+        "closed();\n      return true;",
+        "return true;");
+  }
+
+  @Test
+  void close_detectsAClientThatWaitsForStuckWork() throws Exception {
+    assertTooSlow(
+        2,
+        "close: closing a client whose work is stuck",
+        "session/LeadershipProtocol",
+        "if (leaving) {\n      context.leaveReturns(candidacy.id());",
+        "if (!leaving) {\n      context.leaveReturns(candidacy.id());");
+  }
+
   @Test
   void rule3_detectsARenewalAcknowledgedAfterAProposedExpiry() throws Exception {
     assertDetected(

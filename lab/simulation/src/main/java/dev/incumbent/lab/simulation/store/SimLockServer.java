@@ -32,12 +32,17 @@ final class SimLockServer {
   private final List<LockClient> clients = new ArrayList<>();
   private final Set<Long> held = new TreeSet<>();
   private int server;
+  private boolean borrowed = true;
 
   SimLockServer(SimEnvironment environment) {
     this.environment = environment;
     random = environment.random("liveness locks");
     halfOpen = environment.random("half-open lock sessions");
     environment.scheduler.after(withinALease(), this::injectFault);
+  }
+
+  void setBorrowed(boolean value) {
+    borrowed = value;
   }
 
   LockClient connect(SimMachine machine, Consumer<StoreEvent> node) {
@@ -104,12 +109,13 @@ final class SimLockServer {
     }
 
     private void reconnect() {
-      node.accept(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty(), true));
+      node.accept(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty(), borrowed));
       machine.after(
           delay(30),
           () -> {
             held.add(key);
-            node.accept(new StoreEvent.LockChanged(OptionalLong.of(key), Optional.empty(), true));
+            node.accept(
+                new StoreEvent.LockChanged(OptionalLong.of(key), Optional.empty(), borrowed));
           });
     }
 

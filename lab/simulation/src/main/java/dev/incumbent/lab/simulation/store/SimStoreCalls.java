@@ -71,7 +71,7 @@ final class SimStoreCalls {
   /** Sends a notification if the store supports them. One in ten is lost. */
   void push(StoreEvent event) {
     SimScenario.StoreShape shape = environment.scenario.shape().store().orElseThrow();
-    if (shape.pushesChanges() && !store.random().chance(10)) {
+    if (shape.pushesChanges() && (store.isReliable() || !store.random().chance(10))) {
       replyPipes.get(0).send(() -> replyHandler.accept(event));
     }
   }
