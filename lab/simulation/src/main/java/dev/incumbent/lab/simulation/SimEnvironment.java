@@ -1,5 +1,6 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.core.access.Principal;
 import dev.incumbent.lab.simulation.check.InvariantChecks;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
@@ -8,6 +9,8 @@ import dev.incumbent.lab.simulation.runtime.SimMachine;
 import dev.incumbent.lab.simulation.runtime.SimNetwork;
 import dev.incumbent.lab.simulation.runtime.Trace;
 import dev.incumbent.lab.simulation.workload.FencedStorage;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What the components of one run share: virtual time, randomness, the network, the fenced storage,
@@ -26,6 +29,9 @@ public class SimEnvironment {
   public final SimNetwork network;
   public final InvariantChecks invariants;
   public final FencedStorage storage;
+
+  /** The credentials that differ from the scenario's, by the name of their machine. */
+  public final Map<String, Principal> credentials = new TreeMap<>();
 
   /** If set, no more faults occur, and work returns only when it is signalled to stop. */
   public boolean faultFree;
@@ -48,6 +54,11 @@ public class SimEnvironment {
   /** The random stream of the component with that label. */
   public final SeededRandom random(String label) {
     return listener.random(scenario.seed(), label);
+  }
+
+  /** The credential of the client on that machine. */
+  public final Principal credential(String machine) {
+    return credentials.getOrDefault(machine, scenario.credential(machine));
   }
 
   /** Creates a machine whose clocks have a random origin, offset and drift. */
