@@ -208,9 +208,9 @@ final class OperationLimitsTest {
 
   @Test
   void showsNoMoreOfALongValueThanAMessageShouldCarry() {
-    assertThat(RefusedResults.shown("x".repeat(100))).isEqualTo("x".repeat(64) + "…");
-    assertThat(RefusedResults.shown("🛡".repeat(65))).isEqualTo("🛡".repeat(64) + "…");
-    assertThat(RefusedResults.shown("short")).isEqualTo("short");
+    assertThat(OperationResult.Failed.shown("x".repeat(100))).isEqualTo("x".repeat(64) + "…");
+    assertThat(OperationResult.Failed.shown("🛡".repeat(65))).isEqualTo("🛡".repeat(64) + "…");
+    assertThat(OperationResult.Failed.shown("short")).isEqualTo("short");
   }
 
   @Test
