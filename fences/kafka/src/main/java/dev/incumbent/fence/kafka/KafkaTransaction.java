@@ -6,6 +6,7 @@ import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.threads.internal.CallWatch;
 import dev.incumbent.threads.internal.WriteDeadline;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An open transaction of a {@link KafkaFence}. Its methods throw {@link IllegalStateException} once
@@ -44,18 +44,13 @@ public final class KafkaTransaction<K, V> {
   /** One for all calls, because a timer for each record would cost more than sending it. */
   private final CallWatch watch;
 
-  /** The call of the producer that is in progress. */
-  private volatile @Nullable Call call;
-
-  /** The thread whose interrupt came from {@link #watch}, until that is cleared. */
-  private @Nullable Thread interrupted;
-
-  private record Call(Thread thread, WriteDeadline deadline) {}
+  /** The deadline of the producer's call that is in progress. */
+  private volatile Optional<WriteDeadline> call = Optional.empty();
 
   KafkaTransaction(Producer<K, V> producer, WriterIdentity writer) {
     this.producer = producer;
     this.writer = writer;
-    watch = CallWatch.aborting(this::isOverdue, this::interruptCall);
+    watch = CallWatch.interrupting(() -> call.filter(WriteDeadline::hasPassed).isPresent());
   }
 
   /**
@@ -63,8 +58,8 @@ public final class KafkaTransaction<K, V> {
    * accepted, so you need not wait for the result.
    */
   public Future<RecordMetadata> send(ProducerRecord<K, V> record) {
+    enter();
     try {
-      enter();
       Future<RecordMetadata> result = producer.send(record);
       sent.add(result);
       return result;
@@ -76,44 +71,27 @@ public final class KafkaTransaction<K, V> {
   /** Commits a consumer group's offsets with this transaction. */
   public void sendOffsets(
       Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group) {
+    enter();
     try {
-      enter();
       producer.sendOffsetsToTransaction(offsets, group);
     } finally {
       leave();
     }
   }
 
-  private synchronized void enter() {
+  private void enter() {
     if (!open) {
       throw new IllegalStateException("the transaction has ended: send only inside its work");
     }
     requireNotAborted();
-    call = new Call(Thread.currentThread(), WriteDeadline.ofLease(writer.remaining()));
+    call = Optional.of(WriteDeadline.ofLease(writer.remaining()));
   }
 
-  private synchronized void leave() {
-    call = null;
-    if (Thread.currentThread().equals(interrupted)) {
-      interrupted = null;
-      var unused = Thread.interrupted();
-    }
-    if (open) {
-      requireNotAborted();
-    }
-  }
-
-  private boolean isOverdue() {
-    Call current = call;
-    return current != null && current.deadline().hasPassed();
-  }
-
-  private synchronized void interruptCall() {
-    Call current = call;
-    if (current != null && !current.thread().isInterrupted()) {
-      interrupted = current.thread();
-      interrupted.interrupt();
-    }
+  private void leave() {
+    call = Optional.empty();
+    // The work's own cleanup must not see the watch's interrupt.
+    var unused = watch.hasAborted() && Thread.interrupted();
+    requireNotAborted();
   }
 
   private void requireNotAborted() {
