@@ -153,10 +153,11 @@ final class MysqlFenceDialect implements FenceDialect {
   private static final int IN_TRANSACTION = 1568;
   private static final int NO_SAVEPOINT = 1305;
   private static final int NO_SUCH_SESSION = 1094;
+  private static final int NOT_OWN_SESSION = 1095;
   private static final int READ_ONLY_TRANSACTION = 1792;
 
-  /** Access denied to a database, another user's session, a table, or an administrative command. */
-  private static final Set<Integer> DENIED = Set.of(1044, 1095, 1142, 1227);
+  /** Access denied to a database, a table, or an administrative command. */
+  private static final Set<Integer> DENIED = Set.of(1044, 1142, 1227);
 
   private static final AtomicBoolean WARNED_OF_DURABILITY = new AtomicBoolean();
 
@@ -170,8 +171,11 @@ final class MysqlFenceDialect implements FenceDialect {
    */
   private final String holders;
 
-  /** The privileges for that query, and for ending another user's session. */
-  private final String right;
+  /** The privilege for that query. */
+  private final String seesLocks;
+
+  /** The privilege for ending another user's session, with its risk. */
+  private final String endsOthers;
 
   /** False once a claim has found a server that no other primary can join. */
   private volatile boolean canJoinCluster = true;
@@ -181,10 +185,14 @@ final class MysqlFenceDialect implements FenceDialect {
     this.isMariadb = isMariadb;
     this.lock = new MysqlRowLock(table, isMariadb);
     this.holders = isMariadb ? MARIADB_HOLDERS : MYSQL_HOLDERS;
-    this.right =
-        isMariadb
-            ? "GRANT PROCESS, CONNECTION ADMIN ON *.*"
-            : "GRANT SELECT ON performance_schema.* and CONNECTION_ADMIN";
+    this.seesLocks =
+        (isMariadb ? "GRANT PROCESS ON *.*" : "GRANT SELECT ON performance_schema.*")
+            + " TO the user that claims";
+    this.endsOthers =
+        "GRANT CONNECTION%sADMIN ON *.* TO a separate user that only claims, never to the application's user, because it also allows %s"
+            .formatted(
+                isMariadb ? " " : "_",
+                isMariadb ? "ending any session" : "writes to a read-only server");
   }
 
   boolean isMariadb() {
@@ -342,7 +350,6 @@ final class MysqlFenceDialect implements FenceDialect {
 
   @Override
   public EvictionReach evictionReach(Connection claims) throws SQLException {
-    String grant = "Grant the user that claims these privileges: " + right + ".";
     try {
       if (!UnnamedStatements.isTrue(claims, isMariadb ? MARIADB_SEES_LOCKS : MYSQL_SEES_LOCKS)) {
         return EvictionReach.none("performance_schema is off", "Enable it.");
@@ -352,7 +359,7 @@ final class MysqlFenceDialect implements FenceDialect {
         throw e;
       }
       return EvictionReach.none(
-          "the user that claims may not see which session holds a lock", grant);
+          "the user that claims may not see which session holds a lock", seesLocks + ".");
     }
     if (UnnamedStatements.column(claims, "SHOW GRANTS").stream()
         .anyMatch(row -> ENDS_ANY_SESSION.matcher(row).lookingAt())) {
@@ -362,7 +369,7 @@ final class MysqlFenceDialect implements FenceDialect {
     return new EvictionReach(
         USER_NAME + " = '" + user + "'",
         "the user that claims may not end the sessions of the user that writes",
-        grant);
+        "Claim as the user that writes, or " + endsOthers + ".");
   }
 
   @Override
@@ -540,11 +547,10 @@ final class MysqlFenceDialect implements FenceDialect {
 
   @Override
   public String missingRight(SQLException refusal) {
-    return DENIED.contains(refusal.getErrorCode())
-        ? right
-            + " TO the user that claims (without the second privilege, it can end only its own"
-            + " sessions)"
-        : "";
+    if (refusal.getErrorCode() == NOT_OWN_SESSION) {
+      return endsOthers;
+    }
+    return DENIED.contains(refusal.getErrorCode()) ? seesLocks : "";
   }
 
   static void execute(Connection connection, String sql) throws SQLException {

@@ -89,7 +89,11 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
         holder.commit();
       }
       blocked.get();
-      assertThat(warnings).singleElement().asString().contains(missingRight());
+      assertThat(warnings)
+          .singleElement()
+          .asString()
+          .contains(missingRight())
+          .doesNotContain("ADMIN");
     } finally {
       log.setFilter(null);
       database().run("DROP TRIGGER slow");

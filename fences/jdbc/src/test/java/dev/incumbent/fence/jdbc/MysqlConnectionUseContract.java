@@ -68,14 +68,27 @@ abstract class MysqlConnectionUseContract extends ConnectionUseContract {
     FencedDataSource other =
         FencedDataSource.builder(database().user("surveyed_writer")).claimsThrough(claimer).build();
     assertThat(own.findEvictionProblem().orElseThrow())
-        .contains("which session holds a lock", "GRANT");
+        .contains("which session holds a lock", "GRANT")
+        .doesNotContain("ADMIN");
 
     database()
         .run(
             "GRANT %s TO surveyed"
                 .formatted(isMariadb ? "PROCESS ON *.*" : "SELECT ON performance_schema.*"));
     assertThat(own.findEvictionProblem()).isEmpty();
-    assertThat(other.findEvictionProblem().orElseThrow()).contains("the user that writes");
+    assertThat(other.findEvictionProblem().orElseThrow())
+        .contains("the user that writes", "ADMIN ON *.* TO a separate user")
+        .contains(isMariadb ? "ending any session" : "writes to a read-only server");
+    try (Connection writer = database().user("surveyed_writer").getConnection();
+        Connection claims = claimer.getConnection()) {
+      String kill = database().endSession(database().sessionId(writer));
+      assertThatThrownBy(() -> UnnamedStatements.execute(claims, kill))
+          .isInstanceOfSatisfying(
+              SQLException.class,
+              it ->
+                  assertThat(database().dialect().dialect().missingRight(it))
+                      .contains("ADMIN ON *.* TO a separate user"));
+    }
 
     database().run("GRANT CONNECTION%sADMIN ON *.* TO surveyed".formatted(isMariadb ? " " : "_"));
     assertThat(other.findEvictionProblem()).isEmpty();
