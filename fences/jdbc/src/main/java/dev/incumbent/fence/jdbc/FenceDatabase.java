@@ -7,6 +7,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,6 +37,9 @@ final class FenceDatabase {
   private final FailoverWatch failover;
   private final ClaimSurvey survey;
   final ClaimReceipts receipts;
+
+  /** The evictions that are waiting for a search for holders, and the time of its start. */
+  final Map<HolderEviction, Long> searches = new ConcurrentHashMap<>();
 
   /** Reused by frequent claims. Idle threads exit, because a fence is never closed. */
   private final ExecutorService threads;

@@ -23,6 +23,11 @@ import java.util.concurrent.TimeUnit;
  * wait for its own holder until its deadline.
  */
 final class HolderEviction implements Runnable {
+  /**
+   * MySQL ends a search after this time. One that takes longer has probably lost its connection.
+   */
+  static final long SEARCH_MILLIS = 10_000;
+
   private static final Logger LOG = System.getLogger(HolderEviction.class.getName());
   private static final long RAISING_POLL_MILLIS = 10;
   private static final long WARNING_DELAY_MILLIS = 2_000;
@@ -62,12 +67,19 @@ final class HolderEviction implements Runnable {
    * must not take one: it could be the one that a blocked claim needs for its own eviction.
    */
   private boolean awaitRaising() throws InterruptedException {
-    while (attempt.raisingSession().isEmpty()) {
+    while (attempt.raisingSession().isEmpty() || hasLeftoverSearch()) {
       if (stopped.await(RAISING_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         return false;
       }
     }
     return stopped.getCount() > 0;
+  }
+
+  /** A slow search outlasts its claim. If each later claim added one, they would fill the pool. */
+  private boolean hasLeftoverSearch() {
+    long oldestNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(SEARCH_MILLIS);
+    return database.searches.entrySet().stream()
+        .anyMatch(it -> it.getKey().stopped.getCount() == 0 && it.getValue() - oldestNanos > 0);
   }
 
   private void evict() throws InterruptedException {
@@ -111,6 +123,9 @@ final class HolderEviction implements Runnable {
     }
     int waiting = attempt.raisingSession().orElse(0);
     try {
+      if (dialect instanceof MysqlFenceDialect) {
+        database.searches.put(this, System.nanoTime());
+      }
       var holders = dialect.endHolders(connection, waiting, config.scope(), change.token());
       isFailing = holders.stream().anyMatch(it -> !it.ended() || reported.contains(it.name()));
       for (BlockingSession holder : holders) {
@@ -124,6 +139,8 @@ final class HolderEviction implements Runnable {
       }
       throw new SQLException(
           "this user may not end the database session that holds it; it requires: " + right, e);
+    } finally {
+      database.searches.remove(this);
     }
   }
 

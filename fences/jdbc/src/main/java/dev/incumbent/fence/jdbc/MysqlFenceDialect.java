@@ -44,10 +44,13 @@ final class MysqlFenceDialect implements FenceDialect {
   /**
    * Finds sessions through the transaction's table lock. A row lock is unreliable: a page split
    * recreates its locks under the session that caused the split.
+   *
+   * <p>The join order and the index restrict each lookup to one session, lock or table. A lookup by
+   * the holder's transaction would list every row that it has locked.
    */
   private static final String MYSQL_HOLDERS =
       """
-          SELECT DISTINCT session.PROCESSLIST_ID
+          SELECT /*+ MAX_EXECUTION_TIME(%s) */ DISTINCT STRAIGHT_JOIN session.PROCESSLIST_ID
             FROM performance_schema.threads AS waiting
             JOIN performance_schema.data_locks AS asked
               ON asked.THREAD_ID = waiting.THREAD_ID AND asked.LOCK_TYPE = 'TABLE'
@@ -55,13 +58,15 @@ final class MysqlFenceDialect implements FenceDialect {
               ON waits.REQUESTING_ENGINE_TRANSACTION_ID = asked.ENGINE_TRANSACTION_ID
             JOIN performance_schema.data_locks AS held
               ON held.ENGINE_LOCK_ID = waits.BLOCKING_ENGINE_LOCK_ID
-            JOIN performance_schema.data_locks AS owned
-              ON owned.ENGINE_TRANSACTION_ID = held.ENGINE_TRANSACTION_ID
+            JOIN performance_schema.data_locks AS owned FORCE INDEX (OBJECT_SCHEMA)
+              ON owned.OBJECT_SCHEMA = held.OBJECT_SCHEMA AND owned.OBJECT_NAME = 'incumbent_fence'
+             AND owned.ENGINE_TRANSACTION_ID = held.ENGINE_TRANSACTION_ID
              AND owned.LOCK_TYPE = 'TABLE'
             JOIN performance_schema.threads AS session ON session.THREAD_ID = owned.THREAD_ID
            WHERE waiting.PROCESSLIST_ID = ?
              AND held.LOCK_STATUS = 'GRANTED' AND held.OBJECT_NAME = 'incumbent_fence'
-             AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
+             AND (SELECT token FROM {table} WHERE scope = ?) < ?"""
+          .formatted(HolderEviction.SEARCH_MILLIS);
 
   /**
    * A waiter blocks only later waiters. All transactions that have not written share the id 0. The

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,41 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
     } finally {
       log.setFilter(null);
       database().run("DROP TRIGGER slow");
+    }
+  }
+
+  @Test
+  final void startsNoSearchForHoldersWhileThatOfAnEarlierClaimRuns() throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    AtomicInteger searches = new AtomicInteger();
+    Semaphore answers = new Semaphore(0);
+    String search = database().dialect() == SqlDialect.MARIADB ? "SELECT DISTINCT" : "SELECT /*+";
+    DataSource slow =
+        new DataSourceAround(database().dataSource()) {
+          @Override
+          Connection changed(Connection connection) {
+            return ConnectionAround.beforePrepared(
+                connection,
+                search,
+                it -> {
+                  searches.incrementAndGet();
+                  answers.acquireUninterruptibly();
+                });
+          }
+        };
+    JdbcFence fence = JdbcFence.of(slow, scene.scope(), "ledger");
+    try (Connection holder = scene.openTransactionOfToken5()) {
+      try {
+        for (int claims = 0; claims < 3; claims += searches.get() > 0 ? 1 : 0) {
+          assertThatThrownBy(() -> fence.claim(claimOf6(() -> Duration.ofMillis(500))))
+              .isInstanceOfAny(givenUp());
+        }
+        assertThat(searches).hasValue(1);
+      } finally {
+        answers.release(1_000);
+      }
+      fence.claim(Scene.claim(6));
+      assertThatThrownBy(holder::commit).isInstanceOf(SQLException.class);
     }
   }
 
