@@ -62,6 +62,15 @@ final class MysqlStoreDialect implements StoreDialect {
           + " CAST(UNIX_TIMESTAMP() - (SELECT VARIABLE_VALUE FROM %s.global_status WHERE"
           + " VARIABLE_NAME = 'UPTIME') AS SIGNED))";
 
+  /**
+   * In MariaDB's {@code ORACLE} mode {@code body} is a reserved word, and the other mode turns an
+   * empty holder into NULL. Each is replaced by a harmless mode, because an empty replacement would
+   * be NULL too. The application never sees this: a borrowed connection is discarded after its use.
+   */
+  private static final String ORDINARY_MODE =
+      "SET sql_mode = REPLACE(REPLACE(@@SESSION.sql_mode, 'ORACLE', 'IGNORE_SPACE'),"
+          + " 'EMPTY_STRING_IS_NULL', 'NO_ENGINE_SUBSTITUTION')";
+
   /** NULL if the server has become read-only, or is not the one on which the session started. */
   static final String SERVER =
       "IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), @incumbent_server, NULL)";
@@ -163,6 +172,9 @@ final class MysqlStoreDialect implements StoreDialect {
           "SET autocommit = 1, innodb_lock_wait_timeout = %1$s, lock_wait_timeout = %1$s"
               .formatted(lockSeconds));
       boolean maria = settings.values().getOrDefault("version", "").contains("MariaDB");
+      if (maria) {
+        statement.execute(ORDINARY_MODE);
+      }
       statement.execute(
           REMEMBER_SERVER.formatted(maria ? "information_schema" : "performance_schema"));
     }

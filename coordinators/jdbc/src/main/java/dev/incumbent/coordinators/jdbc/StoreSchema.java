@@ -81,7 +81,10 @@ final class StoreSchema {
       }
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new SQLException(
-          "the election tables do not exist, and this database user cannot create them ("
+          "the election tables do not exist, and "
+              + (dialect.isDenied(e)
+                  ? "this database user cannot create them ("
+                  : "creating them failed (")
               + why
               + "). Run the SQL that `incumbent schema` prints, or the migration under"
               + " incumbent/election in the jar",

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The table, and the statements on it that are the same in every dialect. Statements are templates
- * in which {@code {table}} stands for the table's name.
+ * in which {@code {table}} stands for the table's name, and {@code {empty}} for the empty string.
  */
 final class FenceTable {
   static final String NAME = "incumbent_fence";
@@ -47,7 +47,7 @@ final class FenceTable {
   private static final String READ = "SELECT " + COLUMNS + " FROM {table} WHERE scope = ?";
 
   private static final String INSERT =
-      "INSERT INTO {table} (scope, cluster_id, election, token, grant_id) VALUES (?, ?, ?, 0, '')";
+      "INSERT INTO {table} (scope, cluster_id, election, token, grant_id) VALUES (?, ?, ?, 0, {empty})";
 
   /** Raises a row of the same token space whose token is smaller. */
   static final String RAISE =
@@ -67,12 +67,15 @@ final class FenceTable {
 
   /** Moves a row to another token space, with a higher token and no grant. */
   static final String MOVE =
-      "UPDATE {table} SET token = ?, grant_id = '', claimed_at = CURRENT_TIMESTAMP,"
+      "UPDATE {table} SET token = ?, grant_id = {empty}, claimed_at = CURRENT_TIMESTAMP,"
           + " cluster_id = ?, election = ?"
           + " WHERE scope = ? AND cluster_id = ? AND election = ? AND token < ?";
 
   private final Optional<String> quotedSchema;
   private final String qualifiedName;
+
+  /** Under MariaDB's {@code sql_mode = EMPTY_STRING_IS_NULL}, the literal would be NULL. */
+  private final String empty;
 
   /** A small, fixed set. Reusing the strings caches the hash by which drivers look them up. */
   private final Map<String, String> statements = new ConcurrentHashMap<>();
@@ -84,11 +87,13 @@ final class FenceTable {
   FenceTable(Optional<String> schema, char quote) {
     this.quotedSchema = schema.map(name -> quote + name + quote);
     this.qualifiedName = quotedSchema.map(name -> name + "." + NAME).orElse(NAME);
+    this.empty = quote == '`' ? "SPACE(0)" : "''";
   }
 
   /** Fills this table's name into a template. */
   String sql(String template) {
-    return statements.computeIfAbsent(template, text -> text.replace("{table}", qualifiedName));
+    return statements.computeIfAbsent(
+        template, text -> text.replace("{table}", qualifiedName).replace("{empty}", empty));
   }
 
   /** The statement that creates the table's schema; empty if none was named. */

@@ -379,7 +379,8 @@ final class MysqlFenceDialect implements FenceDialect {
 
   @Override
   public String tableSchema(Connection connection) throws SQLException {
-    return UnnamedStatements.column(connection, "SELECT COALESCE(DATABASE(), '')").get(0);
+    return UnnamedStatements.column(connection, table.sql("SELECT COALESCE(DATABASE(), {empty})"))
+        .get(0);
   }
 
   @Override
