@@ -382,6 +382,16 @@ record JobPlan(JobDefinition job, String replica, Optional<SecondaryDelay> secon
             RunState.RETRYING, failures, now, Optional.of(now.plus(backoff(run, failures))), why);
   }
 
+  /** Replaces the result of an attempt that failed after its transaction had committed unfenced. */
+  static RunRecord endedEarly(RunRecord run, RunRecord result, Instant now) {
+    String why =
+        "The run is not retried, because a transaction ended before its commit and may have committed, as in a procedure. Check its effects. ";
+    return result.state() == RunState.RETRYING || result.state() == RunState.FAILED
+        ? run.ended(
+            RunState.FAILED, run.failures() + 1, now, Optional.empty(), why + result.detail())
+        : result;
+  }
+
   /** The run after an attempt that was cut short by a crash, a lost lease or a shutdown. */
   RunRecord interrupted(RunRecord run, Instant now, String why) {
     return job.onUnknownOutcome() == UnknownOutcome.SKIP

@@ -7,6 +7,7 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.internal.EarlyEnds;
 import dev.incumbent.jobs.JobAttempt.Ending;
 import dev.incumbent.jobs.JobTable.Reading;
 import java.sql.SQLException;
@@ -262,7 +263,14 @@ final class JobRunner {
       attempt.stop();
     }
     worker.start(run, transactional, settings.database().schema());
-    Ending ending = attempt.run(plan.job().timeout());
+    Ending ending;
+    boolean hasEndedEarly;
+    EarlyEnds.watch(run.leadership().grant());
+    try {
+      ending = attempt.run(plan.job().timeout());
+    } finally {
+      hasEndedEarly = EarlyEnds.stopWatching(run.leadership().grant());
+    }
     worker.cancel(ending);
     current = Optional.empty();
     if (attempt.isAlive()) {
@@ -270,6 +278,9 @@ final class JobRunner {
       reporter.leftBehind(run);
     }
     RunRecord result = result(run, ending, attempt.error());
+    if (hasEndedEarly) {
+      result = JobPlan.endedEarly(run.record(), result, run.now());
+    }
     try {
       Optional<RunRecord> committed = run.findCommitted();
       RunRecord stored = committed.isPresent() ? committed.get() : results.store(run, result);

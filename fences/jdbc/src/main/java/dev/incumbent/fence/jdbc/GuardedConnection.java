@@ -8,6 +8,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,10 @@ final class GuardedConnection {
       Set.of("abort", "close", "commit", "setAutoCommit", "setReadOnly", "setTransactionIsolation");
 
   private final Connection guarded;
+  private final Runnable onFailedStatement;
 
-  private GuardedConnection(Connection target) {
+  private GuardedConnection(Connection target, Runnable onFailedStatement) {
+    this.onFailedStatement = onFailedStatement;
     this.guarded =
         (Connection)
             Proxy.newProxyInstance(
@@ -33,8 +36,8 @@ final class GuardedConnection {
                 (proxy, method, args) -> callConnection(target, method, args));
   }
 
-  static Connection around(Connection target) {
-    return new GuardedConnection(target).guarded;
+  static Connection around(Connection target, Runnable onFailedStatement) {
+    return new GuardedConnection(target, onFailedStatement).guarded;
   }
 
   private @Nullable Object callConnection(
@@ -52,8 +55,15 @@ final class GuardedConnection {
   /** Unwrapping returns the driver's own object, which bypasses the guard. */
   private @Nullable Object pass(Object target, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
-    Object answer = DriverProxy.pass(target, method, args);
-    return method.getName().equals("unwrap") ? answer : guard(answer);
+    try {
+      Object answer = DriverProxy.pass(target, method, args);
+      return method.getName().equals("unwrap") ? answer : guard(answer);
+    } catch (SQLException e) {
+      if (FencedConnection.runsSql(method)) {
+        onFailedStatement.run();
+      }
+      throw e;
+    }
   }
 
   /** Wraps a result, so that every path back to the connection leads to the guarded one. */

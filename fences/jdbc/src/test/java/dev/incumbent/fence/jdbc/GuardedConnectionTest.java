@@ -24,7 +24,7 @@ final class GuardedConnectionTest {
   void connect() throws SQLException {
     connection = H2Database.INSTANCE.dataSource().getConnection();
     connection.setAutoCommit(false);
-    guarded = GuardedConnection.around(connection);
+    guarded = GuardedConnection.around(connection, () -> {});
   }
 
   @AfterEach
