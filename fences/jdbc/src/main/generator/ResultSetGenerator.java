@@ -53,7 +53,7 @@ public final class ResultSetGenerator extends AbstractProcessor {
       try {
         return %s;
       } catch (SQLException e) {
-        throw failure(e, %s);
+        throw failure(e, false);
       }
       """;
 
@@ -75,7 +75,10 @@ public final class ResultSetGenerator extends AbstractProcessor {
   }
 
   private static void write(String directory) throws IOException {
-    Method[] methods = ResultSet.class.getMethods();
+    Method[] methods =
+        Arrays.stream(ResultSet.class.getMethods())
+            .filter(it -> !it.getName().equals("next"))
+            .toArray(Method[]::new);
     Arrays.sort(methods, Comparator.comparing(Method::getName).thenComparing(Method::toString));
     String source = HEADER + join(methods.length, "", i -> declare(methods[i], "M" + i)) + "}\n";
     Path file = Path.of(directory, "dev/incumbent/fence/jdbc/internal/GeneratedResultSet.java");
@@ -110,12 +113,12 @@ public final class ResultSetGenerator extends AbstractProcessor {
     String call = "target." + method.getName() + "(" + arguments + ")";
     boolean isObject = method.getReturnType() == Object.class;
     return DIRECT_CALL.formatted(
-        isObject ? cast + "wrap(" + call + ")" : call, method.getName().equals("next"));
+        isObject ? cast + "wrap(" + call + ")" : call);
   }
 
   /** A getter that returns an interface, such as {@code Blob}, may give access to the database. */
   private static boolean isDirect(Method method) {
-    return Set.of("next", "wasNull", "findColumn").contains(method.getName())
+    return Set.of("wasNull", "findColumn").contains(method.getName())
         || (method.getName().startsWith("get")
             && method.getParameterCount() > 0
             && !method.getReturnType().isInterface()

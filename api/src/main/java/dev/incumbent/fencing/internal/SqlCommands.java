@@ -112,6 +112,11 @@ public final class SqlCommands {
 
   private static final Pattern SELECT = words("\\s*+SELECT\\b");
 
+  private static final Pattern SELECT_OR_WITH = exemption("[\\s(]*+(?:SELECT|WITH)\\b");
+
+  /** Escapes and comments that MySQL reads differently from {@link #split}. */
+  private static final Pattern AMBIGUOUS = Pattern.compile("[\\\\#$]|--|/\\*M?!");
+
   private static final Pattern TRANSACTION_CONTROL =
       words(
           "(?:BEGIN(?:\\s++(?:WORK|TRANSACTION|DEFERRED|IMMEDIATE|EXCLUSIVE|ISOLATION|READ)\\b|$)"
@@ -141,6 +146,16 @@ public final class SqlCommands {
       return false;
     }
     return !sql.isBlank() && unquoted(sql).allMatch(SqlCommands::onlyReads);
+  }
+
+  /**
+   * Whether MySQL reads it as exactly one query, without a locking clause. It can call functions.
+   */
+  public static boolean isSingleSelect(String sql) {
+    String text = sql.replaceFirst(";\\s*+\\z", "");
+    return SELECT_OR_WITH.matcher(text).lookingAt()
+        && (!text.contains(";") || (!AMBIGUOUS.matcher(text).find() && split(text).size() == 1))
+        && unquoted(text).noneMatch(ROW_LOCK.asPredicate());
   }
 
   /** Whether it may change or lock the application's rows. What is not recognized is a write. */

@@ -9,6 +9,33 @@ class SqlCommandsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "select 1",
+        "/* export */ (SELECT 1) UNION (SELECT 2); ",
+        "-- export\nWITH due AS (SELECT 1) SELECT * FROM due;",
+        "SELECT GROUP_CONCAT(name SEPARATOR ';'), 'for update' FROM invoice"
+      })
+  void isASingleSelect(String sql) {
+    assertThat(SqlCommands.isSingleSelect(sql)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CALL export()",
+        "/*!50000 INSERT INTO archive */ SELECT * FROM invoice",
+        "SELECT * FROM invoice FOR SHARE",
+        "SELECT 1; COMMIT; DELETE FROM invoice",
+        "SELECT '\\''; COMMIT; DELETE FROM invoice WHERE '' = '\\''",
+        "SELECT 1 # '\n; COMMIT; DELETE FROM invoice # '",
+        "SELECT 1--1; COMMIT; DELETE FROM invoice"
+      })
+  void isNotASingleSelect(String sql) {
+    assertThat(SqlCommands.isSingleSelect(sql)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
         "insert into invoice values (1)",
         "/* select */ UPDATE invoice SET paid = true",
         "WITH gone AS (DELETE FROM invoice RETURNING id) SELECT * FROM gone",

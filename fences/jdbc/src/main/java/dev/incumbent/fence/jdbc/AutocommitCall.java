@@ -73,10 +73,10 @@ final class AutocommitCall {
     Object result;
     if (mayRetry && DriverProxy.isOf(DriverProxy.HIKARI, statement)) {
       // HikariCP would close the connection if it saw the error of an outdated plan.
-      result = DriverProxy.pass(statement.unwrap(Statement.class), method, args);
+      result = DriverProxy.passOrAbort(target, statement.unwrap(Statement.class), method, args);
       result = result instanceof ResultSet ? statement.getResultSet() : result;
     } else {
-      result = DriverProxy.pass(statement, method, args);
+      result = DriverProxy.passOrAbort(target, statement, method, args);
     }
     // Only the commit can fail from here on.
     mayRetry = false;

@@ -1,6 +1,8 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.fencing.internal.DsTransactions;
+import dev.incumbent.spi.internal.Causes;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -118,6 +120,29 @@ final class DriverProxy {
             && !type.isInterface()
             && type.isInstance(target);
     return isTarget ? target : pass(target, method, args);
+  }
+
+  /**
+   * Like {@link #pass}, but ends the connection after an {@code Error}. That can leave half a reply
+   * unread, so that the next call, even a rollback, waits forever or reads the rest as its own.
+   * Frameworks provoke a {@code LinkageError} to find out which methods a driver has.
+   */
+  static @Nullable Object passOrAbort(
+      Connection connection, Object target, Method method, @Nullable Object @Nullable [] args)
+      throws Throwable {
+    try {
+      return pass(target, method, args);
+    } catch (SQLException | Error e) {
+      // MySQL's driver reports some of its OutOfMemoryErrors with this state.
+      boolean isBroken =
+          e instanceof SQLException it
+              ? "HY001".equals(it.getSQLState()) && Causes.root(e) instanceof Error
+              : !(e instanceof LinkageError);
+      if (isBroken && !DriverConnections.abort(connection)) {
+        DriverConnections.discard(connection);
+      }
+      throw e;
+    }
   }
 
   /** Calls the driver, and throws what it throws. */

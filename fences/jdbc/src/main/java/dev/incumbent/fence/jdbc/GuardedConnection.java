@@ -23,10 +23,12 @@ final class GuardedConnection {
   private static final Set<String> ENDS_TRANSACTION =
       Set.of("abort", "close", "commit", "setAutoCommit", "setReadOnly", "setTransactionIsolation");
 
+  private final Connection connection;
   private final Connection guarded;
   private final Runnable onFailedStatement;
 
   private GuardedConnection(Connection target, Runnable onFailedStatement) {
+    this.connection = target;
     this.onFailedStatement = onFailedStatement;
     this.guarded =
         (Connection)
@@ -56,7 +58,7 @@ final class GuardedConnection {
   private @Nullable Object pass(Object target, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
     try {
-      Object answer = DriverProxy.pass(target, method, args);
+      Object answer = DriverProxy.passOrAbort(connection, target, method, args);
       return method.getName().equals("unwrap") ? answer : guard(answer);
     } catch (SQLException e) {
       if (FencedConnection.runsSql(method)) {

@@ -159,7 +159,7 @@ final class MysqlFenceDialect implements FenceDialect {
   private static final int NO_SAVEPOINT = 1305;
   private static final int NO_SUCH_SESSION = 1094;
   private static final int NOT_OWN_SESSION = 1095;
-  private static final int READ_ONLY_TRANSACTION = 1792;
+  static final int READ_ONLY_TRANSACTION = 1792;
 
   /** Access denied to a database, a table, or an administrative command. */
   private static final Set<Integer> DENIED = Set.of(1044, 1142, 1227);
@@ -330,6 +330,15 @@ final class MysqlFenceDialect implements FenceDialect {
     } finally {
       connection.setReadOnly(true);
     }
+  }
+
+  /** Reads the row in a transaction that cannot write. Accepts a standby as {@link #holdOrRead}. */
+  LockedFence read(Connection connection, String scope) throws SQLException {
+    return new LockedFence(
+        isMariadb && connection.isReadOnly()
+            ? table.read(connection, scope)
+            : lock.select(connection, MysqlRowLock.READ, scope),
+        UNMARKED);
   }
 
   private static boolean isReadOnlySession(Connection connection) throws SQLException {

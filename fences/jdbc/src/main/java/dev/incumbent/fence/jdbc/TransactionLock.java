@@ -52,6 +52,9 @@ final class TransactionLock {
   /** SQL text may have made a transaction read-only, unknown to the driver. Never cleared. */
   boolean mayBeReadOnly;
 
+  /** The same for SERIALIZABLE. */
+  boolean mayBeSerializable;
+
   TransactionLock(WatchedConnection watched, ElectionRows rows, AuditedStatements audit) {
     this.watched = watched;
     this.target = watched.connection();

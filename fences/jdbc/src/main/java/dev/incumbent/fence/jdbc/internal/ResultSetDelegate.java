@@ -34,6 +34,8 @@ public abstract class ResultSetDelegate implements ResultSet {
         }
       };
 
+  private static final Method NEXT = method("next");
+
   /** Returns what to throw for the error of a direct call. */
   public interface ErrorMapper {
     Exception map(SQLException error, boolean ranSql);
@@ -48,6 +50,7 @@ public abstract class ResultSetDelegate implements ResultSet {
   private final ErrorMapper errors;
   private final ValueWrapper values;
   private final InvocationHandler calls;
+  private boolean interceptsNext;
 
   ResultSetDelegate(
       ResultSet target, ErrorMapper errors, ValueWrapper values, InvocationHandler calls) {
@@ -60,6 +63,24 @@ public abstract class ResultSetDelegate implements ResultSet {
   /** False if the target has interfaces beyond JDBC's. */
   public static boolean canReplace(ResultSet target) {
     return !NEEDS_PROXY.get(target.getClass());
+  }
+
+  /** Sends {@code next} to the handler too, for a result whose rows may still be on the server. */
+  public final ResultSet interceptingNext(boolean value) {
+    interceptsNext = value;
+    return this;
+  }
+
+  @Override
+  public final boolean next() throws SQLException {
+    if (interceptsNext) {
+      return Boolean.TRUE.equals(intercept(NEXT, null));
+    }
+    try {
+      return target.next();
+    } catch (SQLException e) {
+      throw failure(e, true);
+    }
   }
 
   static Method method(String name, Class<?>... parameters) {

@@ -1,0 +1,156 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
+import dev.incumbent.fence.jdbc.ConnectionTransaction.DriverCall;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.InvocationHandler;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's query that MySQL's or MariaDB's driver streams in autocommit mode. An {@link
+ * AutocommitCall} would read it into the heap before its commit. Here it runs in a read-only
+ * transaction instead, which needs no lock on the fence row, so a slow reader delays no claim.
+ *
+ * <p>That transaction is started as SQL, so the driver stays in autocommit mode. It ends with the
+ * result, and always before another statement runs. While rows remain, MySQL's driver rejects that
+ * end, and with it the other statement. MariaDB's reads them into the heap. Both do so without the
+ * fence too.
+ *
+ * <p>Threads: not thread-safe. A connection has one instance.
+ */
+final class StreamedQuery {
+  private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
+
+  /** With {@code completion_type = CHAIN}, a plain commit starts another read-only transaction. */
+  private static final List<String> UNCHAINED_COMMIT =
+      List.of("SET completion_type = 0", "COMMIT", "SET completion_type = 1");
+
+  private final Connection target;
+  private final DriverSession session;
+  private final KeptWarnings warnings;
+
+  /** Present exactly while the transaction is open. */
+  private @Nullable Statement source;
+
+  /** The latest query's result. */
+  private @Nullable ResultSet result;
+
+  StreamedQuery(Connection target, DriverSession session, KeptWarnings warnings) {
+    this.target = target;
+    this.session = session;
+    this.warnings = warnings;
+  }
+
+  /** MySQL's driver ignores a positive fetch size, unless it is configured to use cursors. */
+  boolean wouldStream(Statement statement) throws SQLException {
+    int fetchSize = statement.getFetchSize();
+    if (fetchSize == 0 || statement.getResultSetType() != ResultSet.TYPE_FORWARD_ONLY) {
+      return false;
+    }
+    Connection driver = DriverConnections.physical(target);
+    try {
+      return fetchSize < 0
+          || !DriverProxy.isOf("com.mysql.", driver)
+          || (driver.getClass().getMethod("getProperties").invoke(driver) instanceof Properties it
+              && it.getProperty("useCursorFetch", "").matches("(?i)true|yes"));
+    } catch (ReflectiveOperationException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the driver's answer, or null if the server has rejected the query as a write.
+   *
+   * @param call checks the fence, and executes the statement
+   */
+  @Nullable Object tryExecute(Statement statement, DriverCall call) throws Throwable {
+    MysqlFenceDialect.execute(target, "START TRANSACTION READ ONLY");
+    source = statement;
+    result = null;
+    try {
+      Object answer = call.run();
+      result = answer instanceof ResultSet rows ? rows : statement.getResultSet();
+      return answer;
+    } catch (SQLException e) {
+      if (e.getErrorCode() != MysqlFenceDialect.READ_ONLY_TRANSACTION) {
+        throw e;
+      }
+      return null;
+    } finally {
+      if (result == null) {
+        finish(false);
+      }
+    }
+  }
+
+  boolean isOf(Statement statement) {
+    return source == statement;
+  }
+
+  /** Adds the end of the transaction to the calls of the current result. */
+  InvocationHandler ending(InvocationHandler calls) {
+    ResultSet own = result;
+    return (proxy, method, args) -> {
+      Object answer = calls.invoke(proxy, method, args);
+      String name = method.getName();
+      if (result == own
+          && (name.equals("close") || (name.equals("next") && Boolean.FALSE.equals(answer)))) {
+        finish(false);
+      }
+      return answer;
+    };
+  }
+
+  /** Ends the transaction, if there is one. It stays open if the driver rejects that. */
+  void end() throws SQLException {
+    if (source == null) {
+      return;
+    }
+    if (DriverProxy.isOf("com.alibaba.druid.", source) || !tryCommitWithoutChain()) {
+      boolean chains = UnnamedStatements.isTrue(target, "SELECT @@completion_type = 'CHAIN'");
+      for (String sql : chains ? UNCHAINED_COMMIT : List.of("COMMIT")) {
+        MysqlFenceDialect.execute(target, sql);
+      }
+    }
+    source = null;
+  }
+
+  /** Druid's filters cannot parse the clause. They log it, or reject it without an SQL state. */
+  private boolean tryCommitWithoutChain() throws SQLException {
+    try {
+      MysqlFenceDialect.execute(target, "COMMIT AND NO CHAIN");
+      return true;
+    } catch (SQLException e) {
+      if (e.getSQLState() != null) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Ends the transaction, or else the session, which must not stay read-only in its pool. */
+  void finish(boolean closesResult) {
+    Statement statement = source;
+    try {
+      if (statement != null && result != null) {
+        if (closesResult) {
+          result.close();
+        } else if (!statement.isClosed()) {
+          warnings.keep(statement, target);
+        }
+      }
+      end();
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Could not end the transaction of a streamed query", e);
+      source = null;
+      session.discard();
+    }
+  }
+}
