@@ -21,7 +21,7 @@
     <module.name>dev.incumbent.coordinators.run</module.name>
     <!-- Its tests start real servers and processes, and mostly wait for leases: on one JDK, all side by side. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <!-- The soak tests use ReleasedJar. -->
+    <!-- The soak tests use ReleasedJar. They resolve this jar even with -Pjar, which leaves it empty. -->
     <tests.jar.phase>package</tests.jar.phase>
   </properties>
 
@@ -244,12 +244,6 @@
             <TMPDIR>${project.build.directory}</TMPDIR>
             <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
     </plugins>
