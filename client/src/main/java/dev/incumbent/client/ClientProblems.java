@@ -9,6 +9,7 @@ import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.internal.MissingHooks;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 
 /**
  * Collects a client's {@link WorkProblem}s: failed claims, repeated stale tokens, abandoned work,
- * late tasks, overdue requests, and what recipes report.
+ * late tasks, overdue requests, missing hooks, and what recipes report.
  *
  * <p>Thread-safe.
  */
@@ -143,6 +144,7 @@ final class ClientProblems {
     List<WorkProblem> reported =
         sources.stream().flatMap(it -> it.get().stream()).distinct().toList();
     List<WorkProblem> all = new ArrayList<>(reported);
+    all.addAll(MissingHooks.problems());
     claims.values().forEach(it -> all.add(it.problem()));
     outlived.values().forEach(it -> all.add(it.problem()));
     stale.forEach(

@@ -47,6 +47,12 @@ public final class DsTransactions {
       return Class.forName("com.baomidou.dynamic.datasource.tx.TransactionContext")
           .getMethod("getXID");
     } catch (ReflectiveOperationException | LinkageError e) {
+      String annotation = "com.baomidou.dynamic.datasource.annotation.DSTransactional";
+      if (MissingHooks.isPresent(annotation, DsTransactions.class.getClassLoader())) {
+        MissingHooks.report(
+            "dynamic-datasource",
+            "a @DSTransactional method's writes can commit in parts, or after a lock's release");
+      }
       return null;
     }
   }

@@ -1,14 +1,17 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.fencing.internal.MissingHooks;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.MessageListenerContainer;
 
 /**
  * Runs the consumer threads of a Kafka listener container under the leadership. Between leaderships
@@ -39,15 +42,30 @@ final class KafkaContainerControl extends ComponentControl {
   static Optional<ComponentControl> find(Lifecycle component) {
     Object target =
         Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(component), component);
-    if (target.getClass().getName().startsWith("org.springframework.integration.kafka.")) {
+    if (isEndpoint(target.getClass())) {
       DirectFieldAccessor fields = new DirectFieldAccessor(target);
-      if (fields.isReadableProperty(CONTAINER_FIELD)) {
-        target = fields.getPropertyValue(CONTAINER_FIELD);
+      target =
+          fields.isReadableProperty(CONTAINER_FIELD)
+              ? fields.getPropertyValue(CONTAINER_FIELD)
+              : null;
+      if (!(target instanceof AbstractMessageListenerContainer)) {
+        MissingHooks.report(
+            "spring-integration-kafka",
+            "the consumers of a bound endpoint write without the fence");
       }
     }
     return target instanceof AbstractMessageListenerContainer<?, ?> container
         ? Optional.of(new KafkaContainerControl(component, container))
         : Optional.empty();
+  }
+
+  /** Whether it is or extends a class of Spring Integration that is built around a container. */
+  private static boolean isEndpoint(Class<?> type) {
+    return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+        .filter(it -> it.getName().startsWith("org.springframework.integration.kafka."))
+        .flatMap(it -> Stream.of(it.getDeclaredConstructors()))
+        .flatMap(it -> Stream.of(it.getParameterTypes()))
+        .anyMatch(MessageListenerContainer.class::isAssignableFrom);
   }
 
   /** A task is the whole life of one consumer. */

@@ -1,6 +1,7 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.fencing.internal.MissingHooks;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +13,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.kafka.KafkaException;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.AfterRollbackProcessor;
@@ -55,11 +56,16 @@ final class RejectedRecordHandler implements CommonErrorHandler {
   }
 
   static boolean isTransactional(ContainerProperties properties) {
-    // The getter of the second kind of transaction manager is deprecated for removal.
-    DirectFieldAccessor fields = new DirectFieldAccessor(properties);
+    // By name, because this property is deprecated for removal. Without a setter, it is never set.
+    String second = "transactionManager";
+    BeanWrapperImpl bean = new BeanWrapperImpl(properties);
+    if (bean.isWritableProperty(second) && !bean.isReadableProperty(second)) {
+      MissingHooks.report(
+          "spring-kafka",
+          "a container with a transactionManager retries a failed record without a rollback");
+    }
     return properties.getKafkaAwareTransactionManager() != null
-        || (fields.isReadableProperty("transactionManager")
-            && fields.getPropertyValue("transactionManager") != null);
+        || (bean.isReadableProperty(second) && bean.getPropertyValue(second) != null);
   }
 
   /** The container commits the offsets if its handler returns normally. */

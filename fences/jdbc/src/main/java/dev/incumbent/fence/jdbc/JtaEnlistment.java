@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fencing.internal.MissingHooks;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,6 +25,9 @@ final class JtaEnlistment {
   private static final @Nullable Method ATOMIKOS_ROLLBACK =
       find("com.atomikos.icatch.CompositeTransaction", "setRollbackOnly");
 
+  private static final String UNCHECKED =
+      "a connection that serves several JTA transactions can write without the fence's check";
+
   private final Connection pooled;
   private @Nullable Object transaction;
 
@@ -33,7 +37,22 @@ final class JtaEnlistment {
 
   /** Remembers the connection's current JTA transaction, or that it has none. */
   void remember() throws SQLException {
+    reportMissingHooks();
     transaction = current();
+  }
+
+  private void reportMissingHooks() {
+    if ((ATOMIKOS_MANAGER == null || ATOMIKOS_TRANSACTION == null || ATOMIKOS_ROLLBACK == null)
+        && DriverProxy.isOf("com.atomikos.", pooled)) {
+      MissingHooks.report("atomikos", UNCHECKED + ", or report a rejected commit as successful");
+    }
+    // By parts of the name, to include a later major version and Tomcat's repackaged copy.
+    String type = pooled.getClass().getName();
+    if (type.contains(".dbcp")
+        && type.contains(".managed.")
+        && (DBCP_CONTEXT == null || !DBCP_CONTEXT.getDeclaringClass().isInstance(pooled))) {
+      MissingHooks.report("commons-dbcp", UNCHECKED);
+    }
   }
 
   boolean isActive() throws SQLException {

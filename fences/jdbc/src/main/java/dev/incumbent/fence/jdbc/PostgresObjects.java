@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fencing.internal.MissingHooks;
 import java.lang.reflect.Proxy;
 import java.sql.Array;
 import java.sql.Connection;
@@ -55,6 +56,17 @@ final class PostgresObjects {
 
   /** The driver's other methods all call one of these. */
   private static final class FencedLargeObjects extends LargeObjectManager {
+    // The JVM accepts a method that no longer overrides one, and nothing would call it.
+    static {
+      try {
+        LargeObjectManager.class.getMethod("open", long.class, int.class, boolean.class);
+        LargeObjectManager.class.getMethod("createLO", int.class);
+        LargeObjectManager.class.getMethod("delete", long.class);
+      } catch (NoSuchMethodException e) {
+        MissingHooks.report("pgjdbc", "writes through its LargeObjectManager can bypass the fence");
+      }
+    }
+
     private final FencedConnection fenced;
 
     FencedLargeObjects(BaseConnection driver, FencedConnection fenced) throws SQLException {

@@ -1,12 +1,15 @@
 package dev.incumbent.spring.internal.jpa;
 
+import dev.incumbent.fencing.internal.MissingHooks;
 import jakarta.persistence.EntityManager;
 import java.util.List;
 import java.util.Optional;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.mybatis.spring.SqlSessionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * A caller with the propagation SUPPORTS, NOT_SUPPORTED or NEVER. It has no transaction, but Spring
@@ -14,6 +17,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * would answer a body's queries with what they loaded before the lock.
  */
 final class CallerScope {
+  private static final boolean HAS_MYBATIS =
+      ClassUtils.isPresent(
+          "org.apache.ibatis.session.SqlSessionFactory", CallerScope.class.getClassLoader());
+
   private CallerScope() {}
 
   static boolean isCurrent() {
@@ -52,10 +59,15 @@ final class CallerScope {
 
   /** A body can share these sessions, because MyBatis writes nothing by itself. */
   static void clearMyBatisCaches() {
-    for (Object holder : TransactionSynchronizationManager.getResourceMap().values()) {
+    for (var resource : TransactionSynchronizationManager.getResourceMap().entrySet()) {
+      Object holder = resource.getValue();
       // By name, because the library may be absent.
       if (holder.getClass().getName().equals("org.mybatis.spring.SqlSessionHolder")) {
         ((SqlSessionHolder) holder).getSqlSession().clearCache();
+      } else if (HAS_MYBATIS && resource.getKey() instanceof SqlSessionFactory) {
+        MissingHooks.report(
+            "mybatis-spring",
+            "a lock or a @LeaderOnly method can read outdated rows from its caller's session cache");
       }
     }
   }

@@ -1,7 +1,9 @@
 package dev.incumbent.spring.internal.jpa;
 
+import dev.incumbent.fencing.internal.MissingHooks;
 import dev.incumbent.spring.internal.Misuses;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +31,9 @@ public final class OpenView {
 
   private static final System.Logger LOG = System.getLogger("dev.incumbent.spring.OpenView");
   private static final Pattern TESTED_HIBERNATE = Pattern.compile("(6\\.6|7\\.[0-4])\\..*");
+  private static final boolean HAS_JPA =
+      ClassUtils.isPresent(
+          "jakarta.persistence.EntityManagerFactory", OpenView.class.getClassLoader());
   private static final boolean HAS_HIBERNATE =
       ClassUtils.isPresent(
           "org.hibernate.engine.spi.SessionImplementor", OpenView.class.getClassLoader());
@@ -46,10 +51,15 @@ public final class OpenView {
     TransactionSynchronizationManager.getResourceMap()
         .forEach(
             (factory, holder) -> {
-              if (holder instanceof ResourceHolderSupport view
-                  && isOrm(view)
-                  && (!view.isSynchronizedWithTransaction() || CallerScope.uses(view))) {
-                views.put(factory, view);
+              if (holder instanceof ResourceHolderSupport view && isOrm(view)) {
+                if (!view.isSynchronizedWithTransaction() || CallerScope.uses(view)) {
+                  views.put(factory, view);
+                }
+              } else if (HAS_JPA && factory instanceof EntityManagerFactory) {
+                MissingHooks.report(
+                    "spring-orm",
+                    "a lock or a @LeaderOnly method can read its caller's outdated entities, whose"
+                        + " changes are later flushed without the fence");
               }
             });
   }

@@ -1,0 +1,25 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.fencing.internal.MissingHooks;
+import java.sql.Blob;
+
+/** With {@code emulateLocators}, a blob of MySQL's driver writes with statements of its own. */
+final class MysqlLocators {
+  private static final String LOCATOR = "com.mysql.cj.jdbc.BlobFromLocator";
+
+  private MysqlLocators() {}
+
+  static boolean isLocator(Object value) {
+    Class<?> type = value.getClass();
+    // The driver's class named Blob is a copy in memory.
+    if (value instanceof Blob
+        && type.getName().startsWith("com.mysql.")
+        && !type.getName().endsWith(".Blob")
+        && !MissingHooks.isPresent(LOCATOR, type.getClassLoader())) {
+      MissingHooks.report(
+          "mysql-connector-j",
+          "with emulateLocators, a Blob's writes in autocommit mode are not fenced");
+    }
+    return type.getName().equals(LOCATOR);
+  }
+}
