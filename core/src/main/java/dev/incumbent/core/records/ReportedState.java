@@ -124,6 +124,11 @@ final class ReportedState {
         && !candidacies.keySet().containsAll(state.candidatesOf(session.id()));
   }
 
+  /** Whether the record gives the session a grant that the client may still be told of. */
+  boolean hasNewGrant(RecordState state) {
+    return state.heldBy(session.id()).filter(it -> isNew(it.token())).isPresent();
+  }
+
   private boolean isNew(FencingToken token) {
     return token.value() > largestToken;
   }

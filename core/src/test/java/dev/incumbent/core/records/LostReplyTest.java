@@ -205,4 +205,27 @@ final class LostReplyTest {
 
     assertThat(two.all(ServerMessage.RequestRefused.class)).isEmpty();
   }
+
+  @Test
+  void l2_postponesALockCallWhoseGrantTheMarkersNoLongerShow() {
+    StoreClient caller = open("caller");
+    StoreClient other = open("other");
+    caller.fate(StoreWire.Fate.DONE, StoreWire.Fate.LOST);
+    long asked = caller.campaign("caller#lock", 0, true);
+    world.run(3);
+    caller.stop();
+    for (int i = 0; i < UnconfirmedWrites.MAX; i++) {
+      other.campaign("b");
+      other.request(new Operation.Cancel(StoreWorld.ELECTION, new CandidateName("b")));
+      world.run(20);
+    }
+    caller.resume();
+    world.run(500);
+
+    assertThat(caller.writes()).as("the campaign, and the end of its grant").isEqualTo(2);
+    assertThat(caller.answer(asked)).contains(OperationResult.Failed.CONTENDED);
+    caller.campaign("caller#lock", 0, true);
+    world.run(50);
+    assertThat(caller.holds()).isPresent();
+  }
 }
