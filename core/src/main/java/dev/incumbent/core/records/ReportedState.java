@@ -27,6 +27,8 @@ final class ReportedState {
   private final LocalSession session;
   private final TreeMap<CandidateName, Operation.Campaign> candidacies = new TreeMap<>();
   private Optional<ServerMessage.Held> held = Optional.empty();
+
+  /** Only a grant with a larger token is reported. Any other ends as an orphan. */
   private long largestToken;
 
   ReportedState(LocalSession session) {
@@ -122,6 +124,16 @@ final class ReportedState {
     }
     return !session.isClosing()
         && !candidacies.keySet().containsAll(state.candidatesOf(session.id()));
+  }
+
+  /**
+   * Withholds the grant of a write in flight, if a query shows that another session has taken its
+   * token. A rollback can still let that write succeed (S-1, S-2).
+   */
+  void queried(RecordState read) {
+    read.lease()
+        .filter(it -> !it.session().equals(session.id()))
+        .ifPresent(it -> largestToken = Math.max(largestToken, it.token().value()));
   }
 
   /** Whether the record gives the session a grant that the client may still be told of. */

@@ -16,6 +16,8 @@ import dev.incumbent.store.StoredRecord;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** S-1: a record that was deleted, or put back to what it once was. */
 final class StoreWentBackTest {
@@ -67,6 +69,36 @@ final class StoreWentBackTest {
     world.run(10);
     campaignAfterQueryAndRollback();
     assertThat(two.token()).isEqualTo(new FencingToken(3));
+  }
+
+  @ParameterizedTest(name = "only if vacant {0}, write {1}")
+  @CsvSource({"false,DONE", "true,DONE", "false,LOST", "true,LOST"})
+  void s2_withholdsAGrantThatWasInFlightWhenAQueryShowedAnothersLease(
+      boolean once, StoreWire.Fate fate) {
+    one.open();
+    two.open();
+    two.fate(StoreWire.Fate.DONE, fate);
+    two.callsTake(200);
+    long asked = two.campaign("b", 0, once);
+    world.run(210);
+    two.callsTake(1);
+    one.campaign("a");
+    world.run(10);
+    two.send(new ClientMessage.Read(1, new Query.Election(StoreWorld.ELECTION), false));
+    world.run(10);
+    one.stop();
+    world.put(Optional.empty());
+    world.run(StoreWorld.TTL_MILLIS);
+
+    assertThat(two.events()).isEmpty();
+    assertThat(two.answer(asked))
+        .contains(once ? OperationResult.Failed.CONTENDED : new OperationResult.Done());
+    world.run(StoreWorld.TTL_MILLIS / 2);
+    if (once) {
+      two.campaign("b", 0, true);
+      world.run(50);
+    }
+    assertThat(two.token()).isEqualTo(new FencingToken(2));
   }
 
   @Test
