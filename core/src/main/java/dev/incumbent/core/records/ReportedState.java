@@ -107,7 +107,7 @@ final class ReportedState {
     if (held.isPresent() && !isHeld(now, held.get().token())) {
       ended(held.get(), state);
     }
-    if (granting && held.isEmpty() && now.filter(it -> isNew(it.token())).isPresent()) {
+    if (granting && held.isEmpty() && hasNewGrant(state) && !isOfEarlierCampaign(state)) {
       granted(now.orElseThrow());
     }
     now.filter(it -> isHeld(held, it.token())).ifPresent(this::changed);
@@ -139,6 +139,12 @@ final class ReportedState {
   /** Whether the record gives the session a grant that the client may still be told of. */
   boolean hasNewGrant(RecordState state) {
     return state.heldBy(session.id()).filter(it -> isNew(it.token())).isPresent();
+  }
+
+  /** A restored entry can be granted, if the record has no room for the one that replaces it. */
+  private boolean isOfEarlierCampaign(RecordState state) {
+    return missingIn(state).stream()
+        .anyMatch(it -> it.candidate().value().equals(state.holderName()));
   }
 
   private boolean isNew(FencingToken token) {

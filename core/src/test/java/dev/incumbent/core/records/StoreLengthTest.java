@@ -10,6 +10,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.session.SessionId;
 import dev.incumbent.store.StoreCapabilities;
+import dev.incumbent.store.StoredRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -85,6 +86,28 @@ final class StoreLengthTest {
     assertThat(standing).hasSizeGreaterThan(5);
     standing.get(0).request(new Operation.UpdateMetadata(StoreWorld.ELECTION, name(0), LONG));
     everybodyLeads(standing);
+  }
+
+  @Test
+  void neverLeadsWithARestoredCampaignThatThereIsNoRoomToReplace() {
+    world.saysThatItTakes(LEAST);
+    List<StoreClient> candidates = fill(0);
+    StoreClient holder = candidates.get(0);
+    StoreClient next = candidates.get(1);
+    CandidateName name = world.view().queue().get(0).candidate();
+    Optional<StoredRecord> full = world.stored();
+    candidates.subList(2, candidates.size()).forEach(StoreClient::close);
+    world.run(500);
+    next.request(new Operation.Cancel(StoreWorld.ELECTION, name));
+    next.request(lavish(Integer.parseInt(name.value()), LONG.length()));
+    world.run(50);
+    world.put(full);
+    world.run(100);
+    holder.release(holder.token(), EndReason.RESIGNED, Optional.empty());
+    world.run(2 * StoreWorld.TTL_MILLIS);
+
+    assertThat(next.isValid()).isTrue();
+    assertThat(world.view().holder().orElseThrow().metadata()).isEqualTo(LONG);
   }
 
   private static final Bytes LONG = Bytes.copyOf(new byte[4_096]);
