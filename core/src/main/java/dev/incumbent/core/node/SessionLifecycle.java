@@ -33,7 +33,7 @@ import java.util.TreeSet;
  * <p>{@code SessionState} is sent without confirming leadership, so a deposed leader may send an
  * outdated state. This is harmless. Only acknowledgements move a client's deadline, and those are
  * confirmed. A candidacy that is missing from the state campaigns again, is rejected as a
- * duplicate, and asks again. A leadership that is shown but has since ended is valid at most until
+ * duplicate, and rejoins. A leadership that is shown but has since ended is valid at most until
  * that deadline, which the new leader waits for (lease rules 2 and 5). A client that has processed
  * a later change than the state contains is not sent that state, because this proves that the
  * leader is out of date.

@@ -163,8 +163,8 @@ class StoreMutationsTest {
             mutation(
                 StoreStaleReadsTest.class,
                 "RecordSync",
-                "if (wasReadable && !step.capabilities().staleReads()) {",
-                "if (wasReadable) {"),
+                "if (!step.capabilities().staleReads()) {",
+                "if (sentNanos != 0) {"),
             "s10_marksNoReadAsLinearizableAndReportsItsMaximumAge"));
   }
 

@@ -6,11 +6,14 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
+import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.OperatorAct;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.store.StoredRecord;
 import java.util.List;
@@ -99,6 +102,27 @@ final class StoreWentBackTest {
       world.run(50);
     }
     assertThat(two.token()).isEqualTo(new FencingToken(2));
+  }
+
+  @Test
+  void s10_aReadOfTheRolledBackRecordDoesNotResetTheAgeOfTheLostOne() {
+    lead();
+    one.stop();
+    long lost = world.record().index();
+    Failure readOnly = Failure.of(FailureCode.UNAVAILABLE, "read-only");
+    two.wire()
+        .rejects(
+            call ->
+                call instanceof StoreAction.CompareAndSet write
+                    ? Optional.of(new StoreEvent.Failed(write.call(), readOnly))
+                    : Optional.empty());
+    world.put(Optional.empty());
+    world.run(5_000);
+    two.send(new ClientMessage.Read(1, new Query.Election(StoreWorld.ELECTION), true));
+
+    ServerMessage.ReadAnswer answer = two.last(ServerMessage.ReadAnswer.class);
+    assertThat(answer.index()).isEqualTo(lost);
+    assertThat(answer.ageMillis().orElseThrow()).isGreaterThanOrEqualTo(5_000);
   }
 
   @Test
