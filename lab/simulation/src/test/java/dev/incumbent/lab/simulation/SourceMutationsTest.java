@@ -221,8 +221,8 @@ class SourceMutationsTest {
         new SourceMutation(
             "dev/incumbent/core/records/RecordKnowledge",
             directory,
-            "LockNames.isWide(name)",
-            "false"));
+            "MAX_VALUE && LockNames.isWide(name)",
+            "MAX_VALUE && false"));
   }
 
   @Test
