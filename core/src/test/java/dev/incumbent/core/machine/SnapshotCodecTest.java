@@ -23,6 +23,7 @@ import dev.incumbent.core.codec.ByteWriter;
 import dev.incumbent.core.codec.CodecException;
 import dev.incumbent.core.codec.Golden;
 import dev.incumbent.core.codec.SnapshotOutput;
+import dev.incumbent.core.codec.ValueCodec;
 import dev.incumbent.core.machine.SnapshotCodec.ElectionCodec;
 import dev.incumbent.core.machine.persistent.PersistentMap;
 import dev.incumbent.core.protocol.Command;
@@ -170,6 +171,21 @@ final class SnapshotCodecTest {
     assertRefused("each election once", head, election, election);
     assertRefused("a record kind from 1 to 6, not 7", head, new ByteWriter().u8(7));
     assertRefused("a header in the snapshot");
+  }
+
+  @Test
+  void rejectsACandidateThatIsListedTwice() {
+    ByteWriter session = ValueCodec.writeSessionId(new ByteWriter().u8(SnapshotCodec.SESSION), S1);
+    session.varint(5_000).string("client").varint(0).varint(0).varint(0).varint(0);
+    ByteWriter election =
+        ElectionCodec.writeElection(
+            new ByteWriter().u8(SnapshotCodec.ELECTION), ElectionRecord.unknown(ORDERS));
+    ByteWriter candidate =
+        ElectionCodec.writeCandidate(
+            new ByteWriter().u8(SnapshotCodec.CANDIDATE),
+            Campaign.of(S1, 1, campaign(ORDERS, ANNA)));
+
+    assertRefused("each candidate once", head(0), session, election, candidate, candidate);
   }
 
   /** A million elections fit into a heap only if they share what is equal. */

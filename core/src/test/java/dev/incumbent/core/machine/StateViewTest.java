@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.Revocation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,20 @@ final class StateViewTest {
         .hasValue(new StateView.SessionSummary(Rig.TTL_MILLIS, 1, 1, 1));
     assertThat(rig.machine.state().summary(S2)).isEmpty();
     assertThat(rig.machine.state().sessions()).hasSize(1);
+  }
+
+  @Test
+  void listsNoMoreNotableElectionsThanTheLimit() {
+    Rig rig = Rig.open(S1);
+    for (ElectionName election : List.of(ORDERS, Ops.BILLING)) {
+      rig.ask(S1, campaign(election, ANNA));
+      rig.operate(S1, election, new OperatorAct.Pause());
+    }
+
+    assertThat(rig.machine.state().notable(2)).hasSize(2);
+    assertThat(rig.machine.state().notable(1))
+        .extracting(ElectionView::election)
+        .containsExactly(Ops.BILLING);
   }
 
   private static List<String> names(Rig rig, String prefix, String after, int limit) {

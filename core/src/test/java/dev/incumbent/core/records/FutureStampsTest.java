@@ -22,4 +22,17 @@ final class FutureStampsTest {
     assertThat(age(HOUR, HOUR + 1)).isEqualTo(HOUR + 1);
     assertThat(age(3 * HOUR, HOUR + 2)).isNegative();
   }
+
+  @Test
+  void forgetsAStampOnceItHasThoseOf65536OtherElections() {
+    age(HOUR, 0);
+    for (int i = 0; i < 65_535; i++) {
+      stamps.ageMillis(new ElectionName("other" + i), HOUR, 0, 0);
+    }
+    assertThat(age(HOUR, 6_000)).isEqualTo(6_000);
+
+    stamps.ageMillis(new ElectionName("the last"), HOUR, 0, 0);
+
+    assertThat(age(HOUR, 6_000)).isNegative();
+  }
 }

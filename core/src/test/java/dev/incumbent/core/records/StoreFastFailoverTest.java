@@ -10,11 +10,13 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.store.LivenessLocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -456,5 +458,18 @@ final class StoreFastFailoverTest {
     kill(leader);
 
     assertThat(millisUntilLeads(standbys.get(0))).isLessThan(FAST_MILLIS);
+  }
+
+  @Test
+  void ignoresTheReplyToAProbeThatIsNoLongerOpen() {
+    StoreClient leader = leader();
+    StoreClient standby = standby();
+    kill(leader);
+    world.run(60);
+
+    var late = new LivenessLocks.Probe("a former server", Set.of());
+    standby.on(new StoreEvent.LocksProbed(0, Optional.of(late)));
+
+    assertThat(millisUntilLeads(standby)).isLessThan(FAST_MILLIS);
   }
 }

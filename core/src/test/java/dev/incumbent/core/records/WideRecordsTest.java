@@ -117,6 +117,13 @@ final class WideRecordsTest {
     assertThat(millisUntilItHoldsAlone()).isBetween(TTL - 10, TTL + 10);
   }
 
+  @Test
+  void s2_aFirstReadWaitsAfterAChangeThatAnotherSessionHasSeen() {
+    loseAGrantTo("A");
+    client.learnsOfAServerChange();
+    assertThat(millisUntilItHoldsAlone()).isBetween(TTL, TTL + 10);
+  }
+
   private void failOverAndBack() {
     world.servedBy("B");
     read(new ElectionName("one"));

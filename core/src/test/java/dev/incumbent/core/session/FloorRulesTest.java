@@ -6,6 +6,7 @@ import static dev.incumbent.core.session.ClientRig.CANDIDATE;
 import static dev.incumbent.core.session.ClientRig.ELECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
@@ -192,6 +193,28 @@ final class FloorRulesTest {
     rig.receive(A, new ServerMessage.SessionGone(rig.session()));
 
     assertThat(rig.acted(ClientAction.Ended.class)).hasSize(1);
+  }
+
+  @Test
+  void s1_asksForTheStateAfterTheReplyToAResentRaise() {
+    refused();
+    rig.leads(B, 2);
+    int attachments = rig.sentTo(B, ClientMessage.Attach.class).size();
+
+    rig.answer(B, rig.lastRequest(Operation.RaiseFloor.class), DONE);
+
+    assertThat(rig.sentTo(B, ClientMessage.Attach.class)).hasSize(attachments + 1);
+  }
+
+  @Test
+  void s1_releasesIfTheRaiseIsRejectedBeforeItIsLogged() {
+    refused();
+    long sequence = rig.lastRequest(Operation.RaiseFloor.class).sequence();
+    Failure tooOften = Failure.rejected("number of raises", "4", "0 to 3");
+
+    rig.receive(A, new ServerMessage.RequestRefused(rig.session(), sequence, tooOften));
+
+    assertThat(rig.lastRelease().reason()).isEqualTo(EndReason.PROMOTION_FAILED);
   }
 
   private void refused() {
