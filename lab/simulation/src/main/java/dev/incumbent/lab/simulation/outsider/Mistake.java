@@ -14,8 +14,12 @@ enum Mistake {
   TTL_SHORTENED(10, false),
   /** It makes more changes at once than may wait. */
   FLOOD(2, false),
-  /** It queries more elections than a store's client remembers. */
+  /** It uses more elections than a store's client remembers. */
   MANY_ELECTIONS(2, true),
+  /** It has more observers than a coordinator allows. */
+  MANY_OBSERVERS(1, true),
+  /** Its health check always takes longer than its timeout. */
+  SLOW_HEALTH_CHECK(5, true),
   /** Its certificate has no permission. */
   NO_PERMISSION(10, false),
   /** It may only observe. */
@@ -46,7 +50,8 @@ enum Mistake {
   boolean preventsChanges() {
     return switch (this) {
       case TTL_TOO_LONG, NO_PERMISSION, OBSERVES_ONLY, LEADS_ELSEWHERE, BAD_CERTIFICATE -> true;
-      case BAD_REQUESTS, TTL_SHORTENED, FLOOD, MANY_ELECTIONS -> false;
+      case BAD_REQUESTS, TTL_SHORTENED, FLOOD, MANY_ELECTIONS, MANY_OBSERVERS, SLOW_HEALTH_CHECK ->
+          false;
     };
   }
 }

@@ -5,6 +5,7 @@ import dev.incumbent.core.access.Principal;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.session.CandidacySettings;
+import dev.incumbent.core.session.CandidacySettings.HealthSettings;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClientSettings;
@@ -24,6 +25,7 @@ import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -42,12 +44,15 @@ import java.util.function.BooleanSupplier;
 public final class Outsider implements SimClient.Listener, SimWorkload {
   private static final String NAME = "outsider";
   private static final int NUMBER = 7;
-  private static final long CANDIDACY = 1;
+  private static final long REJECTED_CANDIDACY = 1;
+  private static final long UNHEALTHY_CANDIDACY = 2;
+  private static final long LATE_CANDIDACY = 3;
 
   /** Each is just above a limit of the client. */
   private static final int FLOOD_CHANGES = 16_400;
 
   private static final int MANY_ELECTIONS = 2_300;
+  private static final int MANY_OBSERVERS = 1_002;
 
   private final SimWorld world;
   private final SeededRandom random;
@@ -122,23 +127,62 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
   private void begin() {
     world.trace.record(client.machine(), 4, mistake::toString);
     client.deliver(new ClientEvent.Started());
-    if (random.chance(50)) {
+    if (mistake != Mistake.MANY_OBSERVERS && random.chance(50)) {
       client.application().observer().start();
     }
-    if (mistake.preventsChanges()) {
-      campaign(CANDIDACY);
-    } else if (mistake == Mistake.FLOOD) {
-      for (int i = 0; i < FLOOD_CHANGES; i++) {
-        change(new Operation.Remove(BadRequests.ABSENT), false);
-      }
-      after(200, this::close);
-    } else if (mistake == Mistake.MANY_ELECTIONS) {
-      for (int i = 0; i < MANY_ELECTIONS; i++) {
-        Query query = new Query.Election(new ElectionName("absent/" + i));
-        after(500, () -> ask(query, Optional.empty()));
+    switch (mistake) {
+      case FLOOD -> flood();
+      case MANY_ELECTIONS -> useManyElections();
+      case MANY_OBSERVERS -> observeManyTimes();
+      case SLOW_HEALTH_CHECK -> campaign(UNHEALTHY_CANDIDACY, withSlowHealthCheck());
+      default -> {
+        if (mistake.preventsChanges()) {
+          campaign(REJECTED_CANDIDACY, CandidacySettings.defaults());
+        }
       }
     }
     step();
+  }
+
+  private void flood() {
+    for (int i = 0; i < FLOOD_CHANGES; i++) {
+      change(new Operation.Remove(BadRequests.ABSENT), false);
+    }
+    after(200, this::close);
+  }
+
+  private void useManyElections() {
+    boolean queries = random.chance(50);
+    for (int i = 0; i < MANY_ELECTIONS; i++) {
+      ElectionName name = new ElectionName("absent/" + i);
+      after(
+          500,
+          queries
+              ? () -> ask(new Query.Election(name), Optional.empty())
+              : () -> change(new Operation.Remove(name), false));
+    }
+  }
+
+  /** The surplus ones are rejected, and keep trying until the client closes. */
+  private void observeManyTimes() {
+    for (int i = 1; i <= MANY_OBSERVERS; i++) {
+      var observe = new ClientEvent.Observe(i, List.of(BadRequests.ABSENT));
+      after(500, () -> client.deliver(observe));
+    }
+    client.machine().after(600 * Scheduler.MILLI, this::close);
+  }
+
+  /** A simulated health check takes 5 ms. */
+  private static CandidacySettings withSlowHealthCheck() {
+    var health = new HealthSettings(100 * Scheduler.MILLI, Scheduler.MILLI, 1, 1, 0);
+    return new CandidacySettings(
+        OptionalLong.empty(),
+        true,
+        0,
+        OptionalLong.empty(),
+        Optional.of(health),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private void step() {
@@ -150,7 +194,7 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
     if (random.chance(25)) {
       List<String> nodes = world.coordinator.addresses();
       ask(
-          random.chance(50) ? new Query.Elections("", "", 1) : new Query.Notable(1),
+          random.chance(50) ? new Query.Elections("e", "", 1) : new Query.Notable(1),
           Optional.of(nodes.get(random.index(nodes.size()))).filter(it -> random.chance(30)));
     } else if (mistake == Mistake.BAD_REQUESTS) {
       FencingToken token =
@@ -168,10 +212,10 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
     after(200, this::step);
   }
 
-  private void campaign(long candidacy) {
+  private void campaign(long candidacy, CandidacySettings settings) {
     candidacies.add(candidacy);
     var operation = BadRequests.campaign(SimApplication.electionName(0), List.of(), "host");
-    client.deliver(new ClientEvent.Campaign(candidacy, operation, CandidacySettings.defaults()));
+    client.deliver(new ClientEvent.Campaign(candidacy, operation, settings));
   }
 
   private void change(Operation operation, boolean mustFail) {
@@ -200,7 +244,7 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
     if (!closing) {
       closing = true;
       client.close();
-      campaign(CANDIDACY + 1);
+      campaign(LATE_CANDIDACY, CandidacySettings.defaults());
     }
   }
 
@@ -208,7 +252,7 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
   public void finish() {
     if (mistake != Mistake.BAD_CERTIFICATE) {
       // A certificate can be replaced, so its candidacy keeps trying.
-      await("unreported", () -> !candidacies.contains(CANDIDACY));
+      await("unreported", () -> !candidacies.contains(REJECTED_CANDIDACY));
     }
     close();
     await("unanswered", () -> client.isClosed() && calls.isEmpty() && candidacies.isEmpty());
