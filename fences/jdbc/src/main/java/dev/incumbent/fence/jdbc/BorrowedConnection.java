@@ -74,7 +74,7 @@ final class BorrowedConnection implements AutoCloseable {
   static BorrowedConnection of(
       WatchedConnection watched, DialectSource dialects, boolean autocommit) throws SQLException {
     Runnable release = watched::exit;
-    watched.enter();
+    watched.enterUntilClosed();
     try {
       BorrowedConnection borrowed = of(watched.connection(), dialects, autocommit);
       borrowed.watched = watched;

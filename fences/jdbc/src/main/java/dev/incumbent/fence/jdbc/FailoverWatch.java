@@ -42,6 +42,9 @@ final class FailoverWatch {
 
   private static final long REPORT_SECONDS = 30;
 
+  /** A returned connection is forgotten before it is overdue, so that it causes no probe. */
+  private static final int RETURN_CHECK_SECONDS = 4;
+
   /** How long after a read-only error the watch keeps looking for a writable server. */
   private static final long SEARCH_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -66,6 +69,13 @@ final class FailoverWatch {
     }
 
     void abortIfAbandoned() {}
+
+    boolean isInTransaction() {
+      return false;
+    }
+
+    /** Ends the watch of a transaction whose connection the pool has taken back. */
+    void forgetIfReturned() {}
 
     /** Called when a probe that started at the given time has found the latest primary. */
     void judge(long askedNanos) {}
@@ -98,7 +108,11 @@ final class FailoverWatch {
   }
 
   WatchedConnection watch(Connection connection) {
-    return new WatchedConnection(connection, this, servers);
+    return watch(connection, new ConnectionLoan(connection));
+  }
+
+  WatchedConnection watch(Connection connection, ConnectionLoan loan) {
+    return new WatchedConnection(connection, loan, this, servers);
   }
 
   /** Borrows a connection. The wait is watched too, because the pool may be full of dead ones. */
@@ -175,6 +189,7 @@ final class FailoverWatch {
 
   /** A task for which no thread can be started is retried in the next round. */
   private void loop() {
+    int round = 0;
     try {
       do {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
@@ -182,6 +197,12 @@ final class FailoverWatch {
         waiters.stream()
             .filter(it -> it.isAbandoned(now))
             .forEach(it -> tryExecute(threads, it::abortIfAbandoned));
+        if (++round % RETURN_CHECK_SECONDS == 0) {
+          long beforeNanos = now - TimeUnit.SECONDS.toNanos(RETURN_CHECK_SECONDS);
+          waiters.stream()
+              .filter(it -> it.isInTransaction() && it.sinceNanos - beforeNanos < 0)
+              .forEach(it -> tryExecute(threads, it::forgetIfReturned));
+        }
         refusal.updateAndGet(it -> it == null || now - it.nanos() > SEARCH_NANOS ? null : it);
         if (now - nextProbeNanos >= 0
             && probes.get() < MAX_PROBES

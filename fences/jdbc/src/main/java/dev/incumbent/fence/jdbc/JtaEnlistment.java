@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
  * Tells one JTA transaction of a connection from the next, without a round trip. A transaction
  * manager ends them unseen by the fence. Agroal needs nothing here: it closes its connections then.
  *
- * <p>Threads: not thread-safe.
+ * <p>Threads: not thread-safe, except for {@link #hasEnded}.
  */
 final class JtaEnlistment {
   private static final @Nullable Method DBCP_CONTEXT =
       find("org.apache.commons.dbcp2.managed.ManagedConnection", "getTransactionContext");
+
+  private static final @Nullable Method DBCP_COMPLETE =
+      find("org.apache.commons.dbcp2.managed.TransactionContext", "isTransactionComplete");
 
   private static final @Nullable Method ATOMIKOS_MANAGER =
       find("com.atomikos.icatch.config.Configuration", "getCompositeTransactionManager");
@@ -29,7 +32,7 @@ final class JtaEnlistment {
       "a connection that serves several JTA transactions can write without the fence's check";
 
   private final Connection pooled;
-  private @Nullable Object transaction;
+  private volatile @Nullable Object transaction;
 
   JtaEnlistment(Connection pooled) {
     this.pooled = pooled;
@@ -61,6 +64,14 @@ final class JtaEnlistment {
 
   boolean hasChanged() throws SQLException {
     return !Objects.equals(current(), transaction);
+  }
+
+  /** Whether DBCP has completed the remembered transaction, and may have lent its session again. */
+  boolean hasEnded() {
+    Object last = transaction;
+    return DBCP_COMPLETE != null
+        && DBCP_COMPLETE.getDeclaringClass().isInstance(last)
+        && Boolean.TRUE.equals(ConnectionLoan.call(last, DBCP_COMPLETE));
   }
 
   /** By default, Atomikos reports success for the commit of a session that has ended. */
@@ -98,7 +109,7 @@ final class JtaEnlistment {
     }
   }
 
-  private static @Nullable Method find(String type, String method) {
+  static @Nullable Method find(String type, String method) {
     try {
       return Class.forName(type, false, JtaEnlistment.class.getClassLoader()).getMethod(method);
     } catch (ReflectiveOperationException | LinkageError e) {

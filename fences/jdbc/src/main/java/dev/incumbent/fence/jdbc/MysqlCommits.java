@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Recognizes the MySQL and MariaDB sessions that must get no {@code KILL}, because they are
@@ -44,12 +45,17 @@ final class MysqlCommits {
   /**
    * Cancels the statement of a session of the connection's own user, unless it is committing for
    * half a second. A procedure may commit often, and must still be cancelled.
+   *
+   * @param isStillBorrowed false once the session may have another user
    */
-  static void cancelBetweenCommits(Connection connection, long session) throws SQLException {
+  static void cancelBetweenCommits(
+      Connection connection, long session, BooleanSupplier isStillBorrowed) throws SQLException {
     String query = SqlDialect.of(connection) == SqlDialect.MARIADB ? MARIADB : MYSQL_OWN;
     for (int i = 0; i < POLLS; i++) {
       if (!UnnamedStatements.isTrue(connection, query + session)) {
-        UnnamedStatements.execute(connection, "KILL QUERY " + session);
+        if (isStillBorrowed.getAsBoolean()) {
+          UnnamedStatements.execute(connection, "KILL QUERY " + session);
+        }
         return;
       }
       LockSupport.parkNanos(POLL_NANOS);

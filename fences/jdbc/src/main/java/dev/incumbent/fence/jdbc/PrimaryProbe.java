@@ -162,7 +162,11 @@ final class PrimaryProbe {
     try (Connection other = pool.isKnown() ? pool.connectDirectly() : source.getConnection()) {
       boolean isSame = servers.probe(other).equals(own.get().primary());
       if (isSame) {
-        MysqlCommits.cancelBetweenCommits(other, session);
+        // A JTA pool takes the session back after the commit that this waits for.
+        MysqlCommits.cancelBetweenCommits(
+            other,
+            session,
+            () -> DriverConnections.findSessionId(connection).equals(Optional.of(session)));
       }
       return isSame;
     } catch (SQLException | RuntimeException e) {

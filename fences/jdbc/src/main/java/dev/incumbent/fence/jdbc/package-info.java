@@ -26,8 +26,9 @@
  *   <li><b>Protected tables.</b> {@code TableProtection} generates PostgreSQL triggers from {@code
  *       ProtectionSql}, and {@code ProtectedTable} reads them from the catalog.
  *   <li><b>Pools and drivers.</b> {@code BorrowedConnection} returns connections in a clean state,
- *       and {@code LeaderConnections} aborts those of abandoned work. {@code UnnamedStatements},
- *       {@code HikariPools} and {@code DruidWall} each handle one driver or pool.
+ *       and {@code LeaderConnections} aborts those of abandoned work, unless their {@code
+ *       ConnectionLoan} is over. {@code UnnamedStatements}, {@code HikariPools} and {@code
+ *       DruidWall} each handle one driver or pool.
  *   <li><b>Setup.</b> {@code JdbcFenceConfig} configures a fence, and {@code JdbcFenceProvider}
  *       opens one by URL. {@code FenceDatabase} holds what all scopes of a fence share.
  * </ul>

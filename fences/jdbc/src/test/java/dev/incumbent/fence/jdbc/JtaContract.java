@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Narayana with Agroal, as in Quarkus. The transaction manager commits past the fence's proxy. */
 abstract class JtaContract {
-  private static final TransactionManager MANAGER = narayana();
+  static final TransactionManager MANAGER = narayana();
 
   private AgroalDataSource pool;
   private FencedScene scene;
@@ -58,7 +58,12 @@ abstract class JtaContract {
   }
 
   private AgroalDataSource newPool(boolean isXa) throws SQLException {
-    Database.Address address = database().address();
+    return agroal(database(), isXa ? xaClass() : "");
+  }
+
+  /** A pool of one connection, which is an XA connection unless the class is empty. */
+  static AgroalDataSource agroal(Database database, String xaClass) throws SQLException {
+    Database.Address address = database.address();
     var config = new AgroalDataSourceConfigurationSupplier();
     var factory =
         config
@@ -72,8 +77,8 @@ abstract class JtaContract {
             .jdbcUrl(address.url())
             .principal(new NamePrincipal(address.user()))
             .credential(new SimplePassword(address.password()));
-    if (isXa) {
-      factory.connectionProviderClassName(xaClass());
+    if (!xaClass.isEmpty()) {
+      factory.connectionProviderClassName(xaClass);
     }
     return AgroalDataSource.from(config);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.atomikos.icatch.jta.UserTransactionManager;
 import com.atomikos.jdbc.AtomikosDataSourceBean;
+import com.mysql.cj.jdbc.MysqlXADataSource;
 import dev.incumbent.error.StaleTokenException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -126,7 +127,7 @@ abstract class JtaReuseContract {
     return pool;
   }
 
-  private DataSource atomikos() throws Exception {
+  static UserTransactionManager startAtomikos() throws Exception {
     Map.of(
             "tm_unique_name",
             "test",
@@ -142,10 +143,15 @@ abstract class JtaReuseContract {
     UserTransactionManager atomikos = new UserTransactionManager();
     atomikos.setForceShutdown(true);
     atomikos.init();
+    return atomikos;
+  }
+
+  private DataSource atomikos() throws Exception {
+    UserTransactionManager atomikos = startAtomikos();
     manager = atomikos;
     AtomikosDataSourceBean pool = new AtomikosDataSourceBean();
     pool.setUniqueResourceName("ledger");
-    pool.setXaDataSource(xaDataSource());
+    pool.setXaDataSource(xaDataSource(database()));
     pool.setLocalTransactionMode(true);
     pool.setMaxPoolSize(3);
     cleanUp =
@@ -156,14 +162,21 @@ abstract class JtaReuseContract {
     return pool;
   }
 
-  private XADataSource xaDataSource() {
-    if (database().dataSource() instanceof XADataSource xa) {
+  static XADataSource xaDataSource(Database database) {
+    if (database.dataSource() instanceof XADataSource xa) {
+      return xa;
+    }
+    if (database.address().url().startsWith("jdbc:mysql:")) {
+      MysqlXADataSource xa = new MysqlXADataSource();
+      xa.setUrl(database.address().url());
+      xa.setUser(database.address().user());
+      xa.setPassword(database.address().password());
       return xa;
     }
     PGXADataSource xa = new PGXADataSource();
-    xa.setUrl(database().address().url());
-    xa.setUser(database().address().user());
-    xa.setPassword(database().address().password());
+    xa.setUrl(database.address().url());
+    xa.setUser(database.address().user());
+    xa.setPassword(database.address().password());
     return xa;
   }
 }

@@ -26,7 +26,8 @@ final class LeaderConnectionsTest {
       Connection deaf = withBlockingCancel(Connection.class, driver);
       Callable<Statement> work =
           () ->
-              LeaderConnections.register(deaf, null, it -> it.forEach(this::cancel))
+              LeaderConnections.register(
+                      deaf, new ConnectionLoan(deaf), null, it -> it.forEach(this::cancel))
                   .createStatement();
       FutureTask<Statement> worker =
           new FutureTask<>(() -> CurrentLeadership.call(leadership, work));

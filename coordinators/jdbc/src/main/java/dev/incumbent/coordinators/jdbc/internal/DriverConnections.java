@@ -173,6 +173,10 @@ public final class DriverConnections {
   /** Ends a connection and returns it to its pool, which replaces it instead of lending it. */
   public static void discard(Connection connection) {
     Connection physical = physical(connection);
+    if (physical != connection && isClosed(connection) && !isClosed(physical)) {
+      // The pool has taken it back, and Druid's closed handle still leads to the session.
+      return;
+    }
     boolean evicted = ApplicationPool.evict(connection);
     quietly(() -> closeDriver(physical));
     if (physical != connection) {
