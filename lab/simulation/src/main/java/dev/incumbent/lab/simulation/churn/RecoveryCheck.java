@@ -6,6 +6,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.OperatorAct;
+import dev.incumbent.lab.simulation.SimScenario;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.check.ViolationException;
 import dev.incumbent.lab.simulation.client.SimApplication;
@@ -154,6 +155,12 @@ final class RecoveryCheck {
     return Optional.empty();
   }
 
+  /** A stale read can show a lease that a rollback has lost, which is then waited for (S-2). */
+  private boolean canReadLostLeases() {
+    return world.scenario.shape().store().filter(SimScenario.StoreShape::staleReads).isPresent()
+        && world.scenario.faults().stream().anyMatch(it -> Swarm.isRollback(it.kind()));
+  }
+
   private void probe(SimClient client, int election) {
     ChurnUser user = ChurnUser.of(client);
     CandidateName name = user.name(client.application().number() + 1);
@@ -162,7 +169,7 @@ final class RecoveryCheck {
     sawPause = false;
     Candidacy attempt = user.campaign(election, name, true);
     awaitAllFinished("blocked");
-    if (!attempt.wasGranted && !sawPause) {
+    if (!attempt.wasGranted && !sawPause && !canReadLostLeases()) {
       throw new ViolationException("falsely-busy", client + " does not lead with " + attempt);
     }
   }

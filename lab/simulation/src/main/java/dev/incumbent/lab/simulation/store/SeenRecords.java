@@ -49,7 +49,10 @@ final class SeenRecords {
   private final TreeMap<ElectionName, Seen> byElection = new TreeMap<>();
   private final TreeMap<Long, Operation> openRequests = new TreeMap<>();
   private final TreeSet<Long> openQueries = new TreeSet<>();
-  private boolean observes;
+
+  /** The elections that an observer has been told of. Until then, it may not have found them. */
+  private final TreeSet<ElectionName> observed = new TreeSet<>();
+
   private boolean sweeps;
 
   SeenRecords(SimClient client, RecordCheck check, boolean hasStaleReads) {
@@ -65,8 +68,9 @@ final class SeenRecords {
       openQueries.add(it.id());
     } else if (message instanceof ClientMessage.Open) {
       openRequests.clear(); // A new session abandons the requests of the last one.
+    } else if (message instanceof ClientMessage.Unobserve) {
+      observed.clear();
     }
-    observes |= message instanceof ClientMessage.Observe;
   }
 
   void onReply(ServerMessage message) {
@@ -78,6 +82,10 @@ final class SeenRecords {
       openQueries.remove(it.id());
     } else if (message instanceof ServerMessage.ReadFailed it) {
       openQueries.remove(it.id());
+    } else if (message instanceof ServerMessage.Resync it) {
+      it.views().forEach(view -> observed.add(view.election()));
+    } else if (message instanceof ServerMessage.Events it) {
+      it.events().forEach(event -> observed.add(event.election()));
     }
   }
 
@@ -94,7 +102,7 @@ final class SeenRecords {
     Seen seen = byElection.get(name);
     boolean isIdle =
         seen != null
-            && !observes
+            && !observed.contains(name)
             && openRequests.values().stream().noneMatch(it -> it.election().equals(name))
             && (client.application().candidacies().isEmpty()
                 || seen.last.filter(this::listsSession).isEmpty());

@@ -1,5 +1,6 @@
 package dev.incumbent.lab.simulation.store;
 
+import dev.incumbent.core.machine.Heartbeat;
 import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -68,12 +69,24 @@ final class SimStoreCalls {
     replyPipes.forEach(SimNetwork.Pipe::close);
   }
 
-  /** Sends a notification if the store supports them. One in ten is lost. */
+  /** Sends a notification if the store supports them. */
   void push(StoreEvent event) {
     SimScenario.StoreShape shape = environment.scenario.shape().store().orElseThrow();
-    if (shape.pushesChanges() && (store.isReliable() || !store.random().chance(10))) {
+    if (shape.pushesChanges() && !isLost(event)) {
       replyPipes.get(0).send(() -> replyHandler.accept(event));
     }
+  }
+
+  /** One in ten is lost, but none of a heartbeat, or hardly any chain of those would last. */
+  private boolean isLost(StoreEvent event) {
+    if (event instanceof StoreEvent.Changed it) {
+      if (Heartbeat.isName(it.election())) {
+        return false;
+      } else if (environment.listener.losesNotification(it.election())) {
+        return true;
+      }
+    }
+    return !store.isReliable() && store.random().chance(10);
   }
 
   /** Has the store push an event to every process. */
