@@ -117,6 +117,22 @@ final class QueriedLeaseTest {
   }
 
   @Test
+  void doesNotWaitForItsOwnLeaseBecauseAVacantRecordWasRolledBack() {
+    StoreClient client = open("b");
+    release(lead("earlier"));
+    Optional<StoredRecord> backup = world.stored();
+    release(lead("a"));
+    query(world, client);
+    world.put(backup);
+    client.campaign("b");
+    world.run(10);
+    query(world, client);
+    release(client);
+
+    assertThat(millisToLead(client, true)).isEqualTo(50);
+  }
+
+  @Test
   void doesNotMistakeAReadThatTheQueryOvertookForARollback() {
     StoreClient holder = lead("a");
     StoreClient client = open("b");
