@@ -77,6 +77,7 @@ enum Theme {
       case IDLE_LEADERS ->
           BUSY.contains(feature) || UNSETTLING.contains(feature) || ENDS_CHAINS.contains(feature);
       case OPERATORS_AND_ROLLBACKS -> UNSETTLING.contains(feature) || feature == Feature.QUERY;
+      case STALE_QUERIES -> feature == Feature.SHORT_WORK || feature == Feature.SHARED_RENEWALS;
       default -> false;
     };
   }
@@ -111,7 +112,7 @@ enum Theme {
           Set.of(
               Feature.STALE_READS,
               Feature.QUERY,
-              Feature.SHORT_WORK,
+              Feature.OBSERVER,
               Feature.ONLY_IF_VACANT,
               Feature.FLAKY_WRITES);
       case IDLE_LEADERS ->
