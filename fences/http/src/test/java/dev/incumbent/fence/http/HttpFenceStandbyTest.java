@@ -65,7 +65,7 @@ final class HttpFenceStandbyTest {
     assertThat(standby.health().canLead()).isTrue();
     assertThat(standby.problems())
         .singleElement()
-        .returns(WorkProblem.Kind.CANNOT_CLAIM, WorkProblem::kind)
+        .returns(WorkProblem.Kind.CANNOT_START, WorkProblem::kind)
         .returns("orders", WorkProblem::name)
         .satisfies(it -> assertThat(it.cause()).contains("127.0.0.1:" + network.port()));
   }
