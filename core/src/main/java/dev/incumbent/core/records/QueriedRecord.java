@@ -2,7 +2,9 @@ package dev.incumbent.core.records;
 
 import dev.incumbent.core.machine.QuiescentHint;
 import dev.incumbent.core.machine.RecordState;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What this process remembers of a record that it has read for queries, outside its {@link
@@ -15,7 +17,7 @@ import java.util.Optional;
  * @param index the number of writes in the newest record that a query has shown
  * @param mark the last of these writes
  * @param ttlMillis the TTL of that record's lease; 0 if it had none
- * @param hint names another session's heartbeats that may still renew that lease
+ * @param hints name other sessions' heartbeats that may still renew a lease that a query has shown
  * @param stamp the event number of the reply that showed it. Only a later call proves a rollback
  * @param first the first query's reply, after which every change of server counts
  */
@@ -24,9 +26,12 @@ record QueriedRecord(
     long index,
     Optional<RecordState.Mark> mark,
     long ttlMillis,
-    Optional<QuiescentHint> hint,
+    List<QuiescentHint> hints,
     long stamp,
     Reply first) {
+
+  /** A query-only client can stay ahead of a deleted record for months, and see many chains. */
+  private static final int MAX_HINTS = 8;
 
   /** A reply's event number, and the server that sent it. */
   record Reply(long stamp, Optional<String> server) {}
@@ -34,7 +39,13 @@ record QueriedRecord(
   static QueriedRecord of(RecordState read, Optional<QuiescentHint> hint, Reply reply) {
     long ttlMillis = read.lease().map(RecordState.Lease::ttlMillis).orElse(0L);
     return new QueriedRecord(
-        read.lastToken(), read.index(), read.lastMark(), ttlMillis, hint, reply.stamp(), reply);
+        read.lastToken(),
+        read.index(),
+        read.lastMark(),
+        ttlMillis,
+        hint.stream().toList(),
+        reply.stamp(),
+        reply);
   }
 
   /** Whether the record lacks a write that a query has shown: it is older, or was rolled back. */
@@ -46,7 +57,7 @@ record QueriedRecord(
 
   /**
    * Adds a later query, which has read this record. If that one is behind, either lease may be the
-   * one that still runs, so the longer TTL counts.
+   * one that still runs, so the longer TTL counts, and so do the chains of both.
    */
   QueriedRecord then(QueriedRecord next, RecordState read) {
     boolean isBehind = isAheadOf(read);
@@ -56,8 +67,13 @@ record QueriedRecord(
         newest.index,
         newest.mark,
         Math.max(newest.ttlMillis, next.ttlMillis),
-        newest.hint.or(next::hint),
+        isBehind ? hintsAnd(next.hints) : next.hints,
         newest.stamp,
         first);
+  }
+
+  /** The newest first. */
+  private List<QuiescentHint> hintsAnd(List<QuiescentHint> later) {
+    return Stream.concat(later.stream(), hints.stream()).distinct().limit(MAX_HINTS).toList();
   }
 }

@@ -184,6 +184,27 @@ final class QueriedLeaseTest {
 
       assertThat(takeoverMillis(client)).isGreaterThan(TTL_MILLIS - 50);
     }
+
+    @Test
+    void s2_endsAChainThatItQueriedAfterAnEarlierRollback() {
+      StoreClient client = open("client");
+      quiesce();
+      query(world, client);
+      holder.stop();
+      world.put(Optional.empty());
+      StoreClient next = sharing("next");
+      join(next, ELECTION);
+      quiesce();
+      query(world, client);
+      next.misses(ELECTION::equals);
+      world.put(Optional.empty());
+      next.wire().rejects(QueriedLeaseTest::silencesElection);
+      join(client, ELECTION);
+
+      millisUntil(() -> leads(client));
+
+      assertThat(next.hasLease()).isFalse();
+    }
   }
 
   /** The holder's heartbeats succeed, but it cannot repair its record. */
