@@ -33,6 +33,29 @@ class TermsTest {
   }
 
   @Test
+  void l2_returnsToARestoredClusterAfterALateReportOfTheOldOne() {
+    ClientRig rig = new ClientRig();
+    rig.welcome(A);
+    rig.welcome(B);
+    rig.leads(A, 5);
+    rig.campaign(1, Revocation.AFTER_LEASE);
+    rig.open(A);
+    rig.disconnect(A);
+    rig.advance(100);
+    rig.welcome(A);
+    rig.leads(A, 1);
+    rig.receive(B, new ServerMessage.Leader(5, false, Optional.empty()));
+    rig.disconnect(B);
+    rig.advance(100);
+    rig.welcome(B);
+    int renewals = rig.sentTo(A, ClientMessage.Renew.class).size();
+
+    rig.receive(B, new ServerMessage.Leader(1, false, Optional.of(A)));
+
+    assertThat(rig.sentTo(A, ClientMessage.Renew.class)).hasSizeGreaterThan(renewals);
+  }
+
+  @Test
   void l3_renewsOnWhenANodeStartsAgainThatKnowsNoTermYet() {
     ClientRig rig = new ClientRig();
     rig.welcome(A);
