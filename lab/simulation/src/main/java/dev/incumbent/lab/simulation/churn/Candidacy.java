@@ -16,7 +16,9 @@ final class Candidacy {
   final Operation.Campaign campaign;
   final CandidacySettings settings;
 
-  /** The metadata that the user set last; empty once an update has failed, and so is unknown. */
+  /**
+   * The metadata that the user set last; empty once an update has failed or may have been undone.
+   */
   Optional<Bytes> metadata;
 
   /** The call that last updated the metadata; 0 if none has. */
