@@ -1,5 +1,6 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.lab.simulation.churn.ChurnSimulation;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -74,6 +75,17 @@ public final class SourceMutation implements AutoCloseable {
 
   /** The message of the violation in that seed's run, if there is one. */
   Optional<String> violation(long seed) throws ReflectiveOperationException {
+    return violation(run, seed);
+  }
+
+  /** The same in the churn simulation. */
+  Optional<String> churnViolation(long seed) throws ReflectiveOperationException {
+    Class<?> churn = loader.loadClass(ChurnSimulation.class.getName());
+    return violation(churn.getMethod("run", long.class), seed);
+  }
+
+  private static Optional<String> violation(Method run, long seed)
+      throws ReflectiveOperationException {
     Object result = run.invoke(null, seed);
     Optional<?> violation = (Optional<?>) result.getClass().getMethod("violation").invoke(result);
     return violation.map(it -> ((Exception) it).getMessage());

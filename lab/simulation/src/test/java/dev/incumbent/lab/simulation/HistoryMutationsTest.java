@@ -1,0 +1,202 @@
+package dev.incumbent.lab.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Puts back faults that have been fixed in {@code core}. The churn simulation must find each by
+ * chance, from starts that were not chosen for it. If it no longer does, its workload or its faults
+ * have lost a behaviour: restore that, and do not look for a better start.
+ */
+@Tag("simulation")
+@Tag("long")
+class HistoryMutationsTest {
+  private static final long MAX_SEEDS = 2_000;
+
+  /** Drawn at random, once. */
+  private static final List<Long> STARTS = List.of(805_684_098L, 683_597_606L, 350_539_808L);
+
+  @TempDir private Path directory;
+
+  /**
+   * @param rule a regular expression for the rule that must be violated
+   */
+  private void assertFound(String rule, String type, String... replacements) throws Exception {
+    List<Long> needed = new ArrayList<>();
+    try (var mutation = new SourceMutation("dev/incumbent/core/" + type, directory, replacements)) {
+      for (long start : STARTS) {
+        needed.add(seedsNeeded(mutation, rule, start));
+      }
+    }
+    System.out.println(type + " violates " + rule + " after " + needed + " seeds");
+
+    assertThat(needed).as("seeds until %s is violated", rule).allMatch(it -> it <= MAX_SEEDS);
+  }
+
+  private static long seedsNeeded(SourceMutation mutation, String rule, long start)
+      throws ReflectiveOperationException {
+    long seeds = 1;
+    while (seeds <= MAX_SEEDS
+        && !mutation.churnViolation(start + seeds - 1).orElse("").split(":", 2)[0].matches(rule)) {
+      seeds++;
+    }
+    return seeds;
+  }
+
+  /**
+   * Fixed in 0.11.0. The later rule against adopted grants also prevents it, so both are removed.
+   */
+  @Test
+  void s2_detectsALeaderWhoseTokenIsBeingReleased() throws Exception {
+    assertFound(
+        "released-token",
+        "session/CandidacyProtocol",
+        "!isKnown && earlier.isNew(token)",
+        "earlier.isNew(token)",
+        " || place.isUnanswered()) {\n      unused",
+        ") {\n      unused");
+  }
+
+  /** Fixed in 0.10.0. */
+  @Test
+  void s11_detectsAClientThatStaysInAStrayCluster() throws Exception {
+    assertFound("S-11", "session/ClusterCensus", "own -> !own.confirmed()", "own -> false");
+  }
+
+  /** Fixed in 0.5.0. */
+  @Test
+  void s1_detectsARegrantOfAQueriedToken() throws Exception {
+    assertFound("I3", "records/RecordKnowledge", "rollbacks.saw(shown.token());", "");
+  }
+
+  /** Fixed in 0.5.0. */
+  @Test
+  void s1_detectsARegrantOfATokenFromAnIgnoredRead() throws Exception {
+    assertFound("I3", "records/RecordKnowledge", "rollbacks.saw(read.state().lastToken());", "");
+  }
+
+  /** Fixed in 0.4. */
+  @Test
+  void s1_detectsTwoRestoresThatGrantTheSameTokens() throws Exception {
+    assertFound(
+        "I2|I3", "machine/Backup", "MIN_OFFSET + growth(madeAtMillis, nowMillis)", "MIN_OFFSET");
+  }
+
+  /** Fixed in 0.4. */
+  @Test
+  void s1_detectsARepairThatUndoesARepeatedPause() throws Exception {
+    assertFound("S-1", "machine/RecordMachine", "Repetition.NOTED", "Repetition.IGNORED");
+  }
+
+  /** Fixed in 0.4. */
+  @Test
+  void s1_detectsAnIdleClientThatForgetsAPause() throws Exception {
+    assertFound(
+        "S-1",
+        "records/RecordKnowledge",
+        "undone = best.filter(it -> losesOperatorAct(read.state(), it)).or(() -> undone);",
+        "");
+  }
+
+  /** Fixed in 0.3. */
+  @Test
+  void s1_detectsARepairThatLosesACompletedRun() throws Exception {
+    assertFound("S-1", "machine/RecordMachine", "kept = kept.withRun(seen.lastRun().get());", "");
+  }
+
+  /** Fixed in 0.3. */
+  @Test
+  void s1_detectsARepairThatLosesAPause() throws Exception {
+    assertFound("S-1", "machine/RecordMachine", ".withOperatorActsOf(seen);", ";");
+  }
+
+  /** Fixed in 0.11.0. */
+  @Test
+  void s9_detectsARejectionOfAnAppliedRequest() throws Exception {
+    assertFound("I4", "records/UnconfirmedWrites", "mayBeStale || read", "read");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s2_detectsAGrantDuringAQueriedLease() throws Exception {
+    assertFound(
+        "I7",
+        "records/QueriedRecord",
+        "read.lease().map(RecordState.Lease::ttlMillis).orElse(0L)",
+        "0");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s2_detectsAForgottenLeaseInAClientThatHasOnlyQueried() throws Exception {
+    assertFound(
+        "I7",
+        "records/RecordSyncs",
+        "queried.remove(name))",
+        "queried.remove(name)).map(it -> "
+            + "new QueriedRecord(it.token(), 0, it.mark(), 0, it.hints(), 0, it.first()))");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s2_detectsAWaitThatIsShorterThanTheQueriedLease() throws Exception {
+    assertFound(
+        "I7",
+        "records/RecordKnowledge",
+        "rollbacks.guard(step.nanos() + lost.ttlMillis() * 1_000_000);",
+        "rollbacks.serverChanged(step.nanos());");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s2_detectsAQueriedChainThatIsNotEnded() throws Exception {
+    assertFound(
+        "I7",
+        "records/RecordKnowledge",
+        "lost.hints().forEach(it -> gate.rolledBack(Optional.of(it)));",
+        "");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsACandidacyThatAdoptsTheClosedOnesGrant() throws Exception {
+    assertFound(
+        "adopted-grant",
+        "session/CandidacyProtocol",
+        "state != CandidacyState.WAITING || place.isUnanswered()",
+        "state != CandidacyState.WAITING");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsACandidacyThatAdoptsARestoredEntry() throws Exception {
+    assertFound(
+        "adopted-grant",
+        "records/ReportedState",
+        "state.hasCampaign(session.id(), requireNonNull(candidacies.get(name)))",
+        "state.hasCandidate(session.id(), name)");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsACampaignThatFailsOnALeftoverEntry() throws Exception {
+    assertFound(
+        "failed",
+        "session/CandidacyProtocol",
+        "case REMOVE_LEFTOVER -> leaveQueue();",
+        "case REMOVE_LEFTOVER -> finish(Optional.of(failure));");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s10_detectsAnAnswerThatIsOlderThanItReports() throws Exception {
+    assertFound(
+        "I6", "records/RecordSync", "confirmed.filter(it -> it.isIncludedIn(shown))", "confirmed");
+  }
+}
