@@ -161,7 +161,7 @@ final class MysqlStoreDialect implements StoreDialect {
             ? Math.max(untilLockError, timeouts.networkMillis())
             : timeouts.networkMillis());
     try (Statement statement = connection.createStatement()) {
-      MysqlSettings settings = MysqlSettings.read(statement);
+      MysqlSettings settings = MysqlSettings.read(statement).requireSinglePrimary();
       Optional<String> unfit = whyUnfit(settings);
       if (unfit.isPresent()) {
         throw new SQLException(unfit.get(), "0A000");
@@ -184,9 +184,6 @@ final class MysqlStoreDialect implements StoreDialect {
   static Optional<String> whyUnfit(MysqlSettings settings) {
     if (settings.isOn("read_only") || settings.isOn("innodb_read_only")) {
       return Optional.of("the server is read-only, and elections need the primary");
-    }
-    if (settings.isMultiPrimary()) {
-      return Optional.of(MysqlSettings.MULTI_PRIMARY);
     }
     String packet = settings.values().getOrDefault("max_allowed_packet", "");
     if (!packet.isEmpty() && Long.parseLong(packet) < LEAST_PACKET_BYTES) {
@@ -319,7 +316,8 @@ final class MysqlStoreDialect implements StoreDialect {
 
   @Override
   public boolean isDenied(SQLException failure) {
-    return SqlErrorKind.ofMysql(failure) == SqlErrorKind.DENIED;
+    return SqlErrorKind.ofMysql(failure) == SqlErrorKind.DENIED
+        || MysqlSettings.MULTI_PRIMARY_STATE.equals(failure.getSQLState());
   }
 
   @Override

@@ -36,8 +36,6 @@ final class MysqlSettingsTest {
     "read_only, ON, need the primary",
     "read_only, NO_LOCK, need the primary",
     "innodb_read_only, ON, need the primary",
-    "wsrep_on, ON, Galera",
-    "group_replication_single_primary_mode, OFF, multi-primary",
     "max_allowed_packet, 1048576, SET GLOBAL max_allowed_packet = 16777216",
   })
   void refusesAServerThatCannotHoldElections(String name, String value, String why) {
@@ -69,7 +67,20 @@ final class MysqlSettingsTest {
   void judgesAReplicationProviderByTheSizeOfItsCluster(
       String provider, String size, boolean rejected) {
     MysqlSettings settings = with("wsrep_provider", provider, "wsrep_cluster_size", size);
-    assertThat(MysqlStoreDialect.whyUnfit(settings).isPresent()).isEqualTo(rejected);
+    assertThat(settings.isMultiPrimary()).isEqualTo(rejected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"wsrep_on, ON", "group_replication_single_primary_mode, OFF"})
+  void rejectsOneOfSeveralPrimaries(String name, String value) {
+    assertThatThrownBy(with(name, value)::requireSinglePrimary)
+        .hasMessageContainingAll("Galera", "multi-primary");
+  }
+
+  @Test
+  void letsAGroupBeCheckedAgainBecauseItCanChangeItsMode() {
+    assertThat(with().canJoinCluster()).isFalse();
+    assertThat(with("group_replication_single_primary_mode", "ON").canJoinCluster()).isTrue();
   }
 
   @Test

@@ -2,7 +2,12 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.RejectedException;
+import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.testing.Await;
 import dev.incumbent.testing.MysqlServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,6 +43,32 @@ final class RealMysqlStoreTest extends MysqlContract {
     }
     try (JdbcLeaseStore store = Stores.open(url + "?sslMode=REQUIRED")) {
       assertThat(store.clusterId()).isNotEmpty();
+    }
+  }
+
+  @Test
+  void rejectsAGroupThatBecomesMultiPrimary() throws Exception {
+    ElectionName orders = new ElectionName("orders");
+    String mode = "SET GLOBAL group_replication_single_primary_mode = ";
+    MysqlServer member = MysqlServer.realMysql();
+    String twoHosts = member.url().replace("//", "//127.0.0.1:1,");
+    try (JdbcLeaseStore store = Stores.open(twoHosts)) {
+      Stores.execute(
+          member.url(), "INSTALL PLUGIN group_replication SONAME 'group_replication.so'");
+      assertThat(store.read(orders)).isEmpty();
+      Stores.execute(member.url(), mode + "OFF");
+      Await.until("it notices", () -> catchThrowable(() -> store.read(orders)) != null);
+      assertThatThrownBy(() -> store.read(orders))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("multi-primary")
+          .hasMessageNotContaining("password");
+      assertThatThrownBy(store::inspect)
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("multi-primary");
+      Stores.execute(member.url(), mode + "ON");
+      assertThat(store.read(orders)).isEmpty();
+    } finally {
+      member.stop();
     }
   }
 

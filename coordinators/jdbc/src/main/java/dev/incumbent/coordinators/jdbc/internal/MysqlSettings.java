@@ -20,6 +20,11 @@ public record MysqlSettings(Map<String, String> values) {
           + " multi-primary group replication), whose nodes do not share row locks. Use a cluster"
           + " with a single primary";
 
+  /** The SQL state with which {@link #requireSinglePrimary} fails. */
+  public static final String MULTI_PRIMARY_STATE = "0A001";
+
+  private static final String GROUP_MODE = "group_replication_single_primary_mode";
+
   private static final String VARIABLES =
       "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'read_only', 'max_allowed_packet',"
           + " 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog', 'wsrep_on',"
@@ -58,16 +63,25 @@ public record MysqlSettings(Map<String, String> values) {
    */
   public boolean isMultiPrimary() {
     return isOn("wsrep_on")
-        || values.getOrDefault("group_replication_single_primary_mode", "ON").equals("OFF")
+        || values.getOrDefault(GROUP_MODE, "ON").equals("OFF")
         || (hasReplicationProvider() && !values.getOrDefault(CLUSTER_SIZE, "").matches("[01]"));
   }
 
+  /** Returns these settings, unless {@link #isMultiPrimary} is true. */
+  public MysqlSettings requireSinglePrimary() throws SQLException {
+    if (isMultiPrimary()) {
+      throw new SQLException(MULTI_PRIMARY, MULTI_PRIMARY_STATE);
+    }
+    return this;
+  }
+
   /**
-   * Whether other nodes can join this one, now or after its restart. That includes a Percona node
-   * that runs without its provider.
+   * Whether other primaries can join this one, now or after its restart. That includes a Percona
+   * node that runs without its provider, and a replication group, which can change its mode online.
    */
   public boolean canJoinCluster() {
     return hasReplicationProvider()
+        || values.containsKey(GROUP_MODE)
         || (values.containsKey("wsrep_provider") && !values.containsKey("wsrep_on"));
   }
 
