@@ -80,8 +80,9 @@ final class MysqlStoreDialect implements StoreDialect {
   /** The parameter is the required server, or empty for any. */
   static final String THERE = "? IN ('', @incumbent_server)";
 
+  /** Ignores an existing row, because MariaDB's driver logs every error as a warning. */
   private static final String INSERT =
-      "INSERT INTO incumbent_election (election, version, token, holder, body)"
+      "INSERT IGNORE INTO incumbent_election (election, version, token, holder, body)"
           + " SELECT ?, ?, ?, ?, ? FROM DUAL WHERE "
           + THERE;
 
@@ -265,6 +266,11 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   @Override
+  public String nameCluster() {
+    return StoreStatements.NAME_CLUSTER.replace("INSERT", "INSERT IGNORE");
+  }
+
+  @Override
   public String insert(StoreTimeouts timeouts) {
     return INSERT;
   }
@@ -280,14 +286,7 @@ final class MysqlStoreDialect implements StoreDialect {
    */
   @Override
   public boolean change(PreparedStatement statement) throws SQLException {
-    try {
-      return statement.executeUpdate() > 0;
-    } catch (SQLException e) {
-      if (e.getErrorCode() == DUPLICATE_KEY) {
-        return false;
-      }
-      throw e;
-    }
+    return statement.executeUpdate() > 0;
   }
 
   @Override

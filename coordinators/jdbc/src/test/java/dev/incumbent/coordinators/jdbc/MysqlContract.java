@@ -273,6 +273,27 @@ abstract class MysqlContract extends StoreContract {
     }
   }
 
+  /** MariaDB's driver 3.5 would log an error as a warning. */
+  @Test
+  final void losesARaceToInsertWithoutAnError() throws Exception {
+    String url = emptyDatabase();
+    try (JdbcLeaseStore store = Stores.open(url);
+        Connection loser = DriverManager.getConnection(url);
+        PreparedStatement name = loser.prepareStatement(MysqlStoreDialect.MYSQL.nameCluster());
+        PreparedStatement insert =
+            loser.prepareStatement(MysqlStoreDialect.MYSQL.insert(Stores.PATIENT))) {
+      assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
+      name.setString(1, "another");
+      assertThat(name.executeUpdate()).isZero();
+      List<Object> values = List.of(ORDERS.value(), 2, 2, "loser", "second", "");
+      for (int i = 0; i < values.size(); i++) {
+        insert.setObject(i + 1, values.get(i));
+      }
+      assertThat(insert.executeUpdate()).isZero();
+      assertThat(store.read(ORDERS)).contains(Stores.record(1, "first"));
+    }
+  }
+
   private static HikariDataSource pool(String url) {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);

@@ -73,6 +73,7 @@ final class FenceTable {
 
   private final Optional<String> quotedSchema;
   private final String qualifiedName;
+  private final boolean isMysql;
 
   /** Under MariaDB's {@code sql_mode = EMPTY_STRING_IS_NULL}, the literal would be NULL. */
   private final String empty;
@@ -87,7 +88,8 @@ final class FenceTable {
   FenceTable(Optional<String> schema, char quote) {
     this.quotedSchema = schema.map(name -> quote + name + quote);
     this.qualifiedName = quotedSchema.map(name -> name + "." + NAME).orElse(NAME);
-    this.empty = quote == '`' ? "SPACE(0)" : "''";
+    this.isMysql = quote == '`';
+    this.empty = isMysql ? "SPACE(0)" : "''";
   }
 
   /** Fills this table's name into a template. */
@@ -111,15 +113,30 @@ final class FenceTable {
     }
   }
 
-  /** Inserts an unclaimed row, after the {@link FenceDialect#changePrefix}. */
-  void insert(Connection connection, String prefix, String scope, TokenSpace space)
+  /** On MySQL and MariaDB, avoids an error, which MariaDB's driver would log as a warning. */
+  String ignoringDuplicates(String insert) {
+    return isMysql ? insert.replace("INSERT INTO", "INSERT IGNORE INTO") : insert;
+  }
+
+  /**
+   * Inserts an unclaimed row, after the {@link FenceDialect#changePrefix}.
+   *
+   * @return false if the row exists
+   */
+  boolean insert(Connection connection, String prefix, String scope, TokenSpace space)
       throws SQLException {
     try (PreparedStatement statement =
-        UnnamedStatements.prepare(connection, prefix + sql(INSERT))) {
+        UnnamedStatements.prepare(connection, prefix + sql(ignoringDuplicates(INSERT)))) {
       statement.setString(1, scope);
       statement.setString(2, space.cluster());
       statement.setString(3, space.election().value());
-      statement.executeUpdate();
+      // The count is that of the prefix, if there is one.
+      return statement.executeUpdate() > 0 || !isMysql;
+    } catch (SQLException e) {
+      if (!SqlStates.isDuplicate(e)) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -133,13 +150,7 @@ final class FenceTable {
     if (read(connection, ANY_SCOPE).isEmpty()) {
       return false;
     }
-    try {
-      insert(connection, prefix, scope, space);
-    } catch (SQLException e) {
-      if (!SqlStates.isDuplicate(e)) {
-        throw e;
-      }
-    }
+    boolean unused = insert(connection, prefix, scope, space);
     return true;
   }
 

@@ -311,13 +311,12 @@ final class MysqlFenceDialect implements FenceDialect {
       return hold(connection, scope, grant, idle);
     }
     try {
-      lock.getNumber(connection, scope);
-      return hold(connection, scope, grant, idle);
+      return lock.tryGetNumber(connection, scope)
+          ? hold(connection, scope, grant, idle)
+          : readAndMark(connection, scope);
     } catch (SQLException e) {
       if (e.getErrorCode() == READ_ONLY_TRANSACTION || isReadOnlySession(connection)) {
-        Optional<FenceRecord> row = table.read(connection, scope);
-        execute(connection, "SAVEPOINT " + MysqlRowLock.SAVEPOINT);
-        return new LockedFence(row, MysqlRowLock.SAVEPOINT);
+        return readAndMark(connection, scope);
       }
       if (!connection.isReadOnly()) {
         throw e;
@@ -330,6 +329,12 @@ final class MysqlFenceDialect implements FenceDialect {
     } finally {
       connection.setReadOnly(true);
     }
+  }
+
+  private LockedFence readAndMark(Connection connection, String scope) throws SQLException {
+    Optional<FenceRecord> row = table.read(connection, scope);
+    execute(connection, "SAVEPOINT " + MysqlRowLock.SAVEPOINT);
+    return new LockedFence(row, MysqlRowLock.SAVEPOINT);
   }
 
   /** Reads the row in a transaction that cannot write. Accepts a standby as {@link #holdOrRead}. */
