@@ -7,17 +7,17 @@ import java.util.stream.Stream;
 /** What is wrong with an {@link Outsider}. */
 enum Mistake {
   /** Its requests are malformed, or name a leadership of another session. */
-  BAD_REQUESTS(30, true),
+  BAD_REQUESTS(25, true),
   /** Its TTL is above the coordinator's maximum. */
-  TTL_TOO_LONG(10, true),
+  TTL_TOO_LONG(7, true),
   /** The same, but it may fall back to a shorter one, as a lock group does. */
   TTL_SHORTENED(10, false),
   /** It makes more changes at once than may wait. */
-  FLOOD(2, false),
+  FLOOD(3, false),
   /** It uses more elections than a store's client remembers. */
-  MANY_ELECTIONS(2, true),
+  MANY_ELECTIONS(4, true),
   /** It has more observers than a coordinator allows. */
-  MANY_OBSERVERS(1, true),
+  MANY_OBSERVERS(3, true),
   /** Its health check always takes longer than its timeout. */
   SLOW_HEALTH_CHECK(5, true),
   /** Its certificate has no permission. */
