@@ -40,6 +40,30 @@ final class LateEventsTest {
   }
 
   @Test
+  void c1_workThatReturnsTwiceEndsOnce() {
+    ClientRig rig = ClientRig.leading();
+    rig.tell(new ClientEvent.WorkReturned(1, ONE));
+
+    assertThat(rig.tell(new ClientEvent.WorkReturned(1, ONE))).isEmpty();
+  }
+
+  @Test
+  void ignoresALeaderThatHasNotWelcomedIt() {
+    ClientRig rig = new ClientRig();
+    rig.campaign(1, Revocation.AFTER_LEASE);
+
+    assertThat(rig.receive(A, new ServerMessage.Leader(1, true, Optional.of(A)))).isEmpty();
+  }
+
+  @Test
+  void keepsOpeningASessionThatTheLeaderDoesNotKnowYet() {
+    ClientRig rig = ClientRig.led();
+    rig.campaign(1, Revocation.AFTER_LEASE);
+
+    assertThat(rig.receive(A, new ServerMessage.SessionGone(rig.session()))).isEmpty();
+  }
+
+  @Test
   void ignoresTheDenialOfAConnectionThatItHasReplaced() {
     ClientRig rig = ClientRig.led();
     long replaced = rig.connection(B);
