@@ -28,5 +28,10 @@
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
