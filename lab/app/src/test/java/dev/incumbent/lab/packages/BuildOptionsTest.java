@@ -60,7 +60,9 @@ final class BuildOptionsTest {
 
     assertThat(output).contains("MultiThreadedBuilder");
     assertThat(installedApi("-javadoc.jar")).doesNotExist();
-    assertThat(workspace.run("find checkout/lab checkout/examples -name target")).isEmpty();
+    assertThat(workspace.run("find checkout/lab checkout/examples -name target").lines())
+        .as("only what the libraries' tests need")
+        .containsExactly("checkout/lab/servers/target");
     assertThat(workspace.file("checkout/api/target/test-classes")).isNotEmptyDirectory();
   }
 
