@@ -133,15 +133,19 @@ final class DriverProxy {
     try {
       return pass(target, method, args);
     } catch (SQLException | Error e) {
-      // MySQL's driver reports some of its OutOfMemoryErrors with this state.
-      boolean isBroken =
-          e instanceof SQLException it
-              ? "HY001".equals(it.getSQLState()) && Causes.root(e) instanceof Error
-              : !(e instanceof LinkageError);
-      if (isBroken && !DriverConnections.abort(connection)) {
-        DriverConnections.discard(connection);
-      }
+      abortIfBroken(connection, e);
       throw e;
+    }
+  }
+
+  /** See {@link #passOrAbort}. MySQL's driver reports some OutOfMemoryErrors as SQL errors. */
+  static void abortIfBroken(Connection connection, Throwable failure) {
+    boolean isBroken =
+        failure instanceof SQLException e
+            ? "HY001".equals(e.getSQLState()) && Causes.root(e) instanceof Error
+            : failure instanceof Error && !(failure instanceof LinkageError);
+    if (isBroken && !DriverConnections.abort(connection)) {
+      DriverConnections.discard(connection);
     }
   }
 

@@ -13,7 +13,8 @@
  *       NestedWriters}, {@code FenceOptOut}, {@code BoundDataSource}), and {@code
  *       ConnectionTransaction} tracks the state of its transaction. {@code ElectionRows} selects
  *       the rows to lock, {@code SqlCommands} recognizes SQL that affects a transaction, and {@code
- *       AuditedStatements} reports to audits.
+ *       AuditedStatements} reports to audits. In autocommit mode, a statement is an {@code
+ *       AutocommitCall} or a {@code StreamedQuery}.
  *   <li><b>Claims and moves.</b> {@code ChangeRun} applies a {@code FenceChange} within a deadline:
  *       {@code ChangeAttempt} updates the row, while {@code HolderEviction} terminates the sessions
  *       that block it. {@code ClaimSurvey} finds out which sessions a claim may terminate, and

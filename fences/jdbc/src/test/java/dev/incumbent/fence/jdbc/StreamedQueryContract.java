@@ -279,6 +279,39 @@ abstract class StreamedQueryContract {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void discardsTheConnectionAfterAnErrorInTheFencesCommit(boolean usesJdbcFence)
+      throws Exception {
+    Connection driver = driver();
+    ConnectionAround.Prelude fails =
+        it -> {
+          throw new OutOfMemoryError("Java heap space");
+        };
+    DataSource failing =
+        new DataSourceAround(pool) {
+          @Override
+          Connection changed(Connection connection) {
+            return ConnectionAround.beforeCommit(connection, fails);
+          }
+        };
+    use(failing);
+    JdbcFence fence = JdbcFence.of(failing, Scene.claimed(database(), 5).scope(), "ledger");
+    assertThatThrownBy(
+            () -> {
+              if (usesJdbcFence) {
+                fence.transaction(Scene.writer(5), it -> true);
+              } else {
+                try (Connection connection = borrow()) {
+                  scene.ledger().write(connection, "lost", 5);
+                }
+              }
+            })
+        .isInstanceOf(OutOfMemoryError.class);
+    assertThat(driver.isClosed()).isTrue();
+    assertThat(scene.entries()).isEmpty();
+  }
+
   /** The parameter throws inside the driver, as an allocation does when the heap is full. */
   private static boolean failInTheDriver(Connection connection) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement("SELECT LENGTH(?)")) {
