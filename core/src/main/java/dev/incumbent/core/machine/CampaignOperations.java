@@ -28,6 +28,19 @@ final class CampaignOperations {
   }
 
   OperationResult campaign(SessionId id, Operation.Campaign campaign) {
+    return campaign(id, campaign, campaign.onlyIfVacant());
+  }
+
+  /**
+   * Restores the entry of an accepted campaign, in place of any other of its name. One that was
+   * {@code onlyIfVacant} is waiting because it has raised the floor, and must not be refused now.
+   */
+  void rejoin(SessionId id, Operation.Campaign campaign) {
+    cancel(id, new Operation.Cancel(campaign.election(), campaign.candidate()));
+    campaign(id, campaign, false);
+  }
+
+  private OperationResult campaign(SessionId id, Operation.Campaign campaign, boolean ifVacant) {
     ElectionName name = campaign.election();
     SessionRecord session = transaction.session(id).orElseThrow();
     if (session.candidacies().containsKey(new Campaign.CandidacyKey(name, campaign.candidate()))) {
@@ -43,7 +56,7 @@ final class CampaignOperations {
                 () ->
                     ElectionRecord.unknown(name)
                         .withDeletedVersion(transaction.totals().removedVersion()));
-    if (campaign.onlyIfVacant() && !leaderships.isOpenTo(election, session)) {
+    if (ifVacant && !leaderships.isOpenTo(election, session)) {
       return RefusedResults.failed(
           FailureCode.UNAVAILABLE,
           "election '" + name + "' cannot be granted now, so the candidate did not join it");

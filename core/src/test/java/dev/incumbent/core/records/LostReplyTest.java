@@ -207,6 +207,27 @@ final class LostReplyTest {
   }
 
   @Test
+  void l2_aLockCallThatWaitsAfterRaisingTheFloorRejoinsOnce() {
+    world.servedBy("first");
+    StoreClient caller = open("caller");
+    caller.campaign("caller#lock", 0, true);
+    world.run(20);
+    // Nothing is granted for a lease after this failover, so the raise leaves the caller waiting.
+    world.servedBy("second");
+    caller.request(new Operation.RaiseFloor(StoreWorld.ELECTION, caller.token(), 7, "stale"));
+    world.run(50);
+    long writes = caller.writes();
+    StoreClient other = open("other");
+    other.campaign("b");
+    world.run(StoreWorld.TTL_MILLIS / 2);
+    other.release(other.token(), EndReason.RESIGNED, Optional.empty());
+    world.run(StoreWorld.TTL_MILLIS);
+
+    assertThat(caller.holds()).isPresent();
+    assertThat(caller.writes() - writes).isLessThan(10);
+  }
+
+  @Test
   void l2_postponesALockCallWhoseGrantTheMarkersNoLongerShow() {
     StoreClient caller = open("caller");
     StoreClient other = open("other");
