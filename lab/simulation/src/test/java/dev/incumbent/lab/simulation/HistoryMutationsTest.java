@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class HistoryMutationsTest {
   private static final long MAX_SEEDS = 2_000;
+  private static final long MAX_SEEDS_IF_RARE = 20_000;
 
   /** Drawn at random, once. */
   private static final List<Long> STARTS = List.of(805_684_098L, 683_597_606L, 350_539_808L);
@@ -39,11 +40,32 @@ class HistoryMutationsTest {
     assertThat(needed).as("seeds until %s is violated", rule).allMatch(it -> it <= MAX_SEEDS);
   }
 
+  /** For a fault that takes thousands of seeds, a known one saves the search while it works. */
+  private void assertRarelyFound(long knownSeed, String rule, String type, String from, String to)
+      throws Exception {
+    try (var mutation = new SourceMutation("dev/incumbent/core/" + type, directory, from, to)) {
+      for (long seed : Seeds.from(knownSeed, MAX_SEEDS_IF_RARE)) {
+        if (violates(mutation, rule, seed)) {
+          System.out.println(type + " violates " + rule + " in seed " + seed);
+          return;
+        }
+      }
+    }
+    throw new AssertionError(rule + " is not violated in " + MAX_SEEDS_IF_RARE + " seeds");
+  }
+
+  private static boolean violates(SourceMutation mutation, String rule, long seed)
+      throws ReflectiveOperationException {
+    return mutation
+        .churnViolation(seed)
+        .filter(it -> it.matches("(?s)(" + rule + "):.*"))
+        .isPresent();
+  }
+
   private static long seedsNeeded(SourceMutation mutation, String rule, long start)
       throws ReflectiveOperationException {
     long seeds = 1;
-    while (seeds <= MAX_SEEDS
-        && !mutation.churnViolation(start + seeds - 1).orElse("").split(":", 2)[0].matches(rule)) {
+    while (seeds <= MAX_SEEDS && !violates(mutation, rule, start + seeds - 1)) {
       seeds++;
     }
     return seeds;
@@ -198,5 +220,49 @@ class HistoryMutationsTest {
   void s10_detectsAnAnswerThatIsOlderThanItReports() throws Exception {
     assertFound(
         "I6", "records/RecordSync", "confirmed.filter(it -> it.isIncludedIn(shown))", "confirmed");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s2_detectsThatOnlyTheFirstQueriedChainIsEnded() throws Exception {
+    assertRarelyFound(
+        1_111,
+        "I7",
+        "records/QueriedRecord",
+        "isBehind ? hintsAnd(next.hints) : next.hints",
+        "isBehind && !hints.isEmpty() ? hints : next.hints");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsAWaitForALeaseThatWasNotLost() throws Exception {
+    assertRarelyFound(
+        439,
+        "falsely-busy",
+        "records/RecordKnowledge",
+        "it -> it.isAheadOf(stored) &&",
+        "it -> it.ttlMillis() > 0 && it.isAheadOf(stored) &&");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void l2_detectsAClientThatIgnoresARestoredCluster() throws Exception {
+    assertRarelyFound(
+        1_057,
+        "starved|blocked",
+        "session/NodeLinks",
+        "return fallBack();",
+        "return Optional.empty();");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void l2_detectsALockCallThatCannotRejoin() throws Exception {
+    assertRarelyFound(
+        10_977,
+        "starved",
+        "machine/CampaignOperations",
+        "campaign(id, campaign, false);",
+        "campaign(id, campaign);");
   }
 }

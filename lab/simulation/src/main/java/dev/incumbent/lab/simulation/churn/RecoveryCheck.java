@@ -6,13 +6,13 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.OperatorAct;
-import dev.incumbent.lab.simulation.SimScenario;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.check.ViolationException;
 import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.store.SimStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +63,10 @@ final class RecoveryCheck {
     awaitAllFinished("starved");
     await("ghost", it -> entries(it).stream().findFirst());
     world.trace.record("world", 4, () -> "probes");
+    if (world.coordinator instanceof SimStore store) {
+      // A stale read could show a lease that a rollback has lost, which is then waited for (S-2).
+      store.makeReliable();
+    }
     for (SimClient client : clients()) {
       for (int election = 0; election < world.scenario.shape().elections(); election++) {
         probe(client, election);
@@ -155,12 +159,6 @@ final class RecoveryCheck {
     return Optional.empty();
   }
 
-  /** A stale read can show a lease that a rollback has lost, which is then waited for (S-2). */
-  private boolean canReadLostLeases() {
-    return world.scenario.shape().store().filter(SimScenario.StoreShape::staleReads).isPresent()
-        && world.scenario.faults().stream().anyMatch(it -> Swarm.isRollback(it.kind()));
-  }
-
   private void probe(SimClient client, int election) {
     ChurnUser user = ChurnUser.of(client);
     CandidateName name = user.name(client.application().number() + 1);
@@ -169,7 +167,7 @@ final class RecoveryCheck {
     sawPause = false;
     Candidacy attempt = user.campaign(election, name, true);
     awaitAllFinished("blocked");
-    if (!attempt.wasGranted && !sawPause && !canReadLostLeases()) {
+    if (!attempt.wasGranted && !sawPause) {
       throw new ViolationException("falsely-busy", client + " does not lead with " + attempt);
     }
   }

@@ -122,7 +122,8 @@ enum Theme {
               Feature.QUERY,
               Feature.SHARED_RENEWALS,
               Feature.SILENT_AFTER_ROLLBACK);
-      case LOST_DIRECTORIES -> Set.of(Feature.ROLLBACKS, Feature.STRAY_NODE);
+      case LOST_DIRECTORIES ->
+          Set.of(Feature.ROLLBACKS, Feature.STRAY_NODE, Feature.BYSTANDER, Feature.QUERY);
     };
   }
 
