@@ -22,6 +22,9 @@ import dev.incumbent.testing.Await;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -334,6 +337,20 @@ class OperatorCommandsTest {
       assertThat(leadership.stopSignal().cause()).isEmpty();
       assertThat(run(node, "list").out()).contains("led by anna").doesNotContain("doctor");
     }
+  }
+
+  @Test
+  void doctorDoesNotBlamePrivilegesForAnUnreadableRecord() throws Exception {
+    String url = "jdbc:sqlite:" + directory.resolve("elections.db");
+    CommandLineRun.of("doctor", "--coordinator", url);
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      assertThat(statement.executeUpdate("UPDATE incumbent_election SET body = x'00'")).isOne();
+    }
+
+    CommandLineRun run = CommandLineRun.of("doctor", "--coordinator", url, "--timeout", "2s");
+
+    assertThat(run.out()).containsPattern("FAIL +read").doesNotContain("privileges");
   }
 
   @Test

@@ -169,11 +169,12 @@ final class CoordinatorChecks {
       Waiting.on(coordinator.elections().list("", "", 1, Freshness.LINEARIZABLE));
       other = probe.holder();
     } catch (CompletionException | IncumbentException e) {
+      String ofStore = probe.isDenied() ? PRIVILEGES : "Remove that cause, and run doctor again.";
       findings.accept(
           Finding.fail(
               Check.READ,
               cause(e),
-              isDenied(e) ? "Use a credential that has a permission." : PRIVILEGES));
+              isDenied(e) ? "Use a credential that has a permission." : ofStore));
       return Optional.empty();
     }
     findings.accept(Finding.ok(Check.READ, "listed the elections"));
