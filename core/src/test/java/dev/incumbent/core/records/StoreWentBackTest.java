@@ -271,6 +271,27 @@ final class StoreWentBackTest {
     assertThat(one.holds()).isPresent();
   }
 
+  @Test
+  void observerRestoresAResumptionAfterAnotherClientHasRestoredAnOlderPause() {
+    createElection();
+    two.open();
+    operate(two, new OperatorAct.Pause());
+    Optional<StoredRecord> paused = world.stored();
+    one.open();
+    one.send(new ClientMessage.Observe(1, List.of(StoreWorld.ELECTION), Optional.empty()));
+    operate(two, new OperatorAct.Resume());
+    world.run(StoreWorld.TTL_MILLIS);
+    world.put(Optional.empty());
+    world.run(StoreWorld.TTL_MILLIS);
+    world.put(paused);
+    world.run(StoreWorld.TTL_MILLIS);
+
+    one.campaign("a");
+    world.run(2 * StoreWorld.TTL_MILLIS);
+
+    assertThat(world.view().conditions().paused()).isFalse();
+  }
+
   private void createElection() {
     StoreClient creator = world.client("creator");
     creator.open();

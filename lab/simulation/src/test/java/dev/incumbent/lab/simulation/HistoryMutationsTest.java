@@ -122,7 +122,7 @@ class HistoryMutationsTest {
     assertFound(
         "S-1",
         "records/RecordKnowledge",
-        "undone = best.filter(it -> losesOperatorAct(read.state(), it)).or(() -> undone);",
+        "lostActs = lostActs.map(it -> healed(best.get(), it)).or(() -> best);",
         "");
   }
 
@@ -264,5 +264,16 @@ class HistoryMutationsTest {
         "machine/CampaignOperations",
         "campaign(id, campaign, false);",
         "campaign(id, campaign);");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s1_detectsAResumptionThatIsForgottenAfterADeletion() throws Exception {
+    assertRarelyFound(
+        22_601,
+        "S-1",
+        "records/RecordKnowledge",
+        "undone.isPresent() || !notes(healed(now, it)).equals(notes(now))",
+        "undone.isPresent()");
   }
 }
