@@ -47,10 +47,18 @@ public final class KafkaTransaction<K, V> {
   /** The deadline of the producer's call that is in progress. */
   private volatile Optional<WriteDeadline> call = Optional.empty();
 
+  /** Keeps an interrupt from arriving after the call that it was meant for. */
+  private final Object interrupting = new Object();
+
+  private volatile Thread caller = Thread.currentThread();
+  private boolean hasInterrupted;
+
   KafkaTransaction(Producer<K, V> producer, WriterIdentity writer) {
     this.producer = producer;
     this.writer = writer;
-    watch = CallWatch.interrupting(() -> call.filter(WriteDeadline::hasPassed).isPresent());
+    watch =
+        CallWatch.aborting(
+            () -> call.filter(WriteDeadline::hasPassed).isPresent(), this::interrupt);
   }
 
   /**
@@ -84,13 +92,25 @@ public final class KafkaTransaction<K, V> {
       throw new IllegalStateException("the transaction has ended: send only inside its work");
     }
     requireNotAborted();
+    caller = Thread.currentThread();
     call = Optional.of(WriteDeadline.ofLease(writer.remaining()));
   }
 
+  private void interrupt() {
+    synchronized (interrupting) {
+      if (call.isPresent() && !caller.isInterrupted()) {
+        hasInterrupted = true;
+        caller.interrupt();
+      }
+    }
+  }
+
   private void leave() {
-    call = Optional.empty();
-    // The work's own cleanup must not see the watch's interrupt.
-    var unused = watch.hasAborted() && Thread.interrupted();
+    synchronized (interrupting) {
+      call = Optional.empty();
+      // The work's own cleanup must not see the watch's interrupt.
+      var unused = hasInterrupted && Thread.interrupted();
+    }
     requireNotAborted();
   }
 
