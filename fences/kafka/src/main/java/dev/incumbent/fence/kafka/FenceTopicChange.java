@@ -9,6 +9,7 @@ import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.threads.internal.Daemon;
+import dev.incumbent.threads.internal.WriteDeadline;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,6 +47,7 @@ final class FenceTopicChange {
   private final KafkaClients clients;
   private final String scope;
   private final Supplier<Duration> remaining;
+  private final WriteDeadline deadline;
   private final FailureCode outOfTime;
 
   // Guarded by this, so that nothing is appended after "not changed" has been reported.
@@ -57,6 +59,7 @@ final class FenceTopicChange {
     this.clients = clients;
     this.scope = scope;
     this.remaining = remaining;
+    this.deadline = WriteDeadline.ofLease(remaining);
     this.outOfTime = outOfTime;
   }
 
@@ -208,11 +211,13 @@ final class FenceTopicChange {
   }
 
   private void requireTime() {
-    if (remaining.get().toMillis() < 1) {
+    boolean isOver = remaining.get().toMillis() < 1;
+    if (isOver || deadline.drainLeftNanos() <= 0) {
+      FailureCode code = isOver ? outOfTime : FailureCode.UNAVAILABLE;
       String why = "the brokers did not complete the change in time";
       throw abandon()
           ? KafkaErrors.unknown(change(), new TimeoutException(why))
-          : Failure.of(outOfTime, notChanged() + ": " + why).toException();
+          : Failure.of(code, notChanged() + ": " + why).toException();
     }
   }
 

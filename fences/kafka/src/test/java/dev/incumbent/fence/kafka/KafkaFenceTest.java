@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.fencing.internal.TimeLeft;
 import dev.incumbent.kit.fence.TestClaims;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -196,6 +201,43 @@ final class KafkaFenceTest {
     assertThat(Thread.interrupted()).isFalse();
     scope.send(fence, 1, "next");
     assertThat(scope.committedUpTo("next")).containsExactly("next");
+  }
+
+  /** After a commit that hangs, a last checkpoint has to replace the producer first. */
+  @Test
+  @ResourceLock(KafkaBroker.WIRE)
+  void s3_endsTheReplacementOfAProducerBeforeTheDrainBound() throws Exception {
+    TcpProxy wire = scope.broker.wire;
+    fence = scope.open(wire.port(), Map.of());
+    lead();
+    AtomicLong waitNanos = new AtomicLong(Long.MAX_VALUE);
+    Leadership draining =
+        (Leadership)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Leadership.class, FencedLeadership.class},
+                (proxy, method, args) ->
+                    method.getName().equals("drainWaitNanos")
+                        ? (Object) (waitNanos.get() - (Long) args[0])
+                        : AT_MOST);
+    WriterIdentity writer =
+        new WriterIdentity(SPACE, writer(1).token(), writer(1).grant(), new TimeLeft(draining));
+    KafkaTransaction.Sends<String, String> hangs =
+        transaction -> {
+          transaction.send(scope.record("hangs")).get();
+          wire.fallSilent();
+          waitNanos.set(TimeUnit.MILLISECONDS.toNanos(300));
+        };
+    try {
+      assertThatThrownBy(() -> fence.transaction(writer, hangs))
+          .isInstanceOf(OutcomeUnknownException.class);
+
+      assertThatThrownBy(() -> fence.transaction(writer, hangs))
+          .isInstanceOf(UnavailableException.class)
+          .hasMessageContaining("did not complete the change in time");
+    } finally {
+      wire.mend();
+    }
   }
 
   @Test
