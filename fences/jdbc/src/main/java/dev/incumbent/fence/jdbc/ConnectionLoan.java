@@ -12,13 +12,18 @@ import org.jspecify.annotations.Nullable;
  * session may then have another user, so it must not be aborted or cancelled (L-7).
  *
  * <p>A closed handle usually shows that. Agroal, however, closes its handles before the transaction
- * manager commits or rolls back, which can hang. So the state of Narayana's transaction decides.
+ * manager commits or rolls back, which can hang. So a loan also lasts as long as the Narayana
+ * transaction in which it started.
  *
  * <p>Threads: created by the borrower's thread, and then thread-safe. Sends nothing to the server.
  */
 final class ConnectionLoan {
+  /** Null without Agroal's integration: the first call creates the transaction manager. */
   private static final @Nullable Method NARAYANA =
-      JtaEnlistment.find("com.arjuna.ats.jta.TransactionManager", "transactionManager");
+      JtaEnlistment.find("io.agroal.narayana.NarayanaTransactionIntegration", "getTransactionAware")
+              == null
+          ? null
+          : JtaEnlistment.find("com.arjuna.ats.jta.TransactionManager", "transactionManager");
 
   /** JTA's statuses committed, rolled back, unknown and no transaction. */
   private static final Set<Integer> FINISHED = Set.of(3, 4, 5, 6);
@@ -29,7 +34,7 @@ final class ConnectionLoan {
   final JtaEnlistment enlistment;
   private final Connection pooled;
 
-  /** The transaction that Agroal has lent the connection to, if any. */
+  /** The borrower's Narayana transaction, if any. */
   private final @Nullable Object transaction;
 
   private @Nullable Thread check;
@@ -38,19 +43,7 @@ final class ConnectionLoan {
   ConnectionLoan(Connection pooled) {
     this.pooled = pooled;
     enlistment = new JtaEnlistment(pooled);
-    boolean isEnlisted =
-        DriverProxy.isOf("io.agroal.", pooled)
-            && Boolean.TRUE.equals(call(call(pooled, "getHandler"), "isEnlisted"));
-    transaction =
-        isEnlisted && NARAYANA != null ? call(call(null, NARAYANA), "getTransaction") : null;
-  }
-
-  /** Like {@link #isOver}, negated. If it returns true, Agroal will not lend the session again. */
-  boolean tryRetain(boolean ignoresHandle) {
-    if (transaction != null && !isOver(ignoresHandle)) {
-      Object unused = call(call(pooled, "getHandler"), "setFlushOnly");
-    }
-    return !isOver(ignoresHandle);
+    transaction = NARAYANA == null ? null : call(call(null, NARAYANA), "getTransaction");
   }
 
   /**
@@ -59,9 +52,11 @@ final class ConnectionLoan {
    * @param ignoresHandle true if a closed handle proves nothing, as while a call is blocked on it
    */
   boolean isOver(boolean ignoresHandle) {
-    return call(transaction, "getStatus") instanceof Integer status
-        ? FINISHED.contains(status)
-        : !ignoresHandle && isHandleClosed();
+    boolean mayBeOver =
+        call(transaction, "getStatus") instanceof Integer status
+            ? FINISHED.contains(status)
+            : !ignoresHandle;
+    return mayBeOver && isHandleClosed();
   }
 
   /**

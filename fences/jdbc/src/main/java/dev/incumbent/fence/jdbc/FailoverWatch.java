@@ -42,9 +42,6 @@ final class FailoverWatch {
 
   private static final long REPORT_SECONDS = 30;
 
-  /** A returned connection is forgotten before it is overdue, so that it causes no probe. */
-  private static final int RETURN_CHECK_SECONDS = 4;
-
   /** How long after a read-only error the watch keeps looking for a writable server. */
   private static final long SEARCH_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -64,18 +61,12 @@ final class FailoverWatch {
       return nowNanos - sinceNanos >= PATIENCE_NANOS;
     }
 
-    boolean isAbandoned(long nowNanos) {
+    boolean needsCheck(long nowNanos) {
       return false;
     }
 
-    void abortIfAbandoned() {}
-
-    boolean isInTransaction() {
-      return false;
-    }
-
-    /** Ends the watch of a transaction whose connection the pool has taken back. */
-    void forgetIfReturned() {}
+    /** Forgets a transaction whose connection is back in its pool, and aborts an abandoned one. */
+    void check() {}
 
     /** Called when a probe that started at the given time has found the latest primary. */
     void judge(long askedNanos) {}
@@ -189,20 +180,13 @@ final class FailoverWatch {
 
   /** A task for which no thread can be started is retried in the next round. */
   private void loop() {
-    int round = 0;
     try {
       do {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
         long now = System.nanoTime();
         waiters.stream()
-            .filter(it -> it.isAbandoned(now))
-            .forEach(it -> tryExecute(threads, it::abortIfAbandoned));
-        if (++round % RETURN_CHECK_SECONDS == 0) {
-          long beforeNanos = now - TimeUnit.SECONDS.toNanos(RETURN_CHECK_SECONDS);
-          waiters.stream()
-              .filter(it -> it.isInTransaction() && it.sinceNanos - beforeNanos < 0)
-              .forEach(it -> tryExecute(threads, it::forgetIfReturned));
-        }
+            .filter(it -> it.needsCheck(now))
+            .forEach(it -> tryExecute(threads, it::check));
         refusal.updateAndGet(it -> it == null || now - it.nanos() > SEARCH_NANOS ? null : it);
         if (now - nextProbeNanos >= 0
             && probes.get() < MAX_PROBES

@@ -13,6 +13,7 @@ import jakarta.transaction.Status;
 import jakarta.transaction.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -176,6 +177,11 @@ abstract class ReturnedConnectionContract {
     enlisted.handle.close();
     enlisted.suspend();
 
+    Leader wrapped = new Leader(Product.AGROAL_JTA_WRAPPED);
+    wrapped.begin();
+    wrapped.handle.close();
+    wrapped.suspend();
+
     CompletableFuture<Boolean> idle = new CompletableFuture<>();
     opened.push(() -> idle.complete(false));
     Leader busy = new Leader(it -> ConnectionAround.replacing("isClosed", it, any -> idle.join()));
@@ -189,11 +195,12 @@ abstract class ReturnedConnectionContract {
     Await.until(() -> isSleeping(blocked.session));
     isClosed.set(true);
 
-    for (Leader leader : List.of(enlisted, busy, blocked)) {
+    for (Leader leader : List.of(enlisted, wrapped, busy, blocked)) {
       leader.end(Work.LOCK);
     }
 
     enlisted.awaitEndOfSession();
+    wrapped.awaitEndOfSession();
     busy.awaitEndOfSession();
     Await.until("the blocked call has returned", call::isDone);
     assertThatThrownBy(call::get).hasCauseInstanceOf(SQLException.class);
@@ -213,6 +220,42 @@ abstract class ReturnedConnectionContract {
     leader.connection.close();
     JtaContract.MANAGER.commit();
     assertThat(leader.scene.entries()).containsExactly("written");
+    try (Connection next = leader.pool.source().getConnection()) {
+      assertThat(database().sessionId(next)).isEqualTo(leader.session);
+    }
+  }
+
+  /** A shared handle of DBCP would borrow again, and wait for the pool's only connection. */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DBCP_JTA")
+  final void l7_keepsLateCallsOutOfTheNextUsersTransaction(Product product) throws Exception {
+    for (String call : List.of("execute", "commit", "rollback", "autocommit")) {
+      Leader leader = new Leader(product);
+      leader.begin();
+      Statement kept = leader.connection.createStatement();
+      leader.loseConnection();
+      try (Connection next = leader.pool.source().getConnection()) {
+        next.setAutoCommit(false);
+        leader.scene.ledger().write(next, "next", 5);
+
+        var unused =
+            catchThrowable(
+                () -> {
+                  switch (call) {
+                    case "execute" -> kept.execute("SELECT 1");
+                    case "commit" -> leader.connection.commit();
+                    case "rollback" -> leader.connection.rollback();
+                    default -> leader.connection.setAutoCommit(true);
+                  }
+                });
+        unused = catchThrowable(leader.connection::close);
+
+        assertThat(leader.scene.entries()).as(call).doesNotContain("next");
+        next.commit();
+        assertThat(leader.scene.entries()).as(call).contains("next");
+      }
+      opened.pop().close();
+    }
   }
 
   @Test

@@ -26,6 +26,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
+import org.apache.commons.dbcp2.managed.BasicManagedDataSource;
+import org.apache.geronimo.transaction.manager.TransactionManagerImpl;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -107,6 +109,42 @@ abstract class VanishedPrimaryContract {
     }
     for (FencedDataSource source : sources) {
       Await.until(source + " works again", () -> works(source));
+    }
+  }
+
+  /** The pool enlists the connection while the fence still watches its last transaction. */
+  @Test
+  void freesTheNextJtaTransactionOfAKeptConnection() throws Exception {
+    TransactionManagerImpl manager = new TransactionManagerImpl();
+    try (BasicManagedDataSource pool = new BasicManagedDataSource()) {
+      pool.setTransactionManager(manager);
+      pool.setUrl(server.url(address.port()));
+      FencedDataSource source = FencedDataSource.builder(pool).claimsThrough(direct()).build();
+      claimed(direct());
+      source.fence().claim(Scene.claim(5));
+      CountDownLatch stranded = new CountDownLatch(1);
+      Callable<Boolean> work =
+          () -> {
+            try (Connection connection = source.getConnection()) {
+              manager.begin();
+              execute(connection, "SELECT 1");
+              manager.commit();
+              address.strandConnections();
+              stranded.countDown();
+              manager.begin();
+              return execute(connection, "SELECT 1");
+            } finally {
+              manager.suspend();
+            }
+          };
+      Future<?> call = threads.submit(() -> lead(Scene.writer(5), work));
+      Await.until(stranded);
+
+      server.stop();
+      server.start();
+
+      Await.until("the call has returned", call::isDone);
+      assertThatThrownBy(call::get).hasCauseInstanceOf(SQLException.class);
     }
   }
 
