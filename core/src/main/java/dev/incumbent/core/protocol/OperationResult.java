@@ -23,7 +23,10 @@ public sealed interface OperationResult {
 
   /** The operation failed. */
   record Failed(Failure failure) implements OperationResult {
-    /** The request kept losing its race on a store. It was not applied, and never will be. */
+    /**
+     * The request kept losing its race on a store. It was not applied, and never will be. A single
+     * attempt to lead also gets this reply if its grant is discarded unreported, which undoes it.
+     */
     public static final Failed CONTENDED =
         new Failed(
             Failure.of(

@@ -6,6 +6,7 @@ import static dev.incumbent.core.session.ClientRig.CANDIDATE;
 import static dev.incumbent.core.session.ClientRig.ELECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
@@ -54,6 +55,17 @@ final class FloorRulesTest {
         .containsExactly(new ClientAction.Lead(1, new FencingToken(501)));
     assertThat(rig.requests(Operation.Campaign.class)).as("it never left").hasSize(1);
     assertThat(rig.requests(Operation.Release.class)).isEmpty();
+  }
+
+  @Test
+  void sendsMetadataThatChangedDuringTheRaise() {
+    refused();
+    rig.tell(new ClientEvent.UpdateMetadata(7, 1, Bytes.utf8("new")));
+
+    rig.answer(A, rig.lastRequest(Operation.RaiseFloor.class), DONE);
+
+    assertThat(rig.lastRequest(Operation.UpdateMetadata.class).operation())
+        .isEqualTo(new Operation.UpdateMetadata(ELECTION, ClientRig.CANDIDATE, Bytes.utf8("new")));
   }
 
   @Test
