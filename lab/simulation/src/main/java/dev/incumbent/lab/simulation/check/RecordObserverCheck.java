@@ -6,6 +6,7 @@ import dev.incumbent.election.ElectionName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Checks I13 on a store, where events are ordered only within each record. The positions that an
@@ -19,6 +20,7 @@ final class RecordObserverCheck implements ObserverCheck {
   /** The events of one record between two rollbacks. */
   private static final class Branch {
     private final TreeMap<ElectionEvent.Position, ElectionEvent> events = new TreeMap<>();
+    private long compactedUpTo;
   }
 
   /** A possible position of an observer. */
@@ -53,22 +55,25 @@ final class RecordObserverCheck implements ObserverCheck {
   /** Starts a branch with the events that this state retains. Later writes extend it. */
   void startBranch(RecordState state) {
     Branch branch = new Branch();
-    long compactedUpTo = compactedUpTo(state);
+    branch.compactedUpTo = compactedUpTo(state);
     state
-        .eventsAfter(compactedUpTo)
+        .eventsAfter(branch.compactedUpTo)
         .orElse(List.of())
         .forEach(event -> branch.events.put(event.position(), event));
     branches(state.name()).add(branch);
-    for (TreeMap<ElectionName, List<Place>> byElection : places.values()) {
-      List<Place> known = byElection.getOrDefault(state.name(), new ArrayList<>());
-      for (Place place : List.copyOf(known)) {
-        ElectionEvent.Position at = place.event().position();
-        // An observer that received the newest compacted event has missed nothing.
-        if (place.event().equals(branch.events.get(at)) || at.index() == compactedUpTo) {
-          known.add(new Place(branch, place.event()));
-        }
-      }
-    }
+  }
+
+  /** The same event in each later branch that has it. A stale reader gets there after the fork. */
+  private Stream<Place> withLaterBranches(Place place) {
+    List<Branch> all = branches(place.event().election());
+    ElectionEvent.Position at = place.event().position();
+    Stream<Place> later =
+        all.stream()
+            .skip(all.indexOf(place.branch()) + 1L)
+            // An observer that received the newest compacted event has missed nothing.
+            .filter(it -> place.event().equals(it.events.get(at)) || at.index() == it.compactedUpTo)
+            .map(it -> new Place(it, place.event()));
+    return Stream.concat(Stream.of(place), later);
   }
 
   /** The index after which the record has all events. */
@@ -94,7 +99,12 @@ final class RecordObserverCheck implements ObserverCheck {
     if (before == null) {
       branches(event.election()).forEach(branch -> find(branch, event, after));
     } else {
-      before.stream().filter(it -> it.isNext(event)).map(Place::next).forEach(after::add);
+      before.stream()
+          .flatMap(this::withLaterBranches)
+          .filter(it -> it.isNext(event))
+          .map(Place::next)
+          .distinct()
+          .forEach(after::add);
     }
     if (after.isEmpty()) {
       throw new ViolationException("I13", observer + " is told " + event + " after " + before);

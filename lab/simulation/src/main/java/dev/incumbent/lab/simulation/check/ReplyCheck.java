@@ -27,9 +27,14 @@ public final class ReplyCheck {
       this.request = request;
     }
 
-    /** The client sends such a request again under a new number, which would apply it twice. */
+    /**
+     * The client sends such a request again under a new number, which would apply it twice. A
+     * single attempt to lead is exempt: its unreported grant is ended first, or the next attempt is
+     * a duplicate.
+     */
     void checkPostponed() {
-      if (postponed && written && !rolledBack) {
+      boolean isAttempt = request.operation() instanceof Operation.Campaign it && it.onlyIfVacant();
+      if (postponed && written && !rolledBack && !isAttempt) {
         throw new ViolationException("I4", request + " is postponed and was written");
       }
     }

@@ -159,6 +159,17 @@ final class RecoveryCheck {
     return Optional.empty();
   }
 
+  /** The cluster grants to the waiter of a crashed process until its session has expired. */
+  private boolean isHeldByDeadSession(int election) {
+    return world
+        .coordinator
+        .election(SimApplication.electionName(election))
+        .flatMap(ElectionView::holder)
+        .map(holder -> Optional.of(holder.session()))
+        .filter(session -> clients().stream().noneMatch(it -> it.session().equals(session)))
+        .isPresent();
+  }
+
   private void probe(SimClient client, int election) {
     ChurnUser user = ChurnUser.of(client);
     CandidateName name = user.name(client.application().number() + 1);
@@ -167,7 +178,7 @@ final class RecoveryCheck {
     sawPause = false;
     Candidacy attempt = user.campaign(election, name, true);
     awaitAllFinished("blocked");
-    if (!attempt.wasGranted && !sawPause) {
+    if (!attempt.wasGranted && !sawPause && !isHeldByDeadSession(election)) {
       throw new ViolationException("falsely-busy", client + " does not lead with " + attempt);
     }
   }
