@@ -61,7 +61,7 @@ final class RecoveryCheck {
     world.trace.record("world", 4, () -> "drains");
     clients().forEach(it -> ChurnUser.of(it).drain());
     awaitAllFinished("starved");
-    await("ghost", it -> entries(it).stream().findFirst());
+    await("ghost", it -> entries(it).stream().filter(this::isKnowable).findFirst());
     world.trace.record("world", 4, () -> "probes");
     if (world.coordinator instanceof SimStore store) {
       // A stale read could show a lease that a rollback has lost, which is then waited for (S-2).
@@ -72,6 +72,16 @@ final class RecoveryCheck {
         probe(client, election);
       }
     }
+  }
+
+  /**
+   * A stale read of a history that a rollback has discarded can show an entry's end. Its session
+   * then never renews the restored entry, which ends as a dead process's does.
+   */
+  private boolean isKnowable(Entry entry) {
+    return !(world.coordinator instanceof SimStore store
+        && world.scenario.shape().store().orElseThrow().staleReads()
+        && store.recordCheck().wasRolledBack(entry.election()));
   }
 
   private static boolean isClosing(SimClient client) {
