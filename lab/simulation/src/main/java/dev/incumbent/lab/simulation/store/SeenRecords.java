@@ -89,6 +89,11 @@ final class SeenRecords {
     }
   }
 
+  /** Observations end with their stream, and the next one must find its elections again. */
+  void onDisconnect() {
+    observed.clear();
+  }
+
   /** The sweep for dead holders' locks writes without what the client has seen. */
   void onSweep() {
     sweeps = true;
