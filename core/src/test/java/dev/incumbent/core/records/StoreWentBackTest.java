@@ -2,6 +2,7 @@ package dev.incumbent.core.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
@@ -136,6 +137,24 @@ final class StoreWentBackTest {
     world.run(100);
 
     assertThat(world.view().queue()).singleElement().matches(it -> it.priority() == 7);
+  }
+
+  @Test
+  void keepsItsOtherWaitersInTheWriteThatEndsAnOrphan() {
+    lead();
+    two.campaign("c");
+    world.run(50);
+    Optional<StoredRecord> old = world.stored();
+    two.request(new Operation.Cancel(StoreWorld.ELECTION, new CandidateName("c")));
+    world.run(50);
+    world.put(old);
+    var b = new CandidateName("b");
+    long update =
+        two.request(new Operation.UpdateMetadata(StoreWorld.ELECTION, b, Bytes.utf8("x")));
+    world.run(100);
+
+    assertThat(two.answer(update)).contains(new OperationResult.Done());
+    assertThat(world.view().queue()).singleElement().matches(it -> it.candidate().equals(b));
   }
 
   @Test
