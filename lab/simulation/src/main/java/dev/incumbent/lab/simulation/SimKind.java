@@ -11,6 +11,8 @@ public enum SimKind {
   CHURN;
 
   /**
+   * Runs one seed of this simulation.
+   *
    * @param fullTrace whether the result has every line of the trace
    */
   public SimRun run(long seed, boolean fullTrace) {
