@@ -7,12 +7,14 @@ import static dev.incumbent.core.session.ClientRig.ELECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import java.util.List;
@@ -105,6 +107,24 @@ final class OwnGrantTest {
 
     assertThat(promotedTokens(rig)).isEmpty();
     assertThat(rig.requests(Operation.Campaign.class)).hasSize(campaigns + 1);
+  }
+
+  @Test
+  void retriesTheClosedCandidacysUpdateAheadOfTheNewCampaign() {
+    ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
+    rig.tell(new ClientEvent.UpdateMetadata(7, 1, Bytes.utf8("old")));
+    long update = rig.lastRequest(Operation.UpdateMetadata.class).sequence();
+    rig.tell(new ClientEvent.Leave(1));
+    Failure busy = Failure.of(FailureCode.UNAVAILABLE, "busy");
+    rig.receive(A, new ServerMessage.RequestRefused(rig.session(), update, busy));
+    answerLast(rig, A, Operation.Cancel.class, DONE);
+
+    rig.campaign(2, Revocation.AFTER_LEASE);
+    rig.advance(200);
+
+    assertThat(rig.last(ClientMessage.Request.class).operation())
+        .isInstanceOf(Operation.Campaign.class);
+    assertThat(rig.requests(Operation.UpdateMetadata.class)).hasSize(2);
   }
 
   /** A rejection shows only the start of a long name. */
