@@ -61,7 +61,9 @@ public final class RecordReadCheck {
   public void onRead(String node, ClientMessage.Read read) {
     if (read.query() instanceof Query.Election query) {
       long index = indexAt(query.name(), scheduler.now());
-      pendingReads.put(node + " " + read.id(), new Asked(query.name(), scheduler.now(), index));
+      // A repeated read can still get the answer to its first attempt.
+      pendingReads.putIfAbsent(
+          node + " " + read.id(), new Asked(query.name(), scheduler.now(), index));
     }
   }
 

@@ -4,6 +4,7 @@ import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.internal.LockNames;
@@ -55,10 +56,18 @@ final class SeenRecords {
 
   private boolean sweeps;
 
+  /** Whether the node is handling a renewal. A read that this starts is not a query's. */
+  private boolean isRenewing;
+
   SeenRecords(SimClient client, RecordCheck check, boolean hasStaleReads) {
     this.client = client;
     this.check = check;
     this.hasStaleReads = hasStaleReads;
+  }
+
+  void onEvent(StoreEvent event) {
+    isRenewing =
+        event instanceof StoreEvent.Received it && it.message() instanceof ClientMessage.Renew;
   }
 
   void onMessage(ClientMessage message) {
@@ -102,7 +111,7 @@ final class SeenRecords {
   /** The purpose of a read that starts now. */
   Purpose purpose(ElectionName name) {
     if (!openQueries.isEmpty()) {
-      return Purpose.MAYBE_A_QUERY;
+      return isRenewing ? Purpose.PING : Purpose.MAYBE_A_QUERY;
     }
     Seen seen = byElection.get(name);
     boolean isIdle =
