@@ -8,9 +8,12 @@ import dev.incumbent.testing.Await;
 import dev.incumbent.testing.MysqlReplication;
 import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.testing.ServerProgram;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +26,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fence whose URL names a real primary and its writable replica. */
 @Tag("mariadb")
@@ -44,6 +49,13 @@ final class WritableReplicaTest {
       String warning = "WARNING.*" + pair.replica().port() + " is a writable replica.*read_only.*";
       Await.until("the log warns", () -> logged.stream().anyMatch(it -> it.matches(warning)));
 
+      // An agent opens a fence for each campaign.
+      long checkers = countCheckers();
+      for (int i = 0; i < 5; i++) {
+        assertThat(port(DriverDataSource.of(url, Optional.empty(), Map.of()))).isPositive();
+      }
+      assertThat(countCheckers()).isLessThanOrEqualTo(checkers);
+
       pair.primary().stall();
       assertThatThrownBy(() -> port(database)).isInstanceOf(SQLException.class);
       pair.primary().stop();
@@ -54,6 +66,29 @@ final class WritableReplicaTest {
     } finally {
       log.setFilter(null);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mariadb://%s/db?connectTimeout=200", "mysql://%s/db?socketTimeout=200"})
+  @SuppressWarnings("deprecation")
+  void waitsForALimitedLoginNoLongerThanTheUrlAllows(String form) throws Exception {
+    // Like a stalled server, it accepts connections and sends nothing.
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+      String url = "jdbc:" + form.formatted("127.0.0.1:" + silent.getLocalPort());
+      DataSource database = new DriverDataSource(url, "user", "password");
+      for (int i = 0; i < 3; i++) {
+        assertThatThrownBy(database::getConnection).isInstanceOf(SQLException.class);
+      }
+      long begunNanos = System.nanoTime();
+      assertThatThrownBy(database::getConnection).hasMessageContaining("does not answer logins");
+      assertThat(Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds()).isLessThan(10);
+    }
+  }
+
+  private static long countCheckers() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(it -> it.getName().startsWith("incumbent-jdbc-replicas"))
+        .count();
   }
 
   private static int port(DataSource database) throws SQLException {

@@ -4,21 +4,20 @@ import dev.incumbent.spi.internal.JdbcHosts;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * host is skipped if it was writable and replicating while ours was writable and not replicating.
  * That lasts until its replication stops or ours is read-only, as in every failover.
  *
- * <p>Threads: thread-safe. The checks have a thread, which ends when this is closed or unreachable.
- * All URLs of a process with the same list of hosts share the findings.
+ * <p>Threads: thread-safe. All URLs of a process with the same list of hosts share the findings and
+ * the thread of the checks, which ends when all of them are closed or unreachable.
  */
 public final class MysqlHosts {
   public static final String REMEDY = "Set read_only = ON on every server but the primary.";
@@ -67,12 +66,56 @@ public final class MysqlHosts {
     Connection open(String url, Properties properties) throws SQLException;
   }
 
-  /**
-   * @param primaries for each skipped host, the host that was in use
-   */
-  private record Findings(Map<String, String> primaries, Set<String> warned) {
-    Findings() {
-      this(new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
+  /** What all URLs of a process with the same list of hosts share. */
+  private static final class Findings {
+    /** For each skipped host, the host that was in use. */
+    final Map<String, String> primaries = new ConcurrentHashMap<>();
+
+    final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+    /** When each last admitted a host. The keys are weak, because a fence is never closed. */
+    private final Map<MysqlHosts, Long> users = new WeakHashMap<>();
+
+    private boolean isWatched;
+
+    synchronized void add(MysqlHosts user) {
+      if (!user.isClosed) {
+        users.put(user, System.nanoTime());
+        if (!isWatched) {
+          Daemon.start("incumbent-jdbc-replicas", this::watch);
+          isWatched = true;
+        }
+      }
+    }
+
+    synchronized void remove(MysqlHosts user) {
+      if (users.remove(user) != null && users.isEmpty()) {
+        notifyAll();
+      }
+    }
+
+    /** Holds no reference to a user while it waits. */
+    private void watch() {
+      try {
+        while (findLatest().map(MysqlHosts::checkAndWarn).isPresent()) {
+          synchronized (this) {
+            TimeUnit.MINUTES.timedWait(this, users.isEmpty() ? 0 : 1);
+          }
+        }
+      } catch (InterruptedException e) {
+        synchronized (this) {
+          isWatched = false;
+        }
+      }
+    }
+
+    /** The latest user knows best which host is in use. */
+    private synchronized Optional<MysqlHosts> findLatest() {
+      Map<MysqlHosts, Long> held = new HashMap<>(users);
+      Optional<MysqlHosts> latest =
+          held.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+      isWatched = latest.isPresent();
+      return latest;
     }
   }
 
@@ -80,10 +123,10 @@ public final class MysqlHosts {
   private final Login login;
   private final Supplier<Properties> checkProperties;
   private final Findings findings;
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile boolean isClosed;
 
   /** The URL of the host that was last admitted. */
-  private final AtomicReference<@Nullable String> inUse = new AtomicReference<>();
+  private volatile @Nullable String inUse;
 
   /**
    * Does not connect.
@@ -118,42 +161,28 @@ public final class MysqlHosts {
       return false;
     }
     String host = MysqlLogins.hosts(server);
-    String primary = findings.primaries().get(host);
+    String primary = findings.primaries.get(host);
     if (primary != null && replicates(connection)) {
       throw new SQLException(
           "%s is a writable replica, and is not used until its replication stops or %s is read-only"
               .formatted(host, primary),
           "08001");
     }
-    findings.primaries().remove(host);
-    if (inUse.getAndSet(server) == null) {
-      WeakReference<MysqlHosts> self = new WeakReference<>(this);
-      CountDownLatch end = closed;
-      Daemon.start("incumbent-jdbc-replicas", () -> watch(self, end));
-    }
+    findings.primaries.remove(host);
+    inUse = server;
+    findings.add(this);
     return true;
   }
 
-  /** Stops the checks, without waiting for one. */
+  /** Stops the checks for this URL, without waiting for one that has begun. */
   public void close() {
-    closed.countDown();
-  }
-
-  /** Holds no reference while it waits, because a fence is never closed. */
-  private static void watch(WeakReference<MysqlHosts> self, CountDownLatch closed) {
-    try {
-      boolean isReachable;
-      do {
-        isReachable = Optional.ofNullable(self.get()).map(MysqlHosts::checkAndWarn).isPresent();
-      } while (isReachable && !closed.await(1, TimeUnit.MINUTES));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    isClosed = true;
+    findings.remove(this);
   }
 
   private MysqlHosts checkAndWarn() {
     for (String problem : check(CHECK_MILLIS)) {
-      if (findings.warned().add(problem)) {
+      if (findings.warned.add(problem)) {
         LOG.log(Level.WARNING, "The database server " + problem + ". " + REMEDY);
       }
     }
@@ -168,9 +197,9 @@ public final class MysqlHosts {
    */
   public List<String> check(String millis) {
     List<String> problems = new ArrayList<>();
-    String ours = inUse.get();
+    String ours = inUse;
     for (String other : servers) {
-      if (ours != null && !other.equals(ours) && closed.getCount() > 0) {
+      if (ours != null && !other.equals(ours)) {
         try {
           compare(ours, other, MysqlLogins.withTimeout(checkProperties.get(), millis))
               .ifPresent(problems::add);
@@ -202,7 +231,7 @@ public final class MysqlHosts {
               "%s is writable as well as %s, so a stall can move elections and fences to it"
                   .formatted(host, primary));
         }
-        findings.primaries().put(host, primary);
+        findings.primaries.put(host, primary);
         return Optional.of(
             ("%s is a writable replica. This process skips it, but one that starts while %s stalls"
                     + " would write to it and break its replication")
@@ -216,7 +245,7 @@ public final class MysqlHosts {
       throws SQLException {
     Optional<String> identity = first(connection, IDENTITY);
     if (identity.isEmpty()) {
-      findings.primaries().values().removeIf(MysqlLogins.hosts(server)::equals);
+      findings.primaries.values().removeIf(MysqlLogins.hosts(server)::equals);
     }
     return identity;
   }

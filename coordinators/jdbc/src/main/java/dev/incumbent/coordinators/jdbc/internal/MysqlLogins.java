@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * Limits the logins that a process abandons at one MySQL or MariaDB server. A stalled server counts
@@ -30,6 +31,10 @@ final class MysqlLogins {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final String PROBE_MILLIS = "30000";
   private static final Map<String, MysqlLogins> SERVERS = new ConcurrentHashMap<>();
+
+  /** MariaDB's driver prefers the URL's timeouts to the properties. Zero means no limit. */
+  private static final Pattern TIMEOUTS =
+      Pattern.compile("(?i)(?<=[?&](?:connect|socket)Timeout=)\\d{1,10}+(?![^&])");
 
   private final String host;
   private int unanswered;
@@ -62,7 +67,14 @@ final class MysqlLogins {
   Connection open(MysqlHosts.Login login, String url, Properties properties, boolean isOnlyHost)
       throws SQLException {
     Properties patient = withTimeout(properties, PROBE_MILLIS);
-    long waitMillis = Long.parseLong(properties.getProperty("connectTimeout", PROBE_MILLIS));
+    long waitMillis =
+        TIMEOUTS
+            .matcher(url)
+            .results()
+            .map(it -> Long.parseLong(it.group()))
+            .filter(it -> it > 0)
+            .reduce(
+                Long.parseLong(properties.getProperty("connectTimeout", PROBE_MILLIS)), Math::min);
     awaitAnswer(() -> probe(login, url, patient), waitMillis, isOnlyHost);
     return count(login, url, properties);
   }
@@ -94,10 +106,8 @@ final class MysqlLogins {
   }
 
   private void probe(MysqlHosts.Login login, String url, Properties patient) {
-    // MariaDB's driver prefers the URL's timeouts to the properties.
-    String timeouts = "(?i)(?<=[?&](?:connect|socket)Timeout=)[^&]*";
     try {
-      count(login, url.replaceAll(timeouts, PROBE_MILLIS), patient).close();
+      count(login, TIMEOUTS.matcher(url).replaceAll(PROBE_MILLIS), patient).close();
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.DEBUG, "A login at {0} failed with {1}", host, e.getClass().getName());
     }
