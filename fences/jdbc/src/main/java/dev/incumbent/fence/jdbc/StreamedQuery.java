@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import dev.incumbent.fence.jdbc.ConnectionTransaction.DriverCall;
+import dev.incumbent.fencing.internal.SqlCommands;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
@@ -28,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class StreamedQuery {
   private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
 
-  /** With {@code completion_type = CHAIN}, a plain commit starts another read-only transaction. */
+  /**
+   * With {@code completion_type = CHAIN}, a plain commit starts another read-only transaction.
+   * Druid's filters cannot parse {@code COMMIT AND NO CHAIN}.
+   */
   private static final List<String> UNCHAINED_COMMIT =
       List.of("SET completion_type = 0", "COMMIT", "SET completion_type = 1");
 
@@ -54,19 +58,35 @@ final class StreamedQuery {
     if (fetchSize == 0 || statement.getResultSetType() != ResultSet.TYPE_FORWARD_ONLY) {
       return false;
     }
+    return fetchSize < 0
+        || !DriverProxy.isOf("com.mysql.", DriverConnections.physical(target))
+        || usesCursors(target);
+  }
+
+  /**
+   * Whether a query must keep its fetch size in an ordinary transaction too. Its cursor outlasts
+   * the commit, and MySQL's driver waits forever if a statement that once had a cursor runs without
+   * one.
+   */
+  static boolean needsCursor(Connection target, Statement statement, String sql)
+      throws SQLException {
+    return statement.getFetchSize() > 0 && usesCursors(target) && SqlCommands.isSingleSelect(sql);
+  }
+
+  private static boolean usesCursors(Connection target) {
     Connection driver = DriverConnections.physical(target);
     try {
-      return fetchSize < 0
-          || !DriverProxy.isOf("com.mysql.", driver)
-          || (driver.getClass().getMethod("getProperties").invoke(driver) instanceof Properties it
-              && it.getProperty("useCursorFetch", "").matches("(?i)true|yes"));
+      return DriverProxy.isOf("com.mysql.", driver)
+          && driver.getClass().getMethod("getProperties").invoke(driver) instanceof Properties it
+          && it.getProperty("useCursorFetch", "").matches("(?i)true|yes");
     } catch (ReflectiveOperationException e) {
       return false;
     }
   }
 
   /**
-   * Returns the driver's answer, or null if the server has rejected the query as a write.
+   * Returns the driver's answer, or null if the server has rejected the query as a write. Also null
+   * if the server is read-only, because a proxy may send a read-only transaction to a replica.
    *
    * @param call checks the fence, and executes the statement
    */
@@ -79,7 +99,7 @@ final class StreamedQuery {
       result = answer instanceof ResultSet rows ? rows : statement.getResultSet();
       return answer;
     } catch (SQLException e) {
-      if (e.getErrorCode() != MysqlFenceDialect.READ_ONLY_TRANSACTION) {
+      if (!SqlStates.isReadOnly(e)) {
         throw e;
       }
       return null;
@@ -113,39 +133,28 @@ final class StreamedQuery {
     if (source == null) {
       return;
     }
-    if (DriverProxy.isOf("com.alibaba.druid.", source) || !tryCommitWithoutChain()) {
-      boolean chains = UnnamedStatements.isTrue(target, "SELECT @@completion_type = 'CHAIN'");
-      for (String sql : chains ? UNCHAINED_COMMIT : List.of("COMMIT")) {
-        MysqlFenceDialect.execute(target, sql);
-      }
+    boolean chains = UnnamedStatements.isTrue(target, "SELECT @@completion_type = 'CHAIN'");
+    for (String sql : chains ? UNCHAINED_COMMIT : List.of("COMMIT")) {
+      MysqlFenceDialect.execute(target, sql);
     }
     source = null;
   }
 
-  /** Druid's filters cannot parse the clause. They log it, or reject it without an SQL state. */
-  private boolean tryCommitWithoutChain() throws SQLException {
-    try {
-      MysqlFenceDialect.execute(target, "COMMIT AND NO CHAIN");
-      return true;
-    } catch (SQLException e) {
-      if (e.getSQLState() != null) {
-        throw e;
-      }
-      return false;
-    }
-  }
-
   /** Ends the transaction, or else the session, which must not stay read-only in its pool. */
   void finish(boolean closesResult) {
-    Statement statement = source;
     try {
-      if (statement != null && result != null) {
+      if (source != null && result != null) {
         if (closesResult) {
           result.close();
-        } else if (!statement.isClosed()) {
-          warnings.keep(statement, target);
+        } else if (!source.isClosed()) {
+          warnings.keep(source, target);
         }
       }
+    } catch (SQLException | RuntimeException e) {
+      // The session outlives a query that was cancelled, or that failed in its unread rows.
+      LOG.log(Level.DEBUG, "Could not close the result of a streamed query", e);
+    }
+    try {
       end();
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.DEBUG, "Could not end the transaction of a streamed query", e);

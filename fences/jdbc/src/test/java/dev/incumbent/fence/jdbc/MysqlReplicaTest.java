@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.testing.MysqlServer;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,32 @@ final class MysqlReplicaTest {
     }
     assertThat(scene.ledger()).containsExactly("past the fence");
     assertThat(scene.fenceToken()).isEqualTo(5);
+  }
+
+  /** A proxy that splits reads from writes sends a read-only transaction to a replica. */
+  @Test
+  void runsAQueryInAnOrdinaryTransactionIfItWouldStreamFromAReplica() throws Exception {
+    Database database = MysqlDatabase.mariadb();
+    DataSource splitting =
+        new DataSourceAround(database.dataSource()) {
+          @Override
+          Connection changed(Connection connection) {
+            return ConnectionAround.beforeStatement(
+                ConnectionAround.beforeStatement(
+                    connection, "COMMIT", it -> database.run("SET GLOBAL read_only = 0")),
+                "START TRANSACTION READ ONLY",
+                it -> database.run("SET GLOBAL read_only = 1"));
+          }
+        };
+    FencedScene scene = FencedScene.created(database, splitting);
+    scene.claim(5);
+    try (Connection connection = scene.lead(5, scene.dataSource()::getConnection);
+        Statement statement = connection.createStatement()) {
+      statement.setFetchSize(1);
+      assertThat(statement.executeQuery("SELECT 1").next()).isTrue();
+    } finally {
+      database.run("SET GLOBAL read_only = 0");
+    }
   }
 
   /** Some managed replicas leave {@code read_only} off. */

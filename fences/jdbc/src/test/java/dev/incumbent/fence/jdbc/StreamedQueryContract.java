@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A leader's streamed queries in autocommit mode, on MySQL and MariaDB. */
 abstract class StreamedQueryContract {
   private static final String THREE = "SELECT 1 AS n UNION ALL SELECT 2 UNION ALL SELECT 3";
+  private static final String FAILS_LAST =
+      "SELECT IF(n < 3, n, (SELECT n UNION ALL SELECT n)) FROM (" + THREE + ") t";
 
   private final HikariDataSource pool = database().pool();
   private FencedScene scene;
@@ -54,11 +56,11 @@ abstract class StreamedQueryContract {
     scene.claim(5);
   }
 
-  private Connection borrow() throws Exception {
+  final Connection borrow() throws Exception {
     return scene.lead(5, scene.dataSource()::getConnection);
   }
 
-  private Statement streaming(Connection connection) throws SQLException {
+  final Statement streaming(Connection connection) throws SQLException {
     Statement statement = connection.createStatement();
     statement.setFetchSize(isMysqlDriver() ? Integer.MIN_VALUE : 1);
     return statement;
@@ -83,8 +85,7 @@ abstract class StreamedQueryContract {
 
   /** The last row fails, so only a query that streams returns the first. */
   private void assertStreams(Statement statement, String template) throws SQLException {
-    String query = "SELECT IF(n < 3, n, (SELECT n UNION ALL SELECT n)) FROM (" + THREE + ") t";
-    try (ResultSet rows = statement.executeQuery(template.formatted(query))) {
+    try (ResultSet rows = statement.executeQuery(template.formatted(FAILS_LAST))) {
       assertThat(rows.next()).isTrue();
       assertThat(rows.getInt(1)).isOne();
       assertThatThrownBy(() -> count(rows)).hasMessageContaining("more than 1 row");
@@ -178,6 +179,24 @@ abstract class StreamedQueryContract {
     connection.close();
   }
 
+  /** As after {@code cancel()} or a timeout, the error is among the rows that nobody reads. */
+  @ParameterizedTest
+  @ValueSource(strings = {"close", "execute"})
+  final void keepsTheConnectionIfAnAbandonedResultFails(String next) throws Exception {
+    Connection driver = driver();
+    try (Connection connection = borrow()) {
+      Statement statement = streaming(connection);
+      assertThat(statement.executeQuery(FAILS_LAST).next()).isTrue();
+      if (next.equals("execute")) {
+        assertThat(count(statement.executeQuery(THREE))).isEqualTo(3);
+      }
+      statement.close();
+      assertThat(isInTransaction(driver)).isFalse();
+      scene.ledger().write(connection, "after", 5);
+    }
+    assertThat(scene.entries()).containsExactly("after");
+  }
+
   @Test
   final void runsAnotherStatementOutsideTheTransactionOrRejectsItAsTheDriverDoes()
       throws Exception {
@@ -200,8 +219,10 @@ abstract class StreamedQueryContract {
     }
   }
 
-  @Test
-  final void s3_aQueryThatWritesRunsOnceInAFencedTransaction() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void s3_aQueryThatWritesRunsOnceInAFencedTransaction(boolean usesCursor) throws Exception {
+    use(database().with("socketTimeout=20000&useCursorFetch=" + usesCursor).dataSource());
     String function = "f" + UUID.randomUUID().toString().replace("-", "");
     database()
         .run(
@@ -209,12 +230,12 @@ abstract class StreamedQueryContract {
                 .formatted(function, scene.ledger().scope()));
     String query = "SELECT " + function + "(n) FROM (" + THREE + ") t";
     try (Connection connection = borrow();
-        Statement statement = streaming(connection)) {
-      assertThat(count(statement.executeQuery(query))).isEqualTo(3);
+        PreparedStatement statement = connection.prepareStatement(query)) {
+      statement.setFetchSize(isMysqlDriver() && !usesCursor ? Integer.MIN_VALUE : 1);
+      assertThat(count(statement.executeQuery())).isEqualTo(3);
       assertThat(scene.entries()).hasSize(1);
       scene.claim(6);
-      assertThatThrownBy(() -> statement.executeQuery(query))
-          .isInstanceOf(StaleTokenException.class);
+      assertThatThrownBy(statement::executeQuery).isInstanceOf(StaleTokenException.class);
     }
     assertThat(scene.entries()).hasSize(1);
   }
