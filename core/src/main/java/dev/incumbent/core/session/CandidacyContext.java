@@ -34,6 +34,9 @@ interface CandidacyContext {
   /** See {@link ClientReads#find}. */
   void find(ElectionName name, Consumer<ElectionName> found, Consumer<Failure> refused);
 
+  /** Passes a completed update to the current candidacy of its election and candidate. */
+  void updated(Operation.UpdateMetadata update);
+
   /** Requests the session's full state. */
   void resync();
 

@@ -285,12 +285,10 @@ final class ClientRequests {
   }
 
   private void sendFirst(NodeLink link, PendingRequest request) {
-    if (request.isDeparture() || setsMetadata(request)) {
-      // Rejected requests of its election would otherwise be retried after it, and so an older
-      // update would replace its metadata.
+    if (request.isDeparture()) {
+      // Rejected requests of its election would otherwise be retried after it.
       bySequence.values().stream()
           .filter(it -> it.isRejected() && it.election().equals(request.election()))
-          .filter(it -> request.isDeparture() || it.operation() instanceof Operation.UpdateMetadata)
           .forEach(it -> send(link, it));
     }
     request.number(++lastSequence);
@@ -299,11 +297,6 @@ final class ClientRequests {
       watching.add(lastSequence);
     }
     send(link, request);
-  }
-
-  private static boolean setsMetadata(PendingRequest request) {
-    return request.operation() instanceof Operation.Campaign
-        || request.operation() instanceof Operation.UpdateMetadata;
   }
 
   /**

@@ -7,14 +7,12 @@ import static dev.incumbent.core.session.ClientRig.ELECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.codec.Bytes;
-import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import java.util.List;
@@ -110,21 +108,35 @@ final class OwnGrantTest {
   }
 
   @Test
-  void retriesTheClosedCandidacysUpdateAheadOfTheNewCampaign() {
+  void restoresItsMetadataAfterTheClosedCandidacysLateUpdate() {
     ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
     rig.tell(new ClientEvent.UpdateMetadata(7, 1, Bytes.utf8("old")));
-    long update = rig.lastRequest(Operation.UpdateMetadata.class).sequence();
     rig.tell(new ClientEvent.Leave(1));
-    Failure busy = Failure.of(FailureCode.UNAVAILABLE, "busy");
-    rig.receive(A, new ServerMessage.RequestRefused(rig.session(), update, busy));
     answerLast(rig, A, Operation.Cancel.class, DONE);
-
     rig.campaign(2, Revocation.AFTER_LEASE);
-    rig.advance(200);
+    answerLast(rig, A, Operation.Campaign.class, DONE);
 
-    assertThat(rig.last(ClientMessage.Request.class).operation())
-        .isInstanceOf(Operation.Campaign.class);
-    assertThat(rig.requests(Operation.UpdateMetadata.class)).hasSize(2);
+    answerLast(rig, A, Operation.UpdateMetadata.class, DONE);
+
+    assertThat(rig.lastRequest(Operation.UpdateMetadata.class).operation())
+        .isEqualTo(new Operation.UpdateMetadata(ELECTION, CANDIDATE, Bytes.EMPTY));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void repeatsItsLatestUpdateOnlyIfAnEarlierOneFollowedIt(boolean isReordered) {
+    ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
+    rig.tell(new ClientEvent.UpdateMetadata(7, 1, Bytes.utf8("first")));
+    rig.tell(new ClientEvent.UpdateMetadata(8, 1, Bytes.utf8("second")));
+    var updates = rig.requests(Operation.UpdateMetadata.class);
+
+    rig.answer(A, updates.get(isReordered ? 1 : 0), DONE);
+    rig.answer(A, updates.get(isReordered ? 0 : 1), DONE);
+
+    assertThat(rig.requests(Operation.UpdateMetadata.class))
+        .hasSize(isReordered ? 3 : 2)
+        .last()
+        .matches(it -> it.operation().equals(updates.get(1).operation()));
   }
 
   /** A rejection shows only the start of a long name. */

@@ -276,4 +276,33 @@ class HistoryMutationsTest {
         "undone.isPresent() || !notes(healed(now, it)).equals(notes(now))",
         "undone.isPresent()");
   }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsAnUpdateThatIsLostDuringAFloorRaise() throws Exception {
+    assertRarelyFound(
+        1_006_194_904L,
+        "metadata",
+        "session/CandidacyProtocol",
+        "entry.entered();\n    if (repeated)",
+        "if (repeated)");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsAnUpdateThatIsLostWithAnOrphan() throws Exception {
+    assertRarelyFound(
+        1_006_242_231L,
+        "metadata",
+        "records/Participation",
+        "reported.missingIn(remaining)",
+        "reported.missingIn(known.state())");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsALateUpdateThatReplacesNewerMetadata() throws Exception {
+    assertRarelyFound(
+        1_490_307_635L, "metadata", "session/CandidacyProtocol", "context.updated(update);", "");
+  }
 }
