@@ -65,7 +65,9 @@ abstract class ReturnedConnectionContract {
 
   @AfterEach
   final void close() {
-    opened.forEach(it -> catchThrowable(it::close));
+    for (AutoCloseable resource : opened) {
+      Throwable unused = catchThrowable(resource::close);
+    }
     threads.shutdownNow();
   }
 
