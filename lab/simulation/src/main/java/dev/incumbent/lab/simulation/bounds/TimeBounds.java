@@ -121,7 +121,7 @@ public final class TimeBounds {
     var candidacies = client.application().candidacies();
     long id =
         candidacies.keySet().stream()
-            .filter(it -> candidacies.get(it) == 0)
+            .filter(it -> candidacies.getOrDefault(it, -1) == 0)
             .findFirst()
             .orElseThrow();
     client.deliver(new ClientEvent.Leave(id));
