@@ -65,6 +65,12 @@ public record RecordEntry(
     return new RecordEntry(writer, randomHigh, randomLow, floor, mayGrant, all, rejoins, asked);
   }
 
+  /** Returns a copy without the decided commands. */
+  public RecordEntry withoutDecisions() {
+    return new RecordEntry(
+        writer, randomHigh, randomLow, floor, mayGrant, List.of(), rejoins, asked);
+  }
+
   /** Returns a copy without the rejoining candidates. */
   public RecordEntry withoutRejoins() {
     return new RecordEntry(

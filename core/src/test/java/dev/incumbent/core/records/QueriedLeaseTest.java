@@ -106,6 +106,26 @@ final class QueriedLeaseTest {
   }
 
   @Test
+  void s2_doesNotExpireALeaseWhoseRenewalOnlyAQueryHasShown() {
+    world.saysThatItPushes(2 * TTL_MILLIS);
+    world.notifies(false);
+    StoreClient holder = lead("a");
+    holder.renewEvery(0);
+    StoreClient client = lead("b");
+    Optional<StoredRecord> backup = world.stored();
+    world.run(TTL_MILLIS / 2);
+    holder.renew();
+    world.run(10);
+    query(world, client);
+    holder.stop();
+    world.put(backup);
+    world.run(TTL_MILLIS / 2 + 200);
+
+    assertThat(holder.hasLease()).isTrue();
+    assertThat(world.record().isHeldBy(holder.session())).isTrue();
+  }
+
+  @Test
   void doesNotWaitForAQueriedLeaseThatWasReleased() {
     StoreClient client = lead("b");
     release(client);
