@@ -305,4 +305,11 @@ class HistoryMutationsTest {
     assertRarelyFound(
         1_490_307_635L, "metadata", "session/CandidacyProtocol", "context.updated(update);", "");
   }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s2_detectsTheExpiryOfALeaseWhoseRenewalWasQueried() throws Exception {
+    assertRarelyFound(
+        1_471_843_953L, "I7", "records/Participation", "due.withoutDecisions()", "due");
+  }
 }

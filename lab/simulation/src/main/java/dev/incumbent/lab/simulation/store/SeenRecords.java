@@ -136,7 +136,8 @@ final class SeenRecords {
     Optional<RecordState> followed = seen.followed;
     if (followed.filter(it -> isRolledBack(read, it)).isPresent()) {
       seen.sawRollback = true;
-      seen.followed = followed.filter(it -> hasNoLaterOperatorAct(read, it));
+      seen.followed =
+          followed.filter(it -> hasNoLaterOperatorAct(read, it) && !isRestored(read, it));
     } else if (seen.sawRollback
         || !followed.flatMap(RecordState::lastMark).equals(read.lastMark())) {
       boolean isSuccessor =
@@ -172,6 +173,14 @@ final class SeenRecords {
         || (read.view().isPresent()
             && lost.view().isPresent()
             && notes(read).stream().limit(1).allMatch(notes(lost)::contains));
+  }
+
+  /** A process that does not campaign forgets lost operator actions once the record has them. */
+  private boolean isRestored(RecordState read, RecordState lost) {
+    return read.view().isPresent()
+        && !listsSession(lost)
+        && !notes(read).isEmpty()
+        && notes(read).equals(notes(lost));
   }
 
   private static List<Conditions.Note> notes(RecordState state) {
