@@ -137,7 +137,11 @@ final class PendingRequest {
     boolean unknown =
         result instanceof OperationResult.Failed failed
             && failed.failure().code() == FailureCode.OUTCOME_UNKNOWN;
-    return unknown && own && (isDeparture() || operation instanceof Operation.ReportPromoted);
+    return unknown
+        && own
+        && (isDeparture()
+            || operation instanceof Operation.ReportPromoted
+            || operation instanceof Operation.UpdateMetadata);
   }
 
   /** Prepares it to be sent under a new sequence number. Waiting for a watch is no failure. */

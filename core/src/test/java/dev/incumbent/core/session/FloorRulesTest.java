@@ -69,6 +69,17 @@ final class FloorRulesTest {
   }
 
   @Test
+  void repeatsThatUpdateIfItsOutcomeIsUnknown() {
+    sendsMetadataThatChangedDuringTheRaise();
+    var unknown = new OperationResult.Failed(Failure.of(FailureCode.OUTCOME_UNKNOWN, "unknown"));
+
+    rig.answer(A, rig.lastRequest(Operation.UpdateMetadata.class), unknown);
+    rig.advance(100);
+
+    assertThat(rig.requests(Operation.UpdateMetadata.class)).hasSize(2);
+  }
+
+  @Test
   void s1_takesTheNewGrantWithoutTheAnswer() {
     refused();
 

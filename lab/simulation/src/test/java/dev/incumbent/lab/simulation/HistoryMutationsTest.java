@@ -312,4 +312,15 @@ class HistoryMutationsTest {
     assertRarelyFound(
         1_471_843_953L, "I7", "records/Participation", "due.withoutDecisions()", "due");
   }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsAnUpdateThatIsDroppedAfterAnUnknownOutcome() throws Exception {
+    assertRarelyFound(
+        3_192_826_554L,
+        "metadata",
+        "session/PendingRequest",
+        "operation instanceof Operation.UpdateMetadata",
+        "false");
+  }
 }
