@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,16 @@ final class StreamedQuery {
    */
   private static final List<String> UNCHAINED_COMMIT =
       List.of("SET completion_type = 0", "COMMIT", "SET completion_type = 1");
+
+  private static final Set<String> CHANGES_TRANSACTION =
+      Set.of(
+          "commit",
+          "rollback",
+          "setAutoCommit",
+          "setCatalog",
+          "setReadOnly",
+          "setSavepoint",
+          "setTransactionIsolation");
 
   private final Connection target;
   private final DriverSession session;
@@ -160,6 +171,13 @@ final class StreamedQuery {
       LOG.log(Level.DEBUG, "Could not end the transaction of a streamed query", e);
       source = null;
       session.discard();
+    }
+  }
+
+  /** Ends the query before a method of the connection that would act on its transaction. */
+  void beforeConnectionCall(String method) throws SQLException {
+    if (CHANGES_TRANSACTION.contains(method)) {
+      end();
     }
   }
 }

@@ -88,21 +88,23 @@ record TestPool(DataSource source, @Nullable Manager manager, AutoCloseable clos
         pool.setMaxActive(1);
         yield new TestPool(pool, null, pool);
       }
-      case ATOMIKOS -> {
-        UserTransactionManager manager = JtaReuseContract.startAtomikos();
-        AtomikosDataSourceBean pool = new AtomikosDataSourceBean();
-        pool.setUniqueResourceName(UUID.randomUUID().toString());
-        pool.setXaDataSource(JtaReuseContract.xaDataSource(database));
-        pool.setLocalTransactionMode(true);
-        pool.setMaxPoolSize(1);
-        AutoCloseable closer =
-            () -> {
-              pool.close();
-              manager.close();
-            };
-        yield new TestPool(pool, Manager.of(manager), closer);
-      }
+      case ATOMIKOS -> atomikos(database);
     };
+  }
+
+  private static TestPool atomikos(Database database) throws Exception {
+    UserTransactionManager manager = JtaReuseContract.startAtomikos();
+    AtomikosDataSourceBean pool = new AtomikosDataSourceBean();
+    pool.setUniqueResourceName(UUID.randomUUID().toString());
+    pool.setXaDataSource(JtaReuseContract.xaDataSource(database));
+    pool.setLocalTransactionMode(true);
+    pool.setMaxPoolSize(1);
+    AutoCloseable closer =
+        () -> {
+          pool.close();
+          manager.close();
+        };
+    return new TestPool(pool, Manager.of(manager), closer);
   }
 
   private static TestPool dbcp(
