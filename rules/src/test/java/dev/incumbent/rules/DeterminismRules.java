@@ -43,6 +43,10 @@ final class DeterminismRules {
           "dev.incumbent.election.internal.LeadershipFrame",
           // It reads another library's thread-local for locks and fences: nothing in core asks.
           "dev.incumbent.fencing.internal.DsTransactions",
+          // The JDBC fence reports to a job's runner through it: nothing in core does.
+          "dev.incumbent.fencing.internal.EarlyEnds",
+          // Fences and the starter report other libraries through it: nothing in core does.
+          "dev.incumbent.fencing.internal.MissingHooks",
           // It passes the user's tasks to the user's executor: nothing in core has one.
           "dev.incumbent.election.Leadership");
 

@@ -3,19 +3,20 @@ package dev.incumbent.threads.internal;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import dev.incumbent.fencing.internal.TimeLeft;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
  * How long one fenced write waits, with all of its repeats: for the fence's timeout, but only while
  * the lease is valid. The lease is read during the wait, because renewals extend it. If it is a
- * leadership's own {@link TimeLeft}, the wait also ends shortly before the drain bound. Create one
- * deadline per write, because a later one is given some of the time that the first one leaves.
+ * leadership's own, which also maps the time waited to the time that a drain bound leaves, the wait
+ * also ends shortly before the drain bound. Create one deadline per write, because a later one is
+ * given some of the time that the first one leaves.
  *
  * <p>Safety does not depend on this limit. The store's check rejects a write that arrives after the
  * next claim (S-3), so a request that is abandoned has an unknown outcome. Thread-safe.
@@ -90,8 +91,8 @@ public final class WriteDeadline {
 
   /** Returns the time that a drain bound leaves to this write, or {@link Long#MAX_VALUE}. */
   public long drainLeftNanos() {
-    return lease instanceof TimeLeft left
-        ? left.drainWaitNanos(System.nanoTime() - startNanos)
+    return lease instanceof LongUnaryOperator drain
+        ? drain.applyAsLong(System.nanoTime() - startNanos)
         : Long.MAX_VALUE;
   }
 
