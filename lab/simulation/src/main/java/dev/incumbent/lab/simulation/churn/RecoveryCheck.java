@@ -75,12 +75,11 @@ final class RecoveryCheck {
   }
 
   /**
-   * A stale read of a history that a rollback has discarded can show an entry's end. Its session
-   * then never renews the restored entry, which ends as a dead process's does.
+   * A rollback can restore an entry after its session has seen its end and stopped following the
+   * record. That session never renews the entry, which ends as a dead process's does.
    */
   private boolean isKnowable(Entry entry) {
     return !(world.coordinator instanceof SimStore store
-        && world.scenario.shape().store().orElseThrow().staleReads()
         && store.recordCheck().wasRolledBack(entry.election()));
   }
 
