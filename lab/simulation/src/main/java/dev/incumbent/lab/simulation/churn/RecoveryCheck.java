@@ -55,7 +55,7 @@ final class RecoveryCheck {
 
   void run() {
     await("unclosed-client", it -> Optional.of("is closing").filter(any -> isClosing(it)));
-    await("unanswered", it -> ChurnUser.of(it).check.pendingCall());
+    awaitAnswers();
     await("unfinished", it -> unfinished(it, candidacy -> candidacy.closed));
     await("metadata", this::wrongMetadata);
     world.trace.record("world", 4, () -> "drains");
@@ -65,7 +65,9 @@ final class RecoveryCheck {
     world.trace.record("world", 4, () -> "probes");
     if (world.coordinator instanceof SimStore store) {
       // A stale read could show a lease that a rollback has lost, which is then waited for (S-2).
+      // That includes the answer to a query that is already on its way.
       store.makeReliable();
+      awaitAnswers();
     }
     for (SimClient client : clients()) {
       for (int election = 0; election < world.scenario.shape().elections(); election++) {
@@ -109,6 +111,10 @@ final class RecoveryCheck {
         found = problem.apply(clientOf(process));
       }
     }
+  }
+
+  private void awaitAnswers() {
+    await("unanswered", it -> ChurnUser.of(it).check.pendingCall());
   }
 
   private void awaitAllFinished(String rule) {
