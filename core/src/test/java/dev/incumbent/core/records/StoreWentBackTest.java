@@ -171,6 +171,23 @@ final class StoreWentBackTest {
   }
 
   @Test
+  void s1_idleCandidateRestoresACompletedRunThatItObserved() {
+    one.open();
+    one.campaign("a");
+    world.run(10);
+    FencingToken token = one.token();
+    one.request(new Operation.RecordRun(StoreWorld.ELECTION, token, 5_000));
+    one.release(token, EndReason.RESIGNED, Optional.empty());
+    one.send(new ClientMessage.Observe(1, List.of(StoreWorld.ELECTION), Optional.empty()));
+    world.run(StoreWorld.TTL_MILLIS);
+    world.put(Optional.empty());
+    world.run(StoreWorld.TTL_MILLIS);
+    one.campaign("a");
+    world.run(StoreWorld.TTL_MILLIS);
+    assertThat(world.view().lastRun()).contains(new ElectionView.Run(token, 5_000));
+  }
+
+  @Test
   void healingKeepsAResumption() {
     lead();
     operate(two, new OperatorAct.Pause());

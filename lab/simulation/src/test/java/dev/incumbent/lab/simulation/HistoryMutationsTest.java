@@ -279,6 +279,13 @@ class HistoryMutationsTest {
 
   /** Fixed in 0.12.0. */
   @Test
+  void s1_detectsACompletedRunThatAnIdleClientForgets() throws Exception {
+    assertRarelyFound(
+        404, "S-1", "records/RecordKnowledge", " || !lastRun(healed).equals(lastRun(read))", "");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
   void detectsAnUpdateThatIsLostDuringAFloorRaise() throws Exception {
     assertRarelyFound(
         1_006_194_904L,

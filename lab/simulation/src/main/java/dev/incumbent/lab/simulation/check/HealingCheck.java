@@ -14,7 +14,7 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>A process that rewrites a rolled-back record restores the pause or resumption that it had
- *       seen, unless an operator has acted since. A candidate also restores the completed run.
+ *       seen, unless an operator has acted since. It also restores the completed run.
  *   <li>No process undoes a pause that was written after the last rollback, unless asked to.
  * </ul>
  */
@@ -54,7 +54,7 @@ final class HealingCheck {
       throw new ViolationException(
           "S-1", write.writer() + " loses a pause or resumption of " + after.name());
     }
-    if (write.knowledge().campaigned() && lastRunMillis(after) < lastRunMillis(lost)) {
+    if (lastRunMillis(after) < lastRunMillis(lost)) {
       throw new ViolationException(
           "S-1", write.writer() + " loses the completed run of " + after.name());
     }

@@ -13,6 +13,7 @@ import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.store.StoredRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -59,6 +60,12 @@ final class SeenRecords {
   /** Whether the node is handling a renewal. A read that this starts is not a query's. */
   private boolean isRenewing;
 
+  /** Whether the node is handling a query. A read that this starts is not a ping. */
+  private boolean isAsking;
+
+  /** The number of the last renewal, until it is acknowledged. Until then, pings are retried. */
+  private OptionalLong openRenewal = OptionalLong.empty();
+
   SeenRecords(SimClient client, RecordCheck check, boolean hasStaleReads) {
     this.client = client;
     this.check = check;
@@ -68,6 +75,8 @@ final class SeenRecords {
   void onEvent(StoreEvent event) {
     isRenewing =
         event instanceof StoreEvent.Received it && it.message() instanceof ClientMessage.Renew;
+    isAsking =
+        event instanceof StoreEvent.Received it && it.message() instanceof ClientMessage.Read;
   }
 
   void onMessage(ClientMessage message) {
@@ -75,8 +84,11 @@ final class SeenRecords {
       openRequests.put(it.sequence(), it.operation());
     } else if (message instanceof ClientMessage.Read it) {
       openQueries.add(it.id());
-    } else if (message instanceof ClientMessage.Open) {
+    } else if (message instanceof ClientMessage.Open it) {
       openRequests.clear(); // A new session abandons the requests of the last one.
+      openRenewal = OptionalLong.of(it.renewal());
+    } else if (message instanceof ClientMessage.Renew it) {
+      openRenewal = OptionalLong.of(it.renewal());
     } else if (message instanceof ClientMessage.Unobserve) {
       observed.clear();
     }
@@ -91,10 +103,20 @@ final class SeenRecords {
       openQueries.remove(it.id());
     } else if (message instanceof ServerMessage.ReadFailed it) {
       openQueries.remove(it.id());
+    } else if (message instanceof ServerMessage.Opened it) {
+      acknowledged(it.renewal());
+    } else if (message instanceof ServerMessage.Renewed it) {
+      acknowledged(it.renewal());
     } else if (message instanceof ServerMessage.Resync it) {
       it.views().forEach(view -> observed.add(view.election()));
     } else if (message instanceof ServerMessage.Events it) {
       it.events().forEach(event -> observed.add(event.election()));
+    }
+  }
+
+  private void acknowledged(long renewal) {
+    if (openRenewal.equals(OptionalLong.of(renewal))) {
+      openRenewal = OptionalLong.empty();
     }
   }
 
@@ -110,9 +132,6 @@ final class SeenRecords {
 
   /** The purpose of a read that starts now. */
   Purpose purpose(ElectionName name) {
-    if (!openQueries.isEmpty()) {
-      return isRenewing ? Purpose.PING : Purpose.MAYBE_A_QUERY;
-    }
     Seen seen = byElection.get(name);
     boolean isIdle =
         seen != null
@@ -120,6 +139,10 @@ final class SeenRecords {
             && openRequests.values().stream().noneMatch(it -> it.election().equals(name))
             && (client.application().candidacies().isEmpty()
                 || seen.last.filter(this::listsSession).isEmpty());
+    if (!openQueries.isEmpty()) {
+      boolean mayRetryAPing = isIdle && openRenewal.isPresent() && !isAsking;
+      return isRenewing || mayRetryAPing ? Purpose.PING : Purpose.MAYBE_A_QUERY;
+    }
     return isIdle ? Purpose.PING : Purpose.FOLLOWING;
   }
 
@@ -196,8 +219,7 @@ final class SeenRecords {
         openRequests.values().stream()
             .filter(it -> it instanceof Operation.Operate || it instanceof Operation.Remove)
             .anyMatch(it -> it.election().equals(name));
-    return new RecordCheck.Knowledge(
-        seen.largestToken, lost, lost.filter(this::listsSession).isPresent(), isOperating);
+    return new RecordCheck.Knowledge(seen.largestToken, lost, isOperating);
   }
 
   boolean lastSaw(ElectionName name, long version) {
