@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
@@ -40,23 +41,39 @@ public final class SeededMutation {
   private static final ThreadLocal<JavaFileManager> CLASSES =
       ThreadLocal.withInitial(() -> COMPILER.getStandardFileManager(null, null, null));
 
+  /** Set by {@link MutationPatternsTest}. */
+  static final ThreadLocal<Boolean> ONLY_MATCHES = ThreadLocal.withInitial(() -> false);
+
+  /** Ends a test whose pattern has matched, while {@link #ONLY_MATCHES} is set. */
+  static final class Matched extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
   private final TreeMap<String, ByteArrayOutputStream> compiled = new TreeMap<>();
 
   /**
-   * The class of that name in the package of {@code tests}, with {@code broken} in the one place
-   * where it has {@code sound}.
+   * The class of that name in or below the package of {@code tests}, with {@code broken} in the one
+   * place where it has {@code sound}.
    */
   public static SeededMutation of(Class<?> tests, String name, String sound, String broken) {
     try {
       String ofPackage = tests.getPackageName();
       Path sources = SOURCES.resolve(ofPackage.replace('.', '/'));
-      String source = Files.readString(sources.resolve(name + ".java"));
+      String source = Files.readString(find(sources, name + ".java"));
       assertThat(source.split(Pattern.quote(sound), -1)).as("'%s' in %s", sound, name).hasSize(2);
       SeededMutation mutation = new SeededMutation();
-      mutation.compile(name, source.replace(sound, broken));
+      if (!ONLY_MATCHES.get()) {
+        mutation.compile(name, source.replace(sound, broken));
+      }
       return mutation;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path find(Path directory, String file) throws IOException {
+    try (Stream<Path> paths = Files.walk(directory)) {
+      return paths.filter(it -> it.endsWith(file)).findFirst().orElse(directory.resolve(file));
     }
   }
 
@@ -78,6 +95,9 @@ public final class SeededMutation {
 
   /** The names of the tests of that class that fail against it. */
   public List<String> convictedBy(Class<?> tests) {
+    if (ONLY_MATCHES.get()) {
+      throw new Matched();
+    }
     try {
       Class<?> mutated = new Loader(compiled).loadClass(tests.getName());
       List<String> failed = new ArrayList<>();

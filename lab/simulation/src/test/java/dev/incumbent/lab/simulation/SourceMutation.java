@@ -21,6 +21,14 @@ import javax.tools.ToolProvider;
 public final class SourceMutation implements AutoCloseable {
   private static final Path SOURCES = Path.of("..", "..", "core", "src", "main", "java");
 
+  /** Set by {@link MutationPatternsTest}. */
+  static final ThreadLocal<Boolean> ONLY_MATCHES = ThreadLocal.withInitial(() -> false);
+
+  /** Ends a test whose patterns have matched, while {@link #ONLY_MATCHES} is set. */
+  static final class Matched extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
   private final URLClassLoader loader;
   private final Method run;
 
@@ -33,6 +41,9 @@ public final class SourceMutation implements AutoCloseable {
     String source = Files.readString(SOURCES.resolve(type + ".java"));
     for (int i = 0; i < replacements.length; i += 2) {
       source = replaceOnce(source, replacements[i], replacements[i + 1]);
+    }
+    if (ONLY_MATCHES.get()) {
+      throw new Matched();
     }
     Path file = directory.resolve(type + ".java");
     Files.createDirectories(file.getParent());

@@ -66,7 +66,7 @@ public final class TimeBounds {
     if (!shape.withinRateBound() || shape.preferred()) {
       return;
     }
-    world.trace.record("world", 4, () -> "times its leaders");
+    world.trace.record("world", () -> "times its leaders");
     world.network.setMaxDelay(Scheduler.MILLI / 5);
     store().ifPresent(SimStore::makeReliable);
     switch (random.index(5)) {

@@ -58,11 +58,11 @@ final class RecoveryCheck {
     awaitAnswers();
     await("unfinished", it -> unfinished(it, candidacy -> candidacy.closed));
     await("metadata", this::wrongMetadata);
-    world.trace.record("world", 4, () -> "drains");
+    world.trace.record("world", () -> "drains");
     clients().forEach(it -> ChurnUser.of(it).drain());
     awaitAllFinished("starved");
     await("ghost", it -> entries(it).stream().filter(this::isKnowable).findFirst());
-    world.trace.record("world", 4, () -> "probes");
+    world.trace.record("world", () -> "probes");
     if (world.coordinator instanceof SimStore store) {
       // A stale read could show a lease that a rollback has lost, which is then waited for (S-2).
       // That includes the answer to a query that is already on its way.

@@ -125,7 +125,7 @@ public final class Outsider implements SimClient.Listener, SimWorkload {
   }
 
   private void begin() {
-    world.trace.record(client.machine(), 4, mistake::toString);
+    world.trace.record(client.machine(), mistake::toString);
     client.deliver(new ClientEvent.Started());
     if (mistake != Mistake.MANY_OBSERVERS && random.chance(50)) {
       client.application().observer().start();

@@ -1,6 +1,5 @@
 package dev.incumbent.lab.simulation.runtime;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
@@ -13,17 +12,16 @@ import java.util.function.Supplier;
  */
 public final class Trace {
   private static final int KEPT_LINES = 60;
-  private static final long FNV_PRIME = 0x100000001b3L;
 
   private record Line(long atNanos, Object source, Supplier<String> text) {}
 
   private final Scheduler scheduler;
   private final boolean full;
   private final ArrayDeque<Line> lines = new ArrayDeque<>();
-  private long digest = 0xcbf29ce484222325L;
+  private final TraceDigest digest = new TraceDigest();
 
   /**
-   * @param full whether to keep every line and hash its text, rather than only its time and kind
+   * @param full whether to keep every line and hash its text, rather than only its time
    */
   public Trace(Scheduler scheduler, boolean full) {
     this.scheduler = scheduler;
@@ -31,13 +29,10 @@ public final class Trace {
   }
 
   /** Records one line. {@code text} must return the same whenever it is evaluated. */
-  public void record(Object source, int kind, Supplier<String> text) {
-    hash(scheduler.now());
-    hash(kind);
+  public void record(Object source, Supplier<String> text) {
+    digest.add(scheduler.now());
     if (full) {
-      for (byte octet : (source + " " + text.get()).getBytes(StandardCharsets.UTF_8)) {
-        hash(octet);
-      }
+      digest.add(source + " " + text.get());
     }
     lines.add(new Line(scheduler.now(), source, text));
     if (!full && lines.size() > KEPT_LINES) {
@@ -45,12 +40,8 @@ public final class Trace {
     }
   }
 
-  private void hash(long bits) {
-    digest = (digest ^ bits) * FNV_PRIME;
-  }
-
   public long digest() {
-    return digest;
+    return digest.value();
   }
 
   public List<String> lastLines() {

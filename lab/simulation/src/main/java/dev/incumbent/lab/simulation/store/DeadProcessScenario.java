@@ -61,7 +61,7 @@ public final class DeadProcessScenario {
 
   /** Runs one schedule; afterwards every process is a candidate again. */
   public void run() {
-    world.trace.record("world", 4, () -> "processes die");
+    world.trace.record("world", () -> "processes die");
     crashAll();
     long skewMillis = setWallClocks();
     holder.start();

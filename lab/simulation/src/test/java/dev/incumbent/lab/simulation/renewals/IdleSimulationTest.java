@@ -81,10 +81,12 @@ class IdleSimulationTest {
 
   @Test
   void aSeedGivesTheSameTraceAgain() {
-    List<String> first = IdleSimulation.run(Plan.of(2), Optional.empty(), true).lines;
+    Journal first = IdleSimulation.run(Plan.of(2), Optional.empty(), true);
+    Journal again = IdleSimulation.run(Plan.of(2), Optional.empty(), true);
 
-    assertThat(IdleSimulation.run(Plan.of(2), Optional.empty(), true).lines).isEqualTo(first);
-    assertThat(first).anyMatch(it -> it.contains("WRITES"));
+    assertThat(again.lines).isEqualTo(first.lines);
+    assertThat(again.digest()).isEqualTo(first.digest());
+    assertThat(first.lines).anyMatch(it -> it.contains("WRITES"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.incumbent.lab.simulation.renewals;
 
 import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.TraceDigest;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -45,6 +46,13 @@ final class Journal {
     if (violations.putIfAbsent(rule, "at " + time() + ", " + observation) == null) {
       trace("VIOLATION of " + rule, () -> observation);
     }
+  }
+
+  /** A hash of the lines that were kept. */
+  long digest() {
+    TraceDigest digest = new TraceDigest();
+    lines.forEach(digest::add);
+    return digest.value();
   }
 
   private String time() {
