@@ -101,7 +101,7 @@ final class UserLocks extends SessionLocks {
         ResultSet row = statement.executeQuery(query.toString())) {
       String server = row.next() ? row.getString(1) : null;
       if (server == null) {
-        throw JdbcLeaseStore.otherServer();
+        throw StoreRows.otherServer();
       }
       Set<Long> held = new HashSet<>();
       for (int i = 0; i < ordered.size(); i++) {

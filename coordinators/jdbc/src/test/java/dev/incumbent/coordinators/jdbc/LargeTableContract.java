@@ -46,7 +46,7 @@ abstract class LargeTableContract {
   abstract long rowsRead(JdbcLeaseStore store);
 
   static String query(JdbcLeaseStore store, String sql) {
-    return store.reading(
+    return store.calls.reading(
         it -> {
           try (Statement statement = it.connection().createStatement()) {
             return Stores.rows(statement.executeQuery(sql)).get(0);
@@ -177,7 +177,7 @@ abstract class LargeTableContract {
   final void keepsItsConnectionsWhenAScanTimesOut() throws Exception {
     String url = emptyDatabase();
     try (JdbcLeaseStore store = Stores.open(url)) {
-      Connection before = store.reading(it -> it.connection(), "the connection");
+      Connection before = store.calls.reading(it -> it.connection(), "the connection");
       Stores.execute(
           url, "DROP TABLE incumbent_election", "CREATE VIEW incumbent_election AS " + slowQuery());
       assertThatThrownBy(() -> store.scanHeld("", "", 1, true))
@@ -185,7 +185,8 @@ abstract class LargeTableContract {
           .hasMessageFindingMatch("statement.time");
       assertThat(before.isClosed()).isFalse();
 
-      Connection other = store.reading(first -> store.reading(it -> it.connection(), "a"), "b");
+      Connection other =
+          store.calls.reading(first -> store.calls.reading(it -> it.connection(), "a"), "b");
       before.setNetworkTimeout(Runnable::run, 1);
       assertThatThrownBy(() -> store.scanHeld("", "", 1, true))
           .isInstanceOf(UnavailableException.class);

@@ -74,7 +74,7 @@ final class PostgresPlansTest {
 
   private static List<String> plans(JdbcLeaseStore store, String columns) {
     String sql = "SELECT " + columns + " FROM pg_prepared_statements";
-    return store.reading(it -> query(it.connection(), sql), "the plans");
+    return store.calls.reading(it -> query(it.connection(), sql), "the plans");
   }
 
   @Test
