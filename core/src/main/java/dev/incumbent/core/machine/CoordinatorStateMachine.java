@@ -24,6 +24,11 @@ import java.util.List;
  * <p>Not thread-safe. The states that it returns are immutable.
  */
 public final class CoordinatorStateMachine {
+
+  /**
+   * The state after the last entry or restore. It is replaced only when a whole entry has been
+   * applied, so no reader sees part of one.
+   */
   private CoordinatorState state;
 
   /**

@@ -100,7 +100,7 @@ record ElectionConditions(
 
   /** Returns a copy with this run, unless the recorded run started at the same time or later. */
   ElectionConditions withRun(ElectionView.Run run) {
-    boolean isLater = lastRun.filter(it -> it.beganAtMillis() >= run.beganAtMillis()).isEmpty();
+    boolean isLater = lastRun.stream().noneMatch(it -> it.beganAtMillis() >= run.beganAtMillis());
     return isLater
         ? new ElectionConditions(
             paused, lockDelay, raises, failedPromotion, notes, Optional.of(run))

@@ -183,10 +183,26 @@ public final class SnapshotCodec {
    * election, a duplicate candidate, or a token above the counter.
    */
   static final class SnapshotBuilder {
+
+    /** Empty until the first record is read, which is how a missing or second header is noticed. */
     private Optional<Head> head = Optional.empty();
+
+    /**
+     * Everything read so far, except the {@link #open} election. Its candidacies are already in
+     * their sessions.
+     */
     private StateTables tables = StateTables.empty();
+
+    /** The total length of the values read so far, which a snapshot does not store. */
     private long storedBytes;
+
+    /**
+     * The election read last, to which the following candidates and predecessors belong. It enters
+     * {@link #tables} at the next election, or at the end.
+     */
     private Optional<ElectionRecord> open = Optional.empty();
+
+    /** Those read so far for the {@link #open} election. */
     private final List<Predecessors.Known> predecessors = new ArrayList<>();
 
     /** The header, which is the first record. */

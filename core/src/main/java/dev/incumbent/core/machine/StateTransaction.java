@@ -24,11 +24,31 @@ final class StateTransaction {
   private final long term;
   private final long index;
   private final LogEntry entry;
+
+  /**
+   * The tables with this entry's changes so far. A session and an election are updated one after
+   * the other, so they may disagree until the command ends.
+   */
   private StateTables tables;
+
+  /** The counters with this entry's changes so far. */
   private StateTables.Totals totals;
+
+  /** What the sessions must be told, in order, each with the change number that it was given. */
   private final List<ApplyResult.SessionChange> sessionEvents = new ArrayList<>();
+
+  /**
+   * What observers must be told, in order. An event's place in this list is part of its position.
+   */
   private final List<ElectionEvent> observed = new ArrayList<>();
+
+  /**
+   * The sessions that this entry removed. They get no event, so the host needs this list to drop
+   * what it keeps for them.
+   */
   private final List<SessionId> endedSessions = new ArrayList<>();
+
+  /** The delays that this entry started. The state has no clock, so the host must time them. */
   private final List<Delay.Running> delays = new ArrayList<>();
 
   StateTransaction(CoordinatorState before, long term, long index, LogEntry entry) {

@@ -22,11 +22,34 @@ final class AvailabilityTracker {
   private final SessionProtocol session;
   private final ClientLease lease;
   private final long startedNanos;
+
+  /**
+   * The state last reported. It starts as {@code UNREACHABLE}, so that starting up is no change.
+   */
   private State reported = State.UNREACHABLE;
-  private boolean explained;
+
+  /**
+   * Whether any report was made. Until then, being unreachable is normal for a client that starts,
+   * and is not reported without evidence.
+   */
+  private boolean hasReported;
+
+  /** The explanation in the last report, to notice a new cause of the same state. */
   private String reportedWhy = "";
+
+  /**
+   * When the last report was made; a new cause waits five seconds from then. Valid if {@link
+   * #hasReported}.
+   */
   private long reportedNanos;
+
+  /**
+   * Why the store currently rejects this client's login or calls, as the host reported it. A
+   * rejection by a node of the built-in cluster comes from the links instead.
+   */
   private Optional<String> denial = Optional.empty();
+
+  /** The denial, from either source, at the last report. A change is reported without delay. */
   private Optional<String> reportedDenial = Optional.empty();
 
   AvailabilityTracker(
@@ -48,10 +71,10 @@ final class AvailabilityTracker {
     Optional<String> cause = denial();
     if (state != reported
         || !cause.equals(reportedDenial)
-        || (explained ? isNewCauseDue() : canExplain())) {
+        || (hasReported ? isNewCauseDue() : canExplain())) {
       reported = state;
       reportedDenial = cause;
-      explained = true;
+      hasReported = true;
       reportedWhy = why(state);
       reportedNanos = step.nanos();
       step.timers().cancel(TIMER);

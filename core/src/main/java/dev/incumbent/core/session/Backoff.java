@@ -8,6 +8,10 @@ public final class Backoff {
 
   private final RandomSource random;
   private final long baseNanos;
+
+  /**
+   * The number of delays drawn since the last reset, which is how often the next one is doubled.
+   */
   private int failures;
 
   public Backoff(RandomSource random, long baseNanos) {

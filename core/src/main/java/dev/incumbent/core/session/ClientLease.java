@@ -12,13 +12,13 @@ import java.util.TreeMap;
  * reviving it. Not thread-safe.
  *
  * <pre>
- * lease  event                                next  effect
- * none   acknowledged before its deadline     held  a new generation starts
- * none   acknowledged too late                none
- * held   acknowledged, with a later deadline  held  extended; jeopardy is reassessed
- * held   half of the earned time has passed   held  in jeopardy
- * held   no longer valid                      none  the generation is permanently lost
- * held   session ended                        none  the generation is permanently lost
+ * isHeld  event                                next   effect
+ * false   acknowledged before its deadline     true   a new generation starts
+ * false   acknowledged too late                false
+ * true    acknowledged, with a later deadline  true   extended; jeopardy is reassessed
+ * true    half of the earned time has passed   true   in jeopardy
+ * true    no longer valid                      false  the generation is permanently lost
+ * true    session ended                        false  the generation is permanently lost
  * </pre>
  */
 final class ClientLease {
@@ -29,11 +29,40 @@ final class ClientLease {
 
   private final ClientStep step;
   private final Runnable lost;
+
+  /**
+   * The send times of this session's unanswered renewals, by number. A lease counts from the send,
+   * because the coordinator's TTL cannot have started earlier. An answer also removes the older
+   * ones, which could only earn less. Beyond 64, the oldest is dropped, and its answer earns
+   * nothing.
+   */
   private final TreeMap<Long, ClockReading> sent = new TreeMap<>();
+
+  /**
+   * What the best acknowledged renewal has earned. Empty before the first, and from a loss until
+   * the next acknowledgement. If present, it is valid at the time of the current step.
+   */
   private Optional<RenewedLease> lease = Optional.empty();
+
+  /** The number of the newest renewal. It continues across sessions, so no number is used twice. */
   private long lastNumber;
+
+  /**
+   * Counts the periods in which the lease was held without a gap; 0 before the first. A leadership
+   * is valid only in the generation of its grant, so a lease that returns revives none.
+   */
   private long generation;
+
+  /**
+   * By how much the TTL granted to this session is shorter than the configured one. Deadlines are
+   * computed from the configured TTL, so this is subtracted from each.
+   */
   private long shortenedNanos;
+
+  /**
+   * What the host was last told about this generation, so that only changes are reported. False
+   * while no lease is held.
+   */
   private boolean inJeopardy;
 
   /**
@@ -97,16 +126,16 @@ final class ClientLease {
     sent.headMap(number, true).clear();
   }
 
-  /** Marks the lease as lost if it is no longer valid. Called first in every turn. */
+  /** Marks the lease as lost if it is no longer valid. Called first in every step. */
   void check() {
-    if (lease.isPresent() && !lease.get().validAt(step.now())) {
+    if (isHeld() && !lease.get().validAt(step.now())) {
       lose();
     }
   }
 
   /** Marks the lease as lost if a user thread saw this generation expire. */
   void seenExpired(long expired) {
-    if (lease.isPresent() && generation == expired) {
+    if (isHeld() && generation == expired) {
       lose();
     }
   }
@@ -115,9 +144,13 @@ final class ClientLease {
   void sessionGone() {
     sent.clear();
     shortenedNanos = 0;
-    if (lease.isPresent()) {
+    if (isHeld()) {
       lose();
     }
+  }
+
+  boolean isHeld() {
+    return lease.isPresent();
   }
 
   /** The lease, if it is currently valid. */

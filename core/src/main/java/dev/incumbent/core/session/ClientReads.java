@@ -85,10 +85,31 @@ final class ClientReads {
     final long id;
     final ClientEvent.Ask ask;
     final Sink sink;
+
+    /** The Unicode forms of the election's name that are still to be tried if it is not found. */
     final ArrayDeque<ElectionName> otherForms = new ArrayDeque<>();
+
+    /**
+     * The part of an answer in pieces that has arrived from {@link #askedOf}. An empty piece ends
+     * it.
+     */
     final ByteArrayOutputStream pieces = new ByteArrayOutputStream();
+
+    /**
+     * What is sent: the caller's query, or the same for the form of the name that is being tried.
+     */
     Query query;
+
+    /**
+     * Whether the last timeout found the node's TLS handshake still running. If the read has been
+     * sent by the next timeout, it gets one more period, because the node had only part of one.
+     */
     boolean wasExtended;
+
+    /**
+     * The stream on which its answer is expected. Empty while it waits for a node or for a retry,
+     * which is how {@link ClientReads#pump} finds it.
+     */
     Optional<NodeLink> askedOf = Optional.empty();
 
     Pending(long id, ClientEvent.Ask ask, Sink sink) {
@@ -121,7 +142,11 @@ final class ClientReads {
 
   private final ClientStep step;
   private final NodeLinks links;
+
+  /** The reads without a result, sent or not, by the id that their answer will carry. */
   private final TreeMap<Long, Pending> pending = new TreeMap<>();
+
+  /** Whether the client has closed. Nothing is pending then, and a new read fails immediately. */
   private boolean closed;
 
   ClientReads(ClientStep step, NodeLinks links) {

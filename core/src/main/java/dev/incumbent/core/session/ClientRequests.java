@@ -29,26 +29,29 @@ import org.jspecify.annotations.Nullable;
  * fewer are in flight while replies are slow ({@link RequestWindow}). Up to 16,384 further requests
  * wait ({@link RequestQueue}), and any more fail with {@code UNAVAILABLE}. Not thread-safe.
  *
+ * <p>The table names predicates of {@link PendingRequest}. A dash means that the request is
+ * removed.
+ *
  * <pre>
- * state    event                                       next     action
- * waiting  session open, node up, window not full      sent     assign a number, send
- * waiting  the same, in a backlog, about to time out   done     fail as not sent
- * sent     new Raft leader                             sent     resend there with the same number
- * sent     no reply for one to two TTLs                sent     the same
- * sent     Response OUTCOME_UNKNOWN (see below)        waiting  reissue after a backoff, with a new number
- * sent     Response CONTENDED                          waiting  the same
- * sent     Response WATCHING                           waiting  the same, after at most 100 ms
- * sent     rejected 3 times by a store, others wait    waiting  the same
- * any      any other Response                          done     complete
- * sent     RequestRefused NOT_LEADER                   waiting  resend to a new leader, or after a backoff
- * sent     RequestRefused UNAVAILABLE                  waiting  the same
- * sent     RequestRefused NO_QUORUM, internal request  waiting  the same
- * sent     RequestRefused NO_QUORUM, may be applied    sent     the same
- * sent     other RequestRefused, may be applied        done     fail as unknown
- * sent     other RequestRefused                        done     fail with the rejection
- * any      timeout                                     done     fail; as unknown if it may be applied
- * sent     session ended                               done     fail as unknown
- * waiting  session ended                               waiting  renumber in the next session
+ * isNumbered  event                                       next   action
+ * false       session open, node up, window not full      true   assign a number, send
+ * false       the same, in a backlog, about to time out   -      fail as not sent
+ * true        new Raft leader                             true   resend there with the same number
+ * true        no reply for one to two TTLs                true   the same
+ * true        Response OUTCOME_UNKNOWN (see below)        false  reissue after a backoff, with a new number
+ * true        Response CONTENDED                          false  the same
+ * true        Response WATCHING                           false  the same, after at most 100 ms
+ * true        rejected 3 times by a store, others wait    false  the same
+ * true        any other Response                          -      complete
+ * true        RequestRefused NOT_LEADER or UNAVAILABLE    true   resend to a new leader, or after a backoff
+ * true        RequestRefused NO_QUORUM, isInternal        true   the same
+ * true        RequestRefused NO_QUORUM, mayBeApplied      true   the same
+ * true        other RequestRefused, user's, mayBeApplied  -      fail as unknown
+ * true        other RequestRefused                        -      fail with the rejection
+ * any         timeout                                     -      fail; as unknown if mayBeApplied
+ * any         session ended, isInternal                   -      drop it; its sender learns of the end itself
+ * true        session ended, mayBeApplied                 -      fail as unknown
+ * any         session ended otherwise                     false  number it in the next session
  * </pre>
  *
  * <p>After an unknown outcome, a request is reissued only if it names the leadership or queue
@@ -72,14 +75,51 @@ final class ClientRequests {
   private final RequestRetries retries;
   private final RequestWindow window;
   private final RequestQueue queue;
+
+  /**
+   * Every request without a result, by id and so oldest first. Each is either in {@link #queue} or
+   * in {@link #bySequence}.
+   */
   private final TreeMap<Long, PendingRequest> pending = new TreeMap<>();
+
+  /**
+   * The pending requests that have a sequence number in this session. The lowest one limits what is
+   * acknowledged, so the coordinator keeps every reply that a resend may need (S-9).
+   */
   private final TreeMap<Long, PendingRequest> bySequence = new TreeMap<>();
+
+  /**
+   * The keys of {@link #bySequence} that do not count against the window: see {@link #mayWatch}.
+   */
   private final TreeSet<Long> watching = new TreeSet<>();
+
+  /**
+   * The session in which requests are numbered. Empty until it is open, and from its end until the
+   * next one is; requests only queue meanwhile.
+   */
   private Optional<SessionId> session = Optional.empty();
+
+  /**
+   * The id of the newest request. Unlike a sequence number, an id is never sent, and stays the same
+   * across reissues and sessions.
+   */
   private long lastId;
+
+  /** The highest sequence number used in {@link #session}; 0 for none. */
   private long lastSequence;
+
+  /** How many of {@link #pending} are releases, so that {@link #backlog} need not count them. */
   private int releases;
+
+  /**
+   * Whether a numbered request may be marked for a resend that has not happened, as while no node
+   * is up. It spares {@link #pump}, which runs after every event, a walk over all of them.
+   */
   private boolean anyToBeSentAgain;
+
+  /**
+   * Whether the client has closed. Nothing is pending then, and a new request fails immediately.
+   */
   private boolean closed;
 
   ClientRequests(ClientStep step, NodeLinks links) {
@@ -140,7 +180,7 @@ final class ClientRequests {
   /** Fails users' unsent changes immediately, because no session can be opened (S-10). */
   void openRefused(Failure failure) {
     for (PendingRequest request : new ArrayList<>(pending.values())) {
-      if (!request.isOwn() && !request.mayBeApplied()) {
+      if (!request.isInternal() && !request.mayBeApplied()) {
         fail(request, failure);
       }
     }
@@ -192,7 +232,7 @@ final class ClientRequests {
     Failure failure = message.failure();
     if (isTried(request, failure.code()) && (!request.isUnwanted() || request.mayBeApplied())) {
       retries.later(this::retry);
-    } else if (request.isOwn() || !request.mayBeApplied()) {
+    } else if (request.isInternal() || !request.mayBeApplied()) {
       fail(request, failure);
     } else {
       fail(request, RequestFailures.unknown("the last attempt was rejected: " + failure.message()));
@@ -208,7 +248,7 @@ final class ClientRequests {
     watching.clear();
     all.forEach(queue::remove);
     for (PendingRequest request : all) {
-      if (request.isOwn()) {
+      if (request.isInternal()) {
         remove(request);
       } else if (request.mayBeApplied()) {
         fail(request, RequestFailures.unknown("the session ended before the reply arrived"));
@@ -266,7 +306,7 @@ final class ClientRequests {
         return;
       }
       long waitedNanos = step.nanos() - request.submittedNanos();
-      if (!request.isOwn() && isTooLate(waitedNanos)) {
+      if (!request.isInternal() && isTooLate(waitedNanos)) {
         fail(request, RequestFailures.queuedFor(waitedNanos / 1_000_000));
       } else {
         sendFirst(link, request);
@@ -427,7 +467,7 @@ final class ClientRequests {
   private static boolean isTried(PendingRequest request, FailureCode code) {
     return switch (code) {
       case NOT_LEADER, UNAVAILABLE -> true;
-      case NO_QUORUM -> request.isOwn() || request.mayBeApplied();
+      case NO_QUORUM -> request.isInternal() || request.mayBeApplied();
       case STALE_TOKEN, REJECTED, COMPARE_FAILED, NOT_FOUND, OUTCOME_UNKNOWN, LEADERSHIP_LOST ->
           false;
     };
@@ -445,7 +485,12 @@ final class ClientRequests {
 
     private final ClientStep step;
     private final Backoff backoff;
-    private boolean waiting;
+
+    /**
+     * Whether the timer is set. One attempt resends all rejected requests, so further rejections
+     * must neither postpone it nor lengthen the backoff.
+     */
+    private boolean isScheduled;
 
     RequestRetries(ClientStep step) {
       this.step = step;
@@ -459,15 +504,15 @@ final class ClientRequests {
 
     /** Schedules the next attempt, unless one is already scheduled. */
     void later(Runnable attempt) {
-      if (!waiting) {
-        waiting = true;
+      if (!isScheduled) {
+        isScheduled = true;
         long cap = Math.min(CAP_NANOS, step.settings().ttlNanos() / 4);
         step.after(TIMER, BASE_NANOS + backoff.nextNanos(cap), () -> attempt(attempt));
       }
     }
 
     private void attempt(Runnable attempt) {
-      waiting = false;
+      isScheduled = false;
       attempt.run();
     }
   }

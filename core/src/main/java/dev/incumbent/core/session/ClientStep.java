@@ -12,7 +12,14 @@ final class ClientStep {
   private final ClientSettings settings;
   private final RandomSource random;
   private final ClientTimers timers = new ClientTimers();
+
+  /**
+   * The clocks as the host read them for the current event, or between events for the last one.
+   * Time does not pass within a step, so all of its decisions agree.
+   */
   private ClockReading now;
+
+  /** What the current step has decided so far, in the order for the host. Empty between steps. */
   private List<ClientAction> actions = new ArrayList<>();
 
   ClientStep(ClientSettings settings, RandomSource random, ClockReading now) {

@@ -22,8 +22,23 @@ final class ClusterCensus {
   private record NodeClaim(String address, String cluster, String node, long atNanos) {}
 
   private final ClientStep step;
+
+  /**
+   * The cluster and node that each configured address named in its last {@code Welcome}. These are
+   * the votes; an entry outlasts its stream.
+   */
   private final TreeMap<String, NodeClaim> byAddress = new TreeMap<>();
+
+  /**
+   * The cluster of the first {@code Welcome} to any session of this client. Empty until this
+   * session has had one. Its id never changes; it can only become confirmed.
+   */
   private Optional<AdoptedCluster> adopted = Optional.empty();
+
+  /**
+   * The addresses that the adopted cluster last listed as its own. A foreign node at one of them is
+   * a failed member, and no vote against the cluster.
+   */
   private List<String> members = List.of();
 
   ClusterCensus(ClientStep step) {

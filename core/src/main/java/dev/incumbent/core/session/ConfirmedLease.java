@@ -28,10 +28,34 @@ final class ConfirmedLease {
   /** For each fence, the time of the latest question that it has confirmed. */
   private final TreeMap<String, ClockReading> confirmed = new TreeMap<>();
 
+  /**
+   * The session's latest acknowledged renewal, even after it has expired. The limit on an outage
+   * counts from its send, and a confirmation earns as much time as it did.
+   */
   private RenewedLease renewal;
+
+  /**
+   * The latest deadline earned, by a renewal or by all fences. It only moves forward, and only
+   * while it is valid, so an expiry is final.
+   */
   private RenewedLease lease;
+
+  /**
+   * When the fences are asked next. Each renewal postpones it, so they are asked only while
+   * renewals are overdue, and then once per renewal interval.
+   */
   private long askNanos;
+
+  /**
+   * Whether the promotion has claimed the fences. They are not asked before that, because they
+   * would deny a leadership that they have not seen.
+   */
   private boolean isClaimed;
+
+  /**
+   * Whether the leadership was lost, withdrawn or abandoned, or its work has returned; never
+   * cleared. The deadline then stays where it is, and no timer runs.
+   */
   private boolean isFrozen;
 
   /**

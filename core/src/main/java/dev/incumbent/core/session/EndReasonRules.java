@@ -28,14 +28,50 @@ import java.util.OptionalLong;
  * </pre>
  */
 final class EndReasonRules {
+
+  /**
+   * Whether the promotion completed and the work was started. A lease that expires before that is
+   * released as a failed promotion, because no work ran.
+   */
   private boolean started;
+
+  /**
+   * Whether this client ended its validity: the lease expired, or the work gave it up. The
+   * coordinator may still list the leadership, so it must still be released.
+   */
   private boolean lost;
+
+  /**
+   * The first reason for which the coordinator no longer has the leadership; {@code LOST} if the
+   * session ended. Nothing is left to release then.
+   */
   private Optional<EndReason> ended = Optional.empty();
+
+  /**
+   * Why the coordinator asked for the leadership back. It still lists it, and waits for the
+   * release.
+   */
   private Optional<EndReason> withdrawn = Optional.empty();
+
+  /** Whom the latest hand-over request named. The release passes it on. */
   private Optional<Operation.Successor> successor = Optional.empty();
+
+  /** Why the promotion failed. Empty if closing the candidacy cut it short. */
   private Optional<Failure> failure = Optional.empty();
+
+  /**
+   * Whether the candidate's health check stopped the leadership. It stays set if the health
+   * returns.
+   */
   private boolean unhealthy;
+
+  /** The reason that the work itself gave when it returned, if any. */
   private Optional<EndReason> stated = Optional.empty();
+
+  /**
+   * The first explanation given, masked and cut to one line, because later ones are usually its
+   * consequences. Only the work's note is appended. Empty for none.
+   */
   private String detail = "";
 
   void started() {

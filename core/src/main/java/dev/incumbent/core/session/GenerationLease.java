@@ -10,11 +10,11 @@ import java.util.Optional;
  * never contradicted by a later acknowledgement.
  *
  * <pre>
- * lease  event                            next
- * held   another renewal is acknowledged  held, until the later deadline
- * held   a reader finds it expired        lost; the host reports LeaseSeenExpired
- * held   the protocol declares it lost    lost
- * lost   any                              lost
+ * isLost  event                            next
+ * false   another renewal is acknowledged  false, until the later deadline
+ * false   a reader finds it expired        true; the host reports LeaseSeenExpired
+ * false   the protocol declares it lost    true
+ * true    any                              true
  * </pre>
  *
  * @param renewed the validity gained by the last acknowledged renewal; empty once the lease is lost

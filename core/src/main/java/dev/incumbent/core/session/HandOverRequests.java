@@ -18,9 +18,21 @@ import java.util.TreeSet;
 final class HandOverRequests {
   private final CandidacyContext context;
   private final SessionEvent.Granted grant;
-  private final List<Long> waiting = new ArrayList<>();
+
+  /**
+   * The user's calls whose request the coordinator has accepted. They complete only when the
+   * leadership ends, because only its end reason shows whether it was handed over.
+   */
+  private final List<Long> accepted = new ArrayList<>();
+
+  /** The calls whose delay is still running. Each has a timer, and has sent nothing. */
   private final TreeSet<Long> scheduled = new TreeSet<>();
-  private boolean ended;
+
+  /**
+   * Whether {@link #leadershipEnded} has completed the calls. A later acceptance fails as unknown,
+   * because nothing else would complete its call.
+   */
+  private boolean hasEnded;
 
   HandOverRequests(CandidacyContext context, SessionEvent.Granted grant) {
     this.context = context;
@@ -56,8 +68,8 @@ final class HandOverRequests {
 
   /** Completes all pending calls, and cancels the delayed requests. */
   void leadershipEnded(boolean handedOver) {
-    ended = true;
-    for (long call : waiting) {
+    hasEnded = true;
+    for (long call : accepted) {
       context
           .step()
           .act(
@@ -65,7 +77,7 @@ final class HandOverRequests {
                   ? new ClientAction.Answer(call, new OperationResult.Noted(grant.token()))
                   : new ClientAction.Fail(call, endedBefore()));
     }
-    waiting.clear();
+    accepted.clear();
     for (long call : scheduled) {
       context.step().timers().cancel(timer(call));
       context.step().act(new ClientAction.Fail(call, endedBefore()));
@@ -112,10 +124,10 @@ final class HandOverRequests {
     public void answered(OperationResult result) {
       if (result instanceof OperationResult.Failed failed) {
         failed(failed.failure());
-      } else if (ended || !result.equals(new OperationResult.Noted(grant.token()))) {
+      } else if (hasEnded || !result.equals(new OperationResult.Noted(grant.token()))) {
         failed(acceptedLate());
       } else {
-        waiting.add(call);
+        accepted.add(call);
       }
     }
 

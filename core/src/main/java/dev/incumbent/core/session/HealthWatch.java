@@ -32,13 +32,41 @@ final class HealthWatch {
   private final Optional<HealthSettings> settings;
   private final Runnable changed;
   private State state;
+
+  /**
+   * Whether any check has failed. It tells a candidate that is {@code UNKNOWN} because it fails
+   * from one that has only not passed often enough yet.
+   */
   private boolean everFailed;
+
+  /** Whether the host has not returned the result of {@link #check}, even if that has timed out. */
   private boolean running;
+
+  /**
+   * Whether {@link #check} has timed out. It has then been counted as failed, so its result is
+   * ignored.
+   */
   private boolean late;
+
+  /** The number of the latest check started; 0 before the first. A result must carry it. */
   private long check;
+
+  /** The failures since the last pass, including timeouts and each period that a check hangs. */
   private int failedInARow;
+
+  /** The passes since the last failure. */
   private int passedInARow;
+
+  /**
+   * When the passes in a row reached {@code healthyAfter}, which starts the hold time. A failure
+   * clears it. Read only while the state is not {@code FIT}.
+   */
   private OptionalLong healthySinceNanos = OptionalLong.empty();
+
+  /**
+   * The cause at the last notification, for messages; empty in {@code FIT}. Later failures do not
+   * update it.
+   */
   private String why = "not known to be healthy yet";
 
   HealthWatch(

@@ -35,18 +35,67 @@ final class NodeLink {
   private final long number;
   private final Backoff backoff;
   private State state = State.WAITING;
+
+  /** The number of the current connection. In {@code WAITING} it is that of the lost one. */
   private long connection;
+
+  /**
+   * When the node welcomed this connection. Valid in {@code UP}. Only a stream that lasted a second
+   * resets the backoff, so that a node that accepts and then drops is not flooded.
+   */
   private long upSinceNanos;
+
+  /** When the last message arrived, or when the connection was started if none has. */
   private long heardAtNanos;
+
+  /** When {@link #refusal} arrived. Valid while that is present. */
   private long refusedAtNanos;
+
+  /**
+   * How many checks of {@link SilentStreamProbe} have found it silent since {@link #heardAtNanos}.
+   */
   private int silences;
+
+  /**
+   * The cluster's addresses in this node's last {@code Welcome}. The main node's list decides which
+   * learned addresses are forgotten.
+   */
   private List<String> members = List.of();
+
+  /**
+   * Whether the node has rejected or closed a connection since the link was last up. Unlike a
+   * timeout, that cannot be caused by this machine being busy.
+   */
   private boolean turnedDown;
+
+  /**
+   * Whether the last connection ended before it was up, for any reason. Losing a stream that was up
+   * does not count, because the reconnect may succeed.
+   */
   private boolean failed;
+
+  /**
+   * Whether that attempt ended within 250 ms of its start or last message, as at a closed port, and
+   * so not by a timeout. Valid only if {@link #failed}.
+   */
   private boolean failedFast;
+
+  /** Whether the host has ever reported a TLS handshake for this link; never cleared. */
   private boolean usesTls;
+
+  /**
+   * Why either side rejected the other's credential, if the last connection ended that way. It
+   * lasts through the next attempt, until that is up or ends.
+   */
   private Optional<String> denial = Optional.empty();
+
+  /**
+   * The message of the node's last {@code Refused}. It is dropped when a connection is lost ten
+   * seconds or more after it, so it may be present while the link is up.
+   */
   private Optional<String> refusal = Optional.empty();
+
+  /** Why the last connection ended, for messages. Outdated while the link is up. */
   private String lastError = "not connected yet";
 
   NodeLink(String address, long number, Backoff backoff) {

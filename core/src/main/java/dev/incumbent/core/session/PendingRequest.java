@@ -20,28 +20,68 @@ final class PendingRequest {
   private final long submittedNanos;
   private final Operation operation;
   private final Sink sink;
-  private final boolean own;
+  private final boolean isInternal;
+
+  /**
+   * Its number in the session, under which the coordinator applies it at most once (S-9). It is 0
+   * while the request waits in the queue: at first, after a reissue, and between sessions.
+   */
   private long sequence;
+
+  /** When the latest attempt was sent. Meaningless before the first. */
   private long sentNanos;
+
+  /**
+   * The attempts under the current number, minus their rejections. A rejection does not say which
+   * attempt it answers, so the request is known to be unapplied only when this is 0.
+   */
   private int openAttempts;
+
+  /** The attempts since the last reissue, rejected or not. */
   private int sends;
+
+  /** Whether it is numbered and due for a resend, which happens as soon as a node is available. */
   private boolean toBeSent;
+
+  /**
+   * Whether a rejection has arrived since the latest attempt. The retry timer resends only these.
+   */
   private boolean rejected;
+
+  /**
+   * Whether its sender withdrew it while it might already be applied. It stays pending to learn the
+   * outcome, but is not retried once it is known to be unapplied.
+   */
   private boolean unwanted;
+
+  /**
+   * Whether any attempt was rejected, or reissued other than for a watch; never cleared. It then
+   * counts as backlog even while it watches a dead holder.
+   */
   private boolean hasFailed;
+
+  /**
+   * The latest reply, if that said "not applied, send it again later" ({@code CONTENDED} or {@code
+   * WATCHING}). If the request times out during the backoff, this is the failure reported.
+   */
   private Optional<OperationResult.Failed> postponement = Optional.empty();
+
+  /**
+   * How often it gave up its number to be sent under a new one, except for watches. The backoff
+   * doubles with it.
+   */
   private int reissues;
 
   /**
-   * @param own whether the protocol submitted it, not a user; it is then also retried on {@code
-   *     NO_QUORUM}
+   * @param isInternal whether the protocol submitted it, not a user; it is then also retried on
+   *     {@code NO_QUORUM}
    */
-  PendingRequest(long id, Operation operation, Sink sink, boolean own, long nowNanos) {
+  PendingRequest(long id, Operation operation, Sink sink, boolean isInternal, long nowNanos) {
     submittedNanos = nowNanos;
     this.id = id;
     this.operation = operation;
     this.sink = sink;
-    this.own = own;
+    this.isInternal = isInternal;
   }
 
   long id() {
@@ -110,8 +150,8 @@ final class PendingRequest {
     return sink;
   }
 
-  boolean isOwn() {
-    return own;
+  boolean isInternal() {
+    return isInternal;
   }
 
   ClientTimers.Key timer() {
@@ -121,6 +161,11 @@ final class PendingRequest {
   /** Its sequence number in the session, or 0 if it has none yet. */
   long sequence() {
     return sequence;
+  }
+
+  /** Whether it has been sent under its current number. If not, it waits in the queue. */
+  boolean isNumbered() {
+    return sequence != 0;
   }
 
   void number(long value) {
@@ -138,7 +183,7 @@ final class PendingRequest {
         result instanceof OperationResult.Failed failed
             && failed.failure().code() == FailureCode.OUTCOME_UNKNOWN;
     return unknown
-        && own
+        && isInternal
         && (isDeparture()
             || operation instanceof Operation.ReportPromoted
             || operation instanceof Operation.UpdateMetadata);

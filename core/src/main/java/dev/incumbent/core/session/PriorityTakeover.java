@@ -30,10 +30,36 @@ final class PriorityTakeover {
   private final CandidacyContext context;
   private final long candidacy;
   private final Optional<PreferenceSettings> settings;
-  private Optional<FencingToken> seen = Optional.empty();
-  private Optional<Operation.Campaign> existing = Optional.empty();
-  private boolean first;
+
+  /**
+   * The token of the leadership of lower priority that the last reply showed, if any. The next
+   * request names it, and the coordinator asks for a hand-over only if it still leads, which proves
+   * that it has lasted for the interval.
+   */
+  private Optional<FencingToken> lowerHolder = Optional.empty();
+
+  /**
+   * The campaign, from its acceptance until the candidate leaves the queue or is granted. Requests
+   * are made only while it is present, which it never is without {@link #settings}.
+   */
+  private Optional<Operation.Campaign> queued = Optional.empty();
+
+  /**
+   * Whether no reply has arrived since the candidate joined the queue. The wait after that reply
+   * also covers {@code after}. Valid while {@link #queued} is present.
+   */
+  private boolean awaitsFirstReply;
+
+  /**
+   * Increases with each request and with {@link #end}. A reply of an earlier round is ignored,
+   * because it may describe a time before the candidate rejoined.
+   */
   private long round;
+
+  /**
+   * Until this time, requests name no leadership, and so cause no hand-over. Only {@link #defer}
+   * moves it, and never back.
+   */
   private long notBeforeNanos;
 
   PriorityTakeover(
@@ -52,36 +78,37 @@ final class PriorityTakeover {
 
   /** Starts when the candidate has joined the queue. */
   void begin(Operation.Campaign campaign) {
-    if (settings.isPresent() && existing.isEmpty()) {
-      existing = Optional.of(campaign);
-      first = true;
-      seen = Optional.empty();
+    if (settings.isPresent() && queued.isEmpty()) {
+      queued = Optional.of(campaign);
+      awaitsFirstReply = true;
+      lowerHolder = Optional.empty();
       ask();
     }
   }
 
   /** Stops when the candidate leaves the queue. */
   void end() {
-    existing = Optional.empty();
+    queued = Optional.empty();
     round++;
     context.step().timers().cancel(timer());
   }
 
   private void ask() {
     round++;
-    Operation.Campaign campaign = existing.orElseThrow();
+    Operation.Campaign campaign = queued.orElseThrow();
     Optional<FencingToken> against =
-        seen.filter(it -> context.step().nanos() - notBeforeNanos >= 0);
+        lowerHolder.filter(it -> context.step().nanos() - notBeforeNanos >= 0);
     context.submit(
         new Operation.Prefer(campaign.election(), campaign.candidate(), against),
         new PreferenceAnswer(round));
   }
 
   private void seen(Optional<FencingToken> lower) {
-    seen = lower;
+    lowerHolder = lower;
     PreferenceSettings how = settings.orElseThrow();
-    long wait = first ? Math.max(how.afterNanos(), how.intervalNanos()) : how.intervalNanos();
-    first = false;
+    long wait =
+        awaitsFirstReply ? Math.max(how.afterNanos(), how.intervalNanos()) : how.intervalNanos();
+    awaitsFirstReply = false;
     context.step().after(timer(), wait, this::ask);
   }
 
@@ -98,7 +125,7 @@ final class PriorityTakeover {
 
     @Override
     public void answered(OperationResult result) {
-      if (existing.isPresent() && ofRound == round) {
+      if (queued.isPresent() && ofRound == round) {
         seen(
             result instanceof OperationResult.Noted noted
                 ? Optional.of(noted.token())

@@ -33,9 +33,29 @@ final class QueuePlace {
 
   private final CandidacyContext context;
   private final Listener listener;
+
+  /**
+   * The unanswered {@code Campaign} or {@code Cancel}. There is at most one: a {@code Cancel} waits
+   * for the reply to its campaign, which a retry could otherwise apply after it.
+   */
   private Optional<PendingRequest> request = Optional.empty();
+
+  /**
+   * Whether the election's stored name is being looked up. No campaign has been submitted then, so
+   * there is nothing to cancel.
+   */
   private boolean finding;
+
+  /**
+   * Whether {@link #leave} was called since the last {@link #enter}. An accepted campaign is then
+   * cancelled instead of reported.
+   */
   private boolean leaving;
+
+  /**
+   * Increases with each {@link #enter} and {@link #forget}. A reply carries the round of its
+   * request, and is ignored in any other, because it concerns an entry that was given up.
+   */
   private long round;
 
   QueuePlace(CandidacyContext context, Listener listener) {

@@ -4,10 +4,10 @@ package dev.incumbent.core.session;
 final class RequestIds {
   static final long RETRY_NANOS = 200_000_000;
 
-  private long last;
+  private long lastIssuedId;
 
   long next() {
-    return ++last;
+    return ++lastIssuedId;
   }
 
   /** The timer for retrying rejected subscriptions. */

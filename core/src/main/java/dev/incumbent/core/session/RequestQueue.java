@@ -23,9 +23,28 @@ final class RequestQueue {
   private static final int MAX_DOUBLINGS = 5;
 
   private final ClientStep step;
+
+  /**
+   * Every queued request, by election and then by id. Only the first of an election is ever sent.
+   * An election without requests has no entry.
+   */
   private final Map<ElectionName, NavigableMap<Long, PendingRequest>> byElection = new TreeMap<>();
+
+  /**
+   * The elections that are held back after a reissue, each with the timer that ends its backoff.
+   */
   private final Map<ElectionName, ClientTimers.Key> backoffs = new TreeMap<>();
+
+  /**
+   * The queued requests of the elections that do not back off, by id, in the order in which they
+   * became ready. The first one decides which election sends next.
+   */
   private final Map<Long, PendingRequest> ready = new LinkedHashMap<>();
+
+  /**
+   * Those of {@link #ready} that give something up, by id. They bypass the window, because other
+   * candidates wait for them.
+   */
   private final Map<Long, PendingRequest> departures = new TreeMap<>();
 
   RequestQueue(ClientStep step) {

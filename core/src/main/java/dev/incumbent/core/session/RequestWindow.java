@@ -16,9 +16,23 @@ final class RequestWindow {
   private static final int SOON = 16;
 
   private final long soonNanos;
+
+  /** How many requests may be in flight now, from 1 to {@link #MAX}. */
   private int size = FIRST;
+
+  /**
+   * When the window was last halved; valid only if {@link #halved}. A request sent up to then was
+   * slowed by the same overload, so its late reply does not halve the window again.
+   */
   private long halvedNanos;
+
+  /** Whether it was ever halved. No value of a monotonic time can stand for "never". */
   private boolean halved;
+
+  /**
+   * The round trip of the latest reply, which predicts the next. It is 0 before the first, and
+   * {@code Long.MAX_VALUE} from a timeout until the next reply.
+   */
   private long latencyNanos;
 
   RequestWindow(long ttlNanos) {
@@ -36,7 +50,7 @@ final class RequestWindow {
 
   /** Handles a request that timed out. */
   void givenUp(PendingRequest request, long nowNanos) {
-    if (request.sequence() != 0) {
+    if (request.isNumbered()) {
       latencyNanos = Long.MAX_VALUE;
       halveAfterSlowAnswer(request, nowNanos);
     }

@@ -37,7 +37,7 @@ final class SilentStreamProbe {
     this.ids = ids;
   }
 
-  /** Called last in every turn. */
+  /** Called last in every step. */
   void assess() {
     if (session.isLive() && links.main().isEmpty() && links.anyUp()) {
       step.timers().setUnlessEarlier(LOOK, step.nanos() + links.greetingNanos() / 2, this::look);

@@ -21,15 +21,15 @@ import java.util.TreeSet;
  * under the first that exists. Not thread-safe.
  *
  * <pre>
- * subscribed  event                                     action
- * no          a stream is up                            Observe after the last position
- * yes         new main node                             Unobserve here, Observe there
- * yes         the stream is lost                        move to another node, or report the disconnect
- * yes         first Resync, or one at a newer position  deliver it once it is complete
- * yes         Resync at the last position               drop it: nothing happened
- * yes         Resync at an older position               drop it
- * yes         Events                                    deliver those after the last position
- * any         the observer's queue overflowed           Observe again, and deliver the Resync
+ * isSubscribed  event                                     action
+ * false         a stream is up                            Observe after the last position
+ * true          new main node                             Unobserve here, Observe there
+ * true          the stream is lost                        move to another node, or report the disconnect
+ * true          first Resync, or one at a newer position  deliver it once it is complete
+ * true          Resync at the last position               drop it: nothing happened
+ * true          Resync at an older position               drop it
+ * true          Events                                    deliver those after the last position
+ * any           the observer's queue overflowed           Observe again, and deliver the Resync
  * </pre>
  */
 final class Subscriptions {
@@ -40,20 +40,60 @@ final class Subscriptions {
     /**
      * Elections to hide: their names are other Unicode forms of an observed election that exists.
      */
-    final TreeSet<ElectionName> others = new TreeSet<>();
+    final TreeSet<ElectionName> hidden = new TreeSet<>();
 
+    /**
+     * Identifies its {@code Observe} at the node; valid while it is subscribed. Each move takes a
+     * new one, so that late messages from the previous node match nothing.
+     */
     long id;
+
+    /**
+     * The stream on which its {@code Observe} was sent. Empty while no stream is up, and from a
+     * rejection until the retry.
+     */
     Optional<NodeLink> at = Optional.empty();
+
+    /**
+     * The position of the last resync or event delivered; empty before the first. It survives
+     * moves, so that a node that lags cannot take the observer back.
+     */
     Optional<ElectionEvent.Position> position = Optional.empty();
+
+    /**
+     * What the observer was last told: true from a complete {@code Resync} until a rejection, or
+     * until no stream is left to move to.
+     */
     boolean connected;
+
+    /**
+     * Whether the observer's queue has overflowed since the last resync was delivered. It has lost
+     * events up to {@link #position}, so it needs a resync even at that same position.
+     */
     boolean mustResync;
-    boolean begun;
-    boolean refused;
-    List<ElectionView> views = new ArrayList<>();
+
+    /**
+     * Whether a complete {@code Resync} has arrived for the current {@link #id}. Events before that
+     * are dropped, because they might follow a gap.
+     */
+    boolean hasResynced;
+
+    /**
+     * Whether a rejection was logged since the last complete {@code Resync}, so that retries log no
+     * more.
+     */
+    boolean hasWarned;
+
+    /** The views of a {@code Resync} whose last message has not arrived yet. */
+    List<ElectionView> partialViews = new ArrayList<>();
 
     Subscription(long observation, List<ElectionName> elections) {
       this.observation = observation;
       this.elections = elections;
+    }
+
+    boolean isSubscribed() {
+      return at.isPresent();
     }
 
     List<ElectionName> forms() {
@@ -62,16 +102,16 @@ final class Subscriptions {
 
     /** Returns the views that the observer asked for. Later events are filtered in the same way. */
     List<ElectionView> meant(List<ElectionView> all) {
-      others.clear();
+      hidden.clear();
       elections.stream()
           .map(ElectionName::forms)
           .filter(forms -> forms.size() > 1)
           .flatMap(forms -> forms.stream().filter(it -> isIn(all, it)).skip(1))
           .filter(it -> !elections.contains(it))
-          .forEach(others::add);
-      return others.isEmpty()
+          .forEach(hidden::add);
+      return hidden.isEmpty()
           ? all
-          : all.stream().filter(it -> !others.contains(it.election())).toList();
+          : all.stream().filter(it -> !hidden.contains(it.election())).toList();
     }
 
     private static boolean isIn(List<ElectionView> views, ElectionName name) {
@@ -82,7 +122,11 @@ final class Subscriptions {
   private final ClientStep step;
   private final NodeLinks links;
   private final RequestIds ids;
+
+  /** Every open observation, by the host's number for it. */
   private final TreeMap<Long, Subscription> byObservation = new TreeMap<>();
+
+  /** Those that are subscribed, by the id that the node's messages carry. */
   private final TreeMap<Long, Subscription> byId = new TreeMap<>();
 
   Subscriptions(ClientStep step, NodeLinks links, RequestIds ids) {
@@ -127,7 +171,7 @@ final class Subscriptions {
     }
     pump();
     byObservation.values().stream()
-        .filter(s -> s.at.isEmpty())
+        .filter(s -> !s.isSubscribed())
         .forEach(s -> reportConnected(s, false));
   }
 
@@ -136,14 +180,14 @@ final class Subscriptions {
     if (subscription == null) {
       return false;
     }
-    subscription.views.addAll(message.views());
+    subscription.partialViews.addAll(message.views());
     if (!message.last()) {
       return true;
     }
-    List<ElectionView> views = subscription.meant(subscription.views);
-    subscription.views = new ArrayList<>();
-    subscription.begun = true;
-    subscription.refused = false;
+    List<ElectionView> views = subscription.meant(subscription.partialViews);
+    subscription.partialViews = new ArrayList<>();
+    subscription.hasResynced = true;
+    subscription.hasWarned = false;
     reportConnected(subscription, true);
     int newer = subscription.position.map(p -> message.at().compareTo(p)).orElse(1);
     if (newer > 0 || (newer == 0 && subscription.mustResync)) {
@@ -156,14 +200,14 @@ final class Subscriptions {
 
   boolean happened(ServerMessage.Events message) {
     Subscription subscription = byId.get(message.id());
-    if (subscription == null || !subscription.begun || subscription.position.isEmpty()) {
+    if (subscription == null || !subscription.hasResynced || subscription.position.isEmpty()) {
       return false;
     }
     ElectionEvent.Position last = subscription.position.get();
     List<ElectionEvent> events =
         message.events().stream()
             .filter(e -> e.position().compareTo(last) > 0)
-            .filter(e -> !subscription.others.contains(e.election()))
+            .filter(e -> !subscription.hidden.contains(e.election()))
             .toList();
     if (events.isEmpty()) {
       return false;
@@ -179,8 +223,8 @@ final class Subscriptions {
     if (subscription == null) {
       return false;
     }
-    if (!subscription.refused) {
-      subscription.refused = true;
+    if (!subscription.hasWarned) {
+      subscription.hasWarned = true;
       step.warn("the observation was rejected: " + message.failure().message());
     }
     subscription.at = Optional.empty();
@@ -192,7 +236,7 @@ final class Subscriptions {
 
   private void move(Subscription subscription) {
     Optional<NodeLink> target = links.main();
-    if (target.isEmpty() && subscription.at.isEmpty()) {
+    if (target.isEmpty() && !subscription.isSubscribed()) {
       target = links.mainOrAnyUp();
     }
     if (target.isEmpty() || target.equals(subscription.at)) {
@@ -201,8 +245,8 @@ final class Subscriptions {
     leave(subscription);
     subscription.id = ids.next();
     subscription.at = target;
-    subscription.begun = false;
-    subscription.views = new ArrayList<>();
+    subscription.hasResynced = false;
+    subscription.partialViews = new ArrayList<>();
     byId.put(subscription.id, subscription);
     step.send(
         target.get(),

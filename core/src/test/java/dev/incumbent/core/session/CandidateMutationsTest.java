@@ -88,13 +88,13 @@ class CandidateMutationsTest {
         mutation(
             "remembers what it saw for ever",
             "PriorityTakeover",
-            "seen = lower;",
-            "seen = lower.or(() -> seen);",
+            "lowerHolder = lower;",
+            "lowerHolder = lower.or(() -> lowerHolder);",
             "forgetsTheObservedHolderWhenNoLowerPriorityCandidateLeads"),
         mutation(
             "asks on when it leads",
             "PriorityTakeover",
-            "existing = Optional.empty();\n    round++;\n    context.step().timers().cancel(timer());",
+            "queued = Optional.empty();\n    round++;\n    context.step().timers().cancel(timer());",
             "",
             "asksNoMoreOnceItIsGranted"));
   }
@@ -148,7 +148,7 @@ class CandidateMutationsTest {
         mutation(
             "forgets what was updated while it entered",
             "CandidacyProtocol",
-            "if (!shown.equals(campaign.metadata())) {",
+            "if (!sentMetadata.equals(campaign.metadata())) {",
             "if (false) {",
             "showsWhatWasUpdatedBeforeTheCampaignWasAnswered"));
   }

@@ -141,8 +141,8 @@ class SourceMutationsTest {
         2,
         "close: closing a client whose work is stuck",
         "session/LeadershipProtocol",
-        "if (leaving) {\n      context.leaveReturns(candidacy.id());",
-        "if (!leaving) {\n      context.leaveReturns(candidacy.id());");
+        "if (closeRequested) {\n      context.leaveReturns(candidacy.id());",
+        "if (!closeRequested) {\n      context.leaveReturns(candidacy.id());");
   }
 
   @Test
