@@ -54,7 +54,7 @@ final class HealingCheck {
       throw new ViolationException(
           "S-1", write.writer() + " loses a pause or resumption of " + after.name());
     }
-    if (lastRunMillis(after) < lastRunMillis(lost)) {
+    if (write.knowledge().owesRun() && lastRunMillis(after) < lastRunMillis(lost)) {
       throw new ViolationException(
           "S-1", write.writer() + " loses the completed run of " + after.name());
     }

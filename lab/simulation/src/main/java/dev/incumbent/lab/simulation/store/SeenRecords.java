@@ -7,6 +7,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.lab.simulation.check.RecordCheck;
 import dev.incumbent.lab.simulation.client.SimClient;
@@ -43,6 +44,12 @@ final class SeenRecords {
 
     /** Whether it has since read a record that cannot descend from {@link #followed}. */
     private boolean sawRollback;
+
+    /**
+     * Whether a record since that rollback had a completed run. An idle process then has none to
+     * restore, and an operator may remove the election.
+     */
+    private boolean sawRunSince;
   }
 
   private final SimClient client;
@@ -169,6 +176,8 @@ final class SeenRecords {
       boolean follows = purpose == Purpose.FOLLOWING && !seen.sawRollback && isSuccessor;
       seen.followed = Optional.of(read).filter(it -> follows);
     }
+    boolean hasRun = read.view().flatMap(ElectionView::lastRun).isPresent();
+    seen.sawRunSince = seen.sawRollback && (seen.sawRunSince || hasRun);
   }
 
   /** The store has confirmed one of its writes. */
@@ -178,6 +187,7 @@ final class SeenRecords {
     see(seen, Optional.of(stored), written);
     seen.followed = Optional.of(written);
     seen.sawRollback = false;
+    seen.sawRunSince = false;
   }
 
   private static void see(Seen seen, Optional<StoredRecord> stored, RecordState state) {
@@ -219,7 +229,8 @@ final class SeenRecords {
         openRequests.values().stream()
             .filter(it -> it instanceof Operation.Operate || it instanceof Operation.Remove)
             .anyMatch(it -> it.election().equals(name));
-    return new RecordCheck.Knowledge(seen.largestToken, lost, isOperating);
+    boolean owesRun = !seen.sawRunSince || lost.filter(this::listsSession).isPresent();
+    return new RecordCheck.Knowledge(seen.largestToken, lost, owesRun, isOperating);
   }
 
   boolean lastSaw(ElectionName name, long version) {
