@@ -15,6 +15,15 @@ public interface FencedLeadership {
   void onStop(Consumer<StopSignal.Cause> listener);
 
   /**
+   * Sets what runs after the work and the last {@code Leadership.call} have returned, on the
+   * candidacy's own thread. It counts as a part of the work: the release waits for it within the
+   * drain bound, and the candidacy neither finishes nor leads again before it returns.
+   *
+   * @param action may block, and must not throw
+   */
+  void afterLastCall(Runnable action);
+
+  /**
    * How much longer a fenced write may wait so that the work can return within its drain bound
    * (S-3), or {@link Long#MAX_VALUE} if no bound limits it.
    *

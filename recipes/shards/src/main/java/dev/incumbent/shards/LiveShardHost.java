@@ -14,8 +14,11 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.HealthConfig;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.Read;
+import dev.incumbent.election.internal.FencedLeadership;
+import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import java.lang.System.Logger.Level;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Runs a member on an {@link Incumbent}, a thread and the system's clock. */
 final class LiveShardHost implements ShardHost {
@@ -120,6 +124,23 @@ final class LiveShardHost implements ShardHost {
     return loop.close(candidacy);
   }
 
+  /** The application's hooks block, so the action's stage is complete when it returns. */
+  @Override
+  public void afterLastCall(Leadership leadership, Supplier<CompletionStage<?>> action) {
+    if (!(leadership instanceof FencedLeadership held)) {
+      throw new IllegalStateException(
+          "This coordinator's client cannot run onClose after the last call. Use a built-in one.");
+    }
+    held.afterLastCall(
+        () -> {
+          // An interrupt was meant for the work, which has returned.
+          Thread.interrupted();
+          LeadershipFrame.set(new LeadershipFrame(leadership, false, null));
+          var unused = action.get();
+          LeadershipFrame.set(null);
+        });
+  }
+
   /** Options are functions, so they are checked and known only once they have been applied. */
   void applyOptions() {
     var unused = options.fences();
@@ -173,6 +194,11 @@ final class LiveShardHost implements ShardHost {
   @Override
   public void log(Level level, String message) {
     ShardLoop.LOG.log(level, message);
+  }
+
+  @Override
+  public void log(Level level, String message, Throwable failure) {
+    ShardLoop.LOG.log(level, message, failure);
   }
 
   private record AnyChange(Runnable changed) implements ElectionObserver {

@@ -1,6 +1,7 @@
 package dev.incumbent.shards;
 
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.internal.ServiceErrors;
 import java.util.Base64;
@@ -15,13 +16,27 @@ import java.util.stream.Stream;
  * What a member publishes as the metadata of its slot: {@code shards=64 state=active owns=/x8
  * token=7 address=http://a:8080}. Later versions may add fields before the address.
  *
+ * <p>A member with {@code onOpen} adds {@code opening=12:BQ} after the token and the error: the
+ * first shard that it is opening, and a bitmap from that one on. The bitmap is cut where the
+ * metadata is full, which takes more than 8,000 shards. A shard beyond it seems to be served, as
+ * all do to 0.11.0, and its calls are refused.
+ *
  * @param member its candidate name, which the slot carries beside the metadata
- * @param shards those that it serves now; never modified
+ * @param shards those that it serves or is opening; never modified
+ * @param opening those whose {@code onOpen} is running; empty if it has no such hook
  */
-record MemberReport(String member, int count, State state, BitSet shards, String address) {
+record MemberReport(
+    String member,
+    int count,
+    State state,
+    BitSet shards,
+    Optional<BitSet> opening,
+    String address) {
   private static final Pattern FORMAT =
       Pattern.compile("shards=([0-9]{1,9}) state=(\\S+) owns=(\\S*) .*?address=(.*)");
   private static final Pattern TOKEN = Pattern.compile("\\S+ \\S+ \\S+ token=([0-9]+) ");
+  private static final Pattern OPENING =
+      Pattern.compile("\\S+ \\S+ \\S+ token=\\S+(?: error=\\S*)? opening=([0-9]{1,5}):(\\S*) ");
 
   enum State {
     /** It is counted in the assignment, but does not campaign yet. */
@@ -48,7 +63,13 @@ record MemberReport(String member, int count, State state, BitSet shards, String
         .map(
             it ->
                 isStale
-                    ? new MemberReport(it.member, it.count, State.JOINING, new BitSet(), it.address)
+                    ? new MemberReport(
+                        it.member,
+                        it.count,
+                        State.JOINING,
+                        new BitSet(),
+                        Optional.empty(),
+                        it.address)
                     : it);
   }
 
@@ -64,13 +85,28 @@ record MemberReport(String member, int count, State state, BitSet shards, String
             .findFirst()
             .orElse(State.FAILING);
     try {
-      BitSet shards = BitSet.valueOf(Base64.getDecoder().decode(fields.group(3)));
+      BitSet shards = decode(fields.group(3), 0);
+      Optional<BitSet> opening =
+          Optional.of(OPENING.matcher(fields.group()))
+              .filter(Matcher::lookingAt)
+              .map(it -> decode(it.group(2), Integer.parseInt(it.group(1))));
       return Optional.of(
           new MemberReport(
-              member, Integer.parseInt(fields.group(1)), state, shards, fields.group(4)));
+              member, Integer.parseInt(fields.group(1)), state, shards, opening, fields.group(4)));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
+  }
+
+  private static BitSet decode(String bitmap, int first) {
+    BitSet shards = new BitSet();
+    BitSet.valueOf(Base64.getDecoder().decode(bitmap)).stream()
+        .forEach(it -> shards.set(first + it));
+    return shards;
+  }
+
+  private static String encode(BitSet shards) {
+    return Base64.getEncoder().withoutPadding().encodeToString(shards.toByteArray());
   }
 
   /**
@@ -82,16 +118,31 @@ record MemberReport(String member, int count, State state, BitSet shards, String
 
   /** With the error of the member's work, which only monitoring reads. */
   Bytes metadata(long token, Optional<String> error) {
-    String owns = Base64.getEncoder().withoutPadding().encodeToString(shards.toByteArray());
-    String fields = "shards=" + count + " state=" + state.word() + " owns=" + owns;
-    return Bytes.utf8(
-        fields + " token=" + token + ServiceErrors.field(error) + " address=" + address);
+    String fields = "shards=" + count + " state=" + state.word() + " owns=" + encode(shards);
+    fields += " token=" + token + ServiceErrors.field(error);
+    String last = " address=" + address;
+    if (opening.isPresent()) {
+      int first = Math.max(0, opening.get().nextSetBit(0));
+      fields += " opening=" + first + ":";
+      int room = CampaignConfig.MAX_METADATA_BYTES - Bytes.utf8(fields + last).length();
+      // Four characters hold 24 shards.
+      fields += encode(opening.get().get(first, first + room / 4 * 24));
+    }
+    return Bytes.utf8(fields + last);
+  }
+
+  boolean isOpening(int shard) {
+    return opening.isPresent() && opening.get().get(shard);
+  }
+
+  boolean serves(int shard) {
+    return shards.get(shard) && !isOpening(shard);
   }
 
   MemberReport without(BitSet others) {
     BitSet rest = (BitSet) shards.clone();
     rest.andNot(others);
-    return new MemberReport(member, count, state, rest, address);
+    return new MemberReport(member, count, state, rest, opening, address);
   }
 
   ShardOwner asOwner() {

@@ -3,6 +3,9 @@ package dev.incumbent.shards;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.LeadershipFrame;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,8 +19,8 @@ public record Shard(int number, Leadership leadership) {
   private static final Pattern ELECTION = Pattern.compile(".+/shard/([0-9]{1,5})");
 
   /**
-   * The shard under which the calling thread works: in a shard's work, in {@link Shards#call}, or
-   * in a {@code @PerShard} method.
+   * The shard under which the calling thread works: in a shard's work or hook, in {@link
+   * Shards#call}, or in a {@code @PerShard} method.
    *
    * @throws IllegalStateException if there is none
    */
@@ -35,6 +38,15 @@ public record Shard(int number, Leadership leadership) {
   /** Set when the shard is being handed over or was lost. The work must then return. */
   public StopSignal stopSignal() {
     return leadership.stopSignal();
+  }
+
+  /** Starts the application's code. Whatever it throws fails the stage. */
+  CompletionStage<?> begin(AsyncShardWork work) {
+    try {
+      return Objects.requireNonNull(work.begin(this), "the stage of the shard's work");
+    } catch (Throwable t) {
+      return CompletableFuture.failedStage(t);
+    }
   }
 
   boolean isServing() {

@@ -107,7 +107,8 @@ final class ShardAdmission {
     if (slot == null && slots.mayTake(roster) && conflicts.isEmpty()) {
       roster
           .findFreeSlot()
-          .ifPresent(it -> slots.take(it, config.report(State.JOINING, new BitSet())));
+          .ifPresent(
+              it -> slots.take(it, config.report(State.JOINING, new BitSet(), new BitSet())));
     } else if (slot != null && conflicts.stream().anyMatch(it -> precedes(it, slot))) {
       slots.leave();
     }

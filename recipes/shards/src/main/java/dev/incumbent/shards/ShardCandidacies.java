@@ -10,6 +10,7 @@ import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.shards.MemberReport.State;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,17 +23,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 
 /**
  * A member's part in the shard elections: it campaigns for what is assigned to it, and hands over
  * what is not. The elections alone decide who owns a shard (H-1).
  *
- * <p>Threads: {@link #find}, {@link #serving} and the failures by any thread, the rest on the
- * member's loop.
+ * <p>Threads: the methods that find or list shards, the closer and the failures by any thread, the
+ * rest on the member's loop.
  */
 final class ShardCandidacies {
   private static final int MAX_FAILURES = 3;
   private static final long SUCCESS_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ShardConfig config;
@@ -41,11 +44,34 @@ final class ShardCandidacies {
   private final BooleanSupplier isAdmitted;
   private final IntConsumer keepsFailing;
   private final TreeMap<Integer, Entry> entries = new TreeMap<>();
-  private final Map<Integer, Shard> started = new ConcurrentHashMap<>();
+  private final ShardCloser closer;
+  private final RebalanceDelay delay;
+
+  /** A shard has at most one: an entry is replaced only after its work and hooks have returned. */
+  private final Map<Integer, Tenure> started = new ConcurrentHashMap<>();
+
+  /** When each hand-over to a member with {@code onOpen} began, until that shard is served. */
+  private final Map<Integer, Long> given = new HashMap<>();
+
   private final AtomicLong failures = new AtomicLong();
   private volatile Optional<RepeatedError> lastError = Optional.empty();
 
   private record RepeatedError(String text, long atNanos) {}
+
+  /** One leadership of a shard. It is opening until {@code onOpen} has returned. */
+  private static final class Tenure {
+    private final Shard shard;
+    private volatile boolean isOpen;
+
+    /** When it began, and later when it was opened. */
+    private volatile long sinceNanos;
+
+    Tenure(Shard shard, boolean isOpen, long sinceNanos) {
+      this.shard = shard;
+      this.isOpen = isOpen;
+      this.sinceNanos = sinceNanos;
+    }
+  }
 
   /**
    * @param isAdmitted whether work may start now; asked on any thread
@@ -62,16 +88,42 @@ final class ShardCandidacies {
     this.work = work;
     this.isAdmitted = isAdmitted;
     this.keepsFailing = keepsFailing;
+    closer = new ShardCloser(config, host, this::countFailure);
+    delay = new RebalanceDelay(config.rebalanceDelay());
+  }
+
+  ShardCloser closer() {
+    return closer;
   }
 
   Optional<Shard> find(int shard) {
-    return Optional.ofNullable(started.get(shard)).filter(Shard::isServing);
+    return Optional.ofNullable(started.get(shard))
+        .filter(it -> it.isOpen)
+        .map(it -> it.shard)
+        .filter(Shard::isServing);
   }
 
   BitSet serving() {
+    return select(it -> it.isOpen);
+  }
+
+  BitSet opening() {
+    return select(it -> !it.isOpen);
+  }
+
+  private BitSet select(Predicate<Tenure> condition) {
     BitSet shards = new BitSet();
-    started.values().stream().filter(Shard::isServing).forEach(it -> shards.set(it.number()));
+    started.values().stream()
+        .filter(it -> condition.test(it) && it.shard.isServing())
+        .forEach(it -> shards.set(it.shard.number()));
     return shards;
+  }
+
+  /** The text is constant, because each change of a published error makes all members read. */
+  Optional<String> findSlowOpen() {
+    return select(it -> !it.isOpen && host.nanos() - it.sinceNanos > SLOW_NANOS).stream()
+        .mapToObj(it -> "onOpen of shard " + it + " has not returned for over a minute.")
+        .findFirst();
   }
 
   long failures() {
@@ -110,6 +162,7 @@ final class ShardCandidacies {
     int[] owners = ShardAssignment.assign(config.count(), members);
     int self = members.indexOf(own);
     long nowNanos = host.nanos();
+    delay.holdBack(owners, members, nowNanos);
     release(owners, members, self, nowNanos);
     long young = entries.values().stream().filter(it -> it.isYoung(nowNanos)).count();
     for (int shard = 0; shard < owners.length; shard++) {
@@ -127,8 +180,25 @@ final class ShardCandidacies {
     return host.isStore() ? ShardPace.MAX_YOUNG : Shards.MAX_COUNT;
   }
 
+  /** A move lasts until its shard is served. One that nobody opens counts for a drain timeout. */
+  private int countMoves(List<MemberReport> members, long nowNanos) {
+    BitSet moves = new BitSet();
+    entries.values().stream()
+        .filter(it -> it.isMoving(nowNanos))
+        .forEach(it -> moves.set(it.number));
+    for (int shard : List.copyOf(given.keySet())) {
+      boolean isRecent = nowNanos - given.getOrDefault(shard, 0L) < config.drainTimeout().toNanos();
+      if (members.stream().anyMatch(it -> it.isOpening(shard))
+          || (isRecent && members.stream().noneMatch(it -> it.serves(shard)))) {
+        moves.set(shard);
+      }
+    }
+    given.keySet().removeIf(it -> !moves.get(it));
+    return moves.cardinality();
+  }
+
   private void release(int[] owners, List<MemberReport> members, int self, long nowNanos) {
-    long moves = entries.values().stream().filter(it -> it.isMoving(nowNanos)).count();
+    int moves = countMoves(members, nowNanos);
     // For each member, how many lower shards it has yet to get: it campaigns for those first.
     int[] awaited = new int[members.size()];
     for (int shard = 0; shard < owners.length; shard++) {
@@ -159,8 +229,8 @@ final class ShardCandidacies {
 
   /** Gives the running work this cause, instead of that of the close that follows. */
   void signalStop(StopSignal.Cause cause) {
-    for (Shard shard : started.values()) {
-      if (shard.leadership() instanceof FencedLeadership leadership) {
+    for (Tenure tenure : started.values()) {
+      if (tenure.shard.leadership() instanceof FencedLeadership leadership) {
         leadership.signalStop(cause);
       }
     }
@@ -168,6 +238,7 @@ final class ShardCandidacies {
 
   void closeAll() {
     entries.values().forEach(Entry::close);
+    delay.reset();
   }
 
   /**
@@ -214,30 +285,38 @@ final class ShardCandidacies {
         return CompletableFuture.completedStage(leadership);
       }
       Shard shard = new Shard(number, leadership);
-      long startNanos = host.nanos();
+      Tenure tenure = new Tenure(shard, config.onOpen().isEmpty(), host.nanos());
+      closer.register(shard, () -> tenure.isOpen);
       CompletionStage<?> stop = leadership.stopSignal().asStage();
-      started.put(number, shard);
+      started.put(number, tenure);
       elected = true;
       host.run(() -> {});
       host.after(stop, () -> {});
-      return start(shard)
+      return config
+          .onOpen()
+          .<CompletionStage<?>>map(it -> shard.begin(it).thenCompose(done -> serve(tenure)))
+          .orElseGet(() -> shard.begin(work))
           .thenCompose(done -> stop)
           .whenComplete(
               (done, failure) -> {
-                started.remove(number, shard);
+                started.remove(number, tenure);
                 if (failure != null && shard.isServing()) {
                   countFailure();
-                  host.run(() -> failed(host.nanos() - startNanos, failure));
+                  closer.limitAfterFailure(leadership);
+                  // However long a failed onOpen took, the shard has not worked.
+                  long workedNanos = tenure.isOpen ? host.nanos() - tenure.sinceNanos : 0;
+                  host.run(() -> failed(workedNanos, failure));
                 }
               });
     }
 
-    private CompletionStage<?> start(Shard shard) {
-      try {
-        return Objects.requireNonNull(work.begin(shard), "the stage of the shard's work");
-      } catch (Throwable t) {
-        return CompletableFuture.failedStage(t);
-      }
+    /** A shard that was stopped while it opened is only closed. */
+    private CompletionStage<?> serve(Tenure opened) {
+      opened.sinceNanos = host.nanos();
+      opened.isOpen = true;
+      host.run(() -> {});
+      return opened.shard.begin(
+          opened.shard.isServing() ? work : CompletableFuture::completedStage);
     }
 
     private void failed(long workedNanos, Throwable failure) {
@@ -270,6 +349,7 @@ final class ShardCandidacies {
     void handOver(MemberReport successor) {
       moving = true;
       movingSinceNanos = host.nanos();
+      successor.opening().ifPresent(it -> given.put(number, movingSinceNanos));
       host.after(
           candidacy.handOver(new CandidateName(successor.member())),
           () -> {

@@ -4,6 +4,7 @@ import dev.incumbent.election.CandidateName;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
@@ -23,6 +24,9 @@ record ShardConfig(
     int maxMoves,
     Duration initialDelay,
     Duration drainTimeout,
+    Duration rebalanceDelay,
+    Optional<AsyncShardWork> onOpen,
+    Optional<AsyncShardWork> onClose,
     BooleanSupplier inTransaction) {
   private static final String CLEANUP = " cleanup";
   private static final Pattern COUNTED = Pattern.compile(".*#[0-9a-f]{8}-([0-9]{1,5})");
@@ -47,8 +51,8 @@ record ShardConfig(
     return name.matches() ? Integer.parseInt(name.group(1)) != count : !isCleanup(candidate);
   }
 
-  MemberReport report(MemberReport.State state, BitSet shards) {
-    return new MemberReport(member, count, state, shards, address);
+  MemberReport report(MemberReport.State state, BitSet shards, BitSet opening) {
+    return new MemberReport(member, count, state, shards, onOpen.map(it -> opening), address);
   }
 
   String shardPrefix() {

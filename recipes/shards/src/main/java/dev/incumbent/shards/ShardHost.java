@@ -5,12 +5,14 @@ import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.HealthConfig;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Everything that a member's decisions need from outside: a clock, a loop, a log and the elections.
@@ -52,6 +54,8 @@ interface ShardHost {
 
   void log(Level level, String message);
 
+  void log(Level level, String message, Throwable failure);
+
   /** Reads one page of at most {@link ShardRoster#PAGE} elections, linearizably. */
   CompletableFuture<Elections.Page> list(String prefix, String after);
 
@@ -73,6 +77,13 @@ interface ShardHost {
    * Closes the candidacy without blocking. Completes when its work has returned or is abandoned.
    */
   CompletionStage<Void> close(Candidacy candidacy);
+
+  /**
+   * Runs the action under the leadership, after its work and its last call. It may block. Its stage
+   * counts as a part of the work: the release waits for it within the drain timeout, and the
+   * candidacy neither finishes nor leads again before it has completed.
+   */
+  void afterLastCall(Leadership leadership, Supplier<CompletionStage<?>> action);
 
   /** The application's health check. The campaigns of this host do not run it. */
   default Optional<HealthConfig> findHealthConfig() {

@@ -10,7 +10,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: the methods that are not private by any thread, the rest on its loop.
  */
 final class ShardMember {
+  /** The first failures may be a brief outage that all members share. */
+  private static final long FIRST_FAILING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final long MIN_FAILING_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long MAX_FAILING_NANOS = TimeUnit.MINUTES.toNanos(16);
 
@@ -37,10 +42,26 @@ final class ShardMember {
   private final ShardAdmission admission;
   private final MemberHealth health;
   private final ObservedElections inheritable;
+
+  /** The shards that no member serves, which are reported. */
   private final UnownedShards unowned;
+
+  /** Those of them that no member is opening either, for which another member may be needed. */
+  private final UnownedShards vacant;
+
+  /** Advances whenever the owners may have changed, and terminates when this member stops. */
+  private final Phaser steps = new Phaser(1);
+
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   private volatile List<MemberReport> peers = List.of();
+
+  /**
+   * The reports of the first read that have this member's address, until each has changed or was
+   * renewed. Such a member can be a dead process that this one has replaced.
+   */
+  private volatile List<MemberReport> predecessors = List.of();
+
   private volatile ShardStatus status;
   private volatile Optional<String> error = Optional.empty();
   private volatile boolean suspended;
@@ -48,6 +69,7 @@ final class ShardMember {
   private @Nullable ShardRoster roster;
   private long ttlNanos = TimeUnit.SECONDS.toNanos(5);
   private long rosterNanos;
+  private long firstRosterNanos;
   private long askedNanos;
   private long listedNanos;
 
@@ -71,10 +93,10 @@ final class ShardMember {
     admission = new ShardAdmission(config, host, slots, this::read);
     health = new MemberHealth(config.group(), host);
     candidacies =
-        new ShardCandidacies(
-            config, host, work, admission::isAdmitted, it -> fail(it, "its work keeps failing"));
+        new ShardCandidacies(config, host, work, admission::isAdmitted, it -> fail(it, true));
     inheritable = new ObservedElections(host, () -> {});
     unowned = new UnownedShards(host, config.group(), config.count());
+    vacant = new UnownedShards(host, config.group(), config.count());
     status = new ShardStatus(0, 0, config.count(), Duration.ZERO, 0);
     failingUntilNanos = host.nanos();
     nextLateWarningNanos = failingUntilNanos;
@@ -98,10 +120,22 @@ final class ShardMember {
     return Stream.concat(health.findProblem().stream(), admission.findConflict().stream());
   }
 
-  Optional<ShardOwner> findOtherOwner(int shard) {
+  Phaser steps() {
+    return steps;
+  }
+
+  Optional<ShardOwner> findOwner(int shard, Predicate<ShardOwner> isWanted) {
+    return candidacies
+        .find(shard)
+        .map(it -> new ShardOwner(config.member(), config.address()))
+        .filter(isWanted)
+        .or(() -> otherOwners(shard).filter(isWanted).findFirst());
+  }
+
+  /** More than one while a report is out of date. */
+  Stream<ShardOwner> otherOwners(int shard) {
     return peers.stream()
-        .filter(it -> it.shards().get(shard))
-        .findFirst()
+        .filter(it -> it.serves(shard) && !predecessors.contains(it))
         .map(MemberReport::asOwner);
   }
 
@@ -130,7 +164,7 @@ final class ShardMember {
     host.run(
         () -> {
           if (candidacies.find(shard).isPresent()) {
-            fail(shard, "its work keeps failing");
+            fail(shard, true);
             if (peers.stream().anyMatch(it -> it.state() == State.ACTIVE)) {
               candidacies.close(shard);
             }
@@ -171,6 +205,7 @@ final class ShardMember {
       peers = List.of();
       status = new ShardStatus(0, 0, config.count(), Duration.ZERO, candidacies.failures());
       host.stop();
+      steps.forceTermination();
       stopped.complete(null);
     }
   }
@@ -209,7 +244,7 @@ final class ShardMember {
     return !host.isStore()
         || roster == null
         || (slots.held().isPresent() && !admission.isAdmitted())
-        || (status.unowned() > 0 && host.nanos() - listedNanos > ttlNanos);
+        || (vacant.count() > 0 && host.nanos() - listedNanos > ttlNanos);
   }
 
   private void readNext() {
@@ -222,6 +257,14 @@ final class ShardMember {
   private void accept(ShardRoster read) {
     rosterNanos = host.nanos();
     admission.accept(read, rosterNanos);
+    firstRosterNanos = roster == null ? rosterNanos : firstRosterNanos;
+    predecessors =
+        read.slots().stream()
+            .filter(it -> !it.hasRenewedWithin(read.askedNanos() - firstRosterNanos))
+            .flatMap(it -> it.report().stream())
+            .filter(it -> !it.address().isEmpty() && it.address().equals(config.address()))
+            .filter(it -> roster == null || predecessors.contains(it))
+            .toList();
     roster = read;
     usedSlots = Math.max(usedSlots, read.used());
     listedNanos = read.isListed() ? rosterNanos : listedNanos;
@@ -241,8 +284,12 @@ final class ShardMember {
     long nowNanos = host.nanos();
     Optional<ShardRoster> current =
         Optional.ofNullable(roster).filter(it -> nowNanos - rosterNanos < ttlNanos);
+    // In this order, a shard that opens in between is not missed.
+    BitSet opening = candidacies.opening();
     BitSet serving = candidacies.serving();
-    measure(current, serving, nowNanos);
+    opening.andNot(serving);
+    measure(current, serving, opening, nowNanos);
+    steps.arrive();
     current.ifPresent(it -> admission.reportConflict(it, wanted));
     health.step(nowNanos);
     try {
@@ -262,7 +309,7 @@ final class ShardMember {
         inheritable.close();
         candidacies.closeAll();
       } else {
-        current.ifPresent(it -> follow(it, serving, nowNanos));
+        current.ifPresent(it -> follow(it, serving, opening, nowNanos));
       }
     } catch (UnavailableException closedIncumbent) {
       stop();
@@ -277,18 +324,21 @@ final class ShardMember {
     }
   }
 
-  private void follow(ShardRoster read, BitSet serving, long nowNanos) {
+  private void follow(ShardRoster read, BitSet serving, BitSet opening, long nowNanos) {
     // Until then, a predecessor whose work does not return can still be the cause.
     long stalledNanos = config.drainTimeout().toNanos() + WARN_TTLS * ttlNanos;
-    unowned
+    vacant
         .longerThan(stalledNanos, nowNanos)
         .filter(it -> candidacies.candidateNanos(it, nowNanos) > stalledNanos)
         .findFirst()
-        .ifPresent(it -> fail(it, "it cannot start its work"));
+        .ifPresent(it -> fail(it, false));
     State working = failingUntilNanos - nowNanos > 0 ? State.FAILING : State.ACTIVE;
-    MemberReport own = config.report(wanted && !suspended ? working : State.DRAINING, serving);
+    BitSet held = (BitSet) serving.clone();
+    held.or(opening);
+    MemberReport own =
+        config.report(wanted && !suspended ? working : State.DRAINING, held, opening);
     MemberSlots.Held slot = admission.slot();
-    slots.publish(own, slot, error.or(candidacies::findError));
+    slots.publish(own, slot, error.or(candidacies::findError).or(candidacies::findSlowOpen));
     List<MemberReport> members = read.members(config, slot.number(), own);
     // All leaderships of a client share one lease, so the slot's stands for the shards' too.
     boolean isLate = slot.leadership().inJeopardy();
@@ -326,42 +376,58 @@ final class ShardMember {
     }
   }
 
-  /** Leaves new shards to the others, for twice as long if the last such time is recent. */
-  private void fail(int shard, String why) {
+  /**
+   * Leaves new shards to the others, for twice as long if the last such time is recent.
+   *
+   * @param hasStarted whether the work fails; otherwise it cannot start
+   */
+  private void fail(int shard, boolean hasStarted) {
     long nowNanos = host.nanos();
     if (failingUntilNanos - nowNanos > 0) {
       return;
     }
     boolean isRecent = failingNanos > 0 && nowNanos - failingUntilNanos < MAX_FAILING_NANOS;
-    failingNanos = isRecent ? Math.min(2 * failingNanos, MAX_FAILING_NANOS) : MIN_FAILING_NANOS;
+    long leastNanos = hasStarted && !isRecent ? FIRST_FAILING_NANOS : MIN_FAILING_NANOS;
+    failingNanos =
+        Math.max(leastNanos, isRecent ? Math.min(2 * failingNanos, MAX_FAILING_NANOS) : 0);
+    String why = hasStarted ? "its work keeps failing" : "it cannot start its work";
     failingUntilNanos = nowNanos + failingNanos;
     host.log(
         Level.WARNING,
-        ("This member cannot serve shard %s of '%s', because %s. For %s min, other members take"
+        ("This member cannot serve shard %s of '%s', because %s. For %s s, other members take"
                 + " that shard and all new ones, if they can.")
-            .formatted(shard, config.group(), why, TimeUnit.NANOSECONDS.toMinutes(failingNanos)));
+            .formatted(shard, config.group(), why, TimeUnit.NANOSECONDS.toSeconds(failingNanos)));
   }
 
-  private void measure(Optional<ShardRoster> current, BitSet serving, long nowNanos) {
+  private void measure(
+      Optional<ShardRoster> current, BitSet serving, BitSet opening, long nowNanos) {
     List<MemberReport> others =
         current.stream()
             .flatMap(it -> it.peers(config))
             .flatMap(it -> it.report().stream())
             .toList();
     BitSet owned = (BitSet) serving.clone();
-    others.forEach(it -> owned.or(it.shards()));
+    BitSet held = (BitSet) opening.clone();
+    for (MemberReport other : others) {
+      other.shards().stream().filter(other::serves).forEach(owned::set);
+      held.or(other.shards());
+    }
     boolean hasConflict = current.filter(it -> !it.conflicts(config).isEmpty()).isPresent();
     if (hasConflict) {
       // The keys are served, under the other count.
       owned.set(0, config.count());
     }
+    held.or(owned);
+    vacant.update(held, nowNanos);
     unowned.update(owned, nowNanos);
     unowned.log(
         WARN_TTLS * ttlNanos,
         nowNanos,
         current.isEmpty()
             ? "This member cannot read the coordinator, so other members may own them."
-            : "Look for failed work or claims in the members' logs, and for paused elections.");
+            : unowned.count() > vacant.count()
+                ? "Some are waiting for onOpen to return on their member."
+                : "Look for failed work or claims in the members' logs, and for paused elections.");
     peers = others;
     status =
         new ShardStatus(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -67,6 +68,16 @@ record ShardRoster(
 
     boolean isOverdue() {
       return silentMillis > ttlMillis;
+    }
+
+    /**
+     * Whether its holder has renewed within that time before the read. A fifth of the TTL allows
+     * for an age that compares wall clocks. A holder of unknown age has renewed within its TTL.
+     */
+    boolean hasRenewedWithin(long nanos) {
+      long ageMillis =
+          listed.renewalAgeMillis().orElse(ttlMillis - Math.max(0, listed.leaseLeftMillis()));
+      return Math.max(0, ageMillis) + ttlMillis / 5 < TimeUnit.NANOSECONDS.toMillis(nanos);
     }
   }
 

@@ -8,9 +8,9 @@ import java.time.Duration;
  *
  * @param members the live members with the same shard count
  * @param owned the shards that this member serves
- * @param unowned the shards that no member serves, including those that are moving
+ * @param unowned the shards that no member serves, including those that are moving or opening
  * @param longestUnowned how long the oldest of those has been unowned; zero if there is none
- * @param failures how often a shard's work has thrown on this member
+ * @param failures how often a shard's work or hook has thrown on this member
  */
 public record ShardStatus(
     int members, int owned, int unowned, Duration longestUnowned, long failures) {}

@@ -31,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +48,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Guarantees: <a href="{@docRoot}/guarantees.html#H-1">H-1</a> (each shard is an election with
  * its own token), H-2 (balanced, with the fewest moves), H-3 (one shard count at a time), H-4 (an
- * unowned shard is reported and reassigned), H-5 (a transaction belongs to one shard). NOT
- * guaranteed: anything about writes that bypass the fence, or that a shard has an owner at every
- * moment.
+ * unowned shard is reported and reassigned), H-5 (a transaction belongs to one shard), H-6 (work
+ * and calls run between {@link Builder#onOpen} and {@link Builder#onClose}). NOT guaranteed:
+ * anything about writes that bypass the fence, or that a shard has an owner at every moment.
  *
  * <p>Each member holds an election {@code NAME/member/N}, and publishes its address and shards
  * there. From these, all members compute the same assignment: balanced within one shard, with the
@@ -76,12 +78,15 @@ public final class Shards implements AutoCloseable {
   }
 
   private List<WorkProblem> problems() {
-    return Stream.concat(
+    return Stream.of(
+            member.candidacies().findSlowOpen().stream()
+                .map(it -> new WorkProblem(WorkProblem.Kind.SLOW, name(), it)),
             member.candidacies().findError().stream()
                 .map(it -> new WorkProblem(WorkProblem.Kind.FAILING, name(), it)),
             member
                 .obstacles()
                 .map(it -> new WorkProblem(WorkProblem.Kind.CANNOT_START, name(), it)))
+        .flatMap(Function.identity())
         .toList();
   }
 
@@ -105,7 +110,12 @@ public final class Shards implements AutoCloseable {
     return config.count();
   }
 
-  /** The shard of a numeric key: the key modulo the count, never negative. It will not change. */
+  /**
+   * The shard of a numeric key: the key modulo the count, never negative. It will not change.
+   *
+   * <p>A member tends to own consecutive shards, so a few consecutive ids, such as 1 to 20 with 64
+   * shards, can all land on one member. Hash those as text: {@code shardOf(Long.toString(id))}.
+   */
   public int shardOf(long key) {
     return Math.floorMod(key, config.count());
   }
@@ -126,7 +136,8 @@ public final class Shards implements AutoCloseable {
    * Runs {@code work} on the calling thread under the shard's leadership, so that its writes are
    * fenced. A hand-over waits until it has returned. Begin and commit transactions inside it.
    *
-   * @throws NotOwnerException if this member does not own the shard; the work did not start
+   * @throws NotOwnerException if this member does not own the shard, or is opening or closing it;
+   *     the work did not start
    * @throws RejectedException if the thread is in a transaction that was opened outside this
    *     shard's leadership; the work did not start
    * @throws IllegalArgumentException if there is no such shard
@@ -168,7 +179,7 @@ public final class Shards implements AutoCloseable {
     if (current.isEmpty() || leadership.remaining().isZero()) {
       throw notOwner(shard);
     }
-    return work.call();
+    return member.candidacies().closer().callLate(leadership.grant(), work, () -> notOwner(shard));
   }
 
   private void requireNoTransaction(int shard) {
@@ -183,20 +194,65 @@ public final class Shards implements AutoCloseable {
   }
 
   private NotOwnerException notOwner(int shard) {
-    return new NotOwnerException(name(), shard, member.findOtherOwner(shard));
+    return new NotOwnerException(name(), shard, member.otherOwners(shard).findFirst());
   }
 
   /**
    * The shard's owner, for routing; empty while it has none. Never blocks. The answer can be out of
    * date, in which case that member's {@link #call} throws {@link NotOwnerException}.
    *
+   * <p>A member is not the owner before its {@link Builder#onOpen} has returned. One that already
+   * had this member's address when this one started can be its dead predecessor, and is not offered
+   * until it has shown that it is alive, usually within half a TTL.
+   *
    * @throws IllegalArgumentException if there is no such shard
    */
   public Optional<ShardOwner> ownerOf(int shard) {
     requireShard(shard);
-    return member.candidacies().find(shard).isPresent()
-        ? Optional.of(new ShardOwner(config.member(), config.address()))
-        : member.findOtherOwner(shard);
+    return member.findOwner(shard, it -> true);
+  }
+
+  /**
+   * Like {@link #ownerOf}, but waits until the shard has an owner, which can be this member. It
+   * sends nothing to the coordinator.
+   *
+   * @param timeout zero or less does not wait
+   * @return empty at the timeout, or as soon as this is closed
+   * @throws IllegalArgumentException if there is no such shard
+   */
+  public Optional<ShardOwner> awaitOwner(int shard, Duration timeout) throws InterruptedException {
+    return awaitOwner(shard, timeout, it -> true);
+  }
+
+  /**
+   * Like {@link #awaitOwner(int, Duration)}, for a retry: waits for another owner than the one that
+   * has refused a request or did not answer. That one is never returned, even if it owns the shard
+   * again, so after a timeout try {@link #ownerOf}.
+   */
+  public Optional<ShardOwner> awaitOwner(int shard, ShardOwner refused, Duration timeout)
+      throws InterruptedException {
+    Objects.requireNonNull(refused, "refused");
+    return awaitOwner(shard, timeout, it -> !it.equals(refused));
+  }
+
+  private Optional<ShardOwner> awaitOwner(
+      int shard, Duration timeout, Predicate<ShardOwner> isWanted) throws InterruptedException {
+    requireShard(shard);
+    long endNanos = host.nanos() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+    while (true) {
+      int step = member.steps().getPhase();
+      Optional<ShardOwner> owner = member.findOwner(shard, isWanted);
+      if (owner.isPresent() || step < 0) {
+        return owner;
+      }
+      try {
+        member
+            .steps()
+            .awaitAdvanceInterruptibly(step, endNanos - host.nanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException e) {
+        return member.findOwner(shard, isWanted);
+      }
+    }
   }
 
   /** The shards that this member serves at present, in order. Act on them through {@link #call}. */
@@ -214,8 +270,9 @@ public final class Shards implements AutoCloseable {
 
   /**
    * Reports that this member keeps failing to do a shard's work in {@link #call}. It releases the
-   * shard if a healthy member can take it, and gets no new shards for 1 to 16 min. Never blocks,
-   * and does nothing if this member does not own the shard.
+   * shard if a healthy member can take it, and gets no new shards for 10 s, or for 1 to 16 min if
+   * it failed within the last 16 min. Never blocks, and does nothing if this member does not own
+   * the shard.
    *
    * @throws IllegalArgumentException if there is no such shard
    */
@@ -344,6 +401,9 @@ public final class Shards implements AutoCloseable {
     private OptionalInt maxMoves = OptionalInt.empty();
     private Duration initialDelay = Duration.ofSeconds(1);
     private Duration drainTimeout = Duration.ofSeconds(20);
+    private Duration rebalanceDelay = Duration.ZERO;
+    private Optional<AsyncShardWork> onOpen = Optional.empty();
+    private Optional<AsyncShardWork> onClose = Optional.empty();
     private BooleanSupplier inTransaction = () -> false;
 
     private Builder(Incumbent incumbent, String name) {
@@ -403,7 +463,7 @@ public final class Shards implements AutoCloseable {
 
     /**
      * Sets how many shards this member hands over at a time, 1 to 1,000. Default: 1 % of the count,
-     * and at least 4.
+     * and at least 4. A move lasts until the next owner's {@link #onOpen} has returned.
      */
     public Builder maxMoves(int value) {
       maxMoves = OptionalInt.of(requireRange("Maximum moves", value, 1, 1_000));
@@ -421,9 +481,60 @@ public final class Shards implements AutoCloseable {
     }
 
     /**
-     * Sets how long a shard's work may take to return after its stop signal, and how long {@link
-     * #drain} hands over gradually. Work that takes longer is abandoned, and its shard moves when
-     * the lease has expired. 1 s to 1 day. Default: 20 s.
+     * Sets how long this member must have seen another before it hands shards to it for balance
+     * (H-2). Choose more than the time for which a deployment runs an old and a new replica
+     * together, so that each shard moves about once. Use the same on all members: a new member with
+     * a shorter delay campaigns for held-back shards in vain, which slows its other campaigns.
+     *
+     * <p>The shards of a draining, failing or dead member do not wait. The delay also applies when
+     * you add a replica, and after a member was cut off. 0 to 1 day. Default: none.
+     */
+    public Builder rebalanceDelay(Duration value) {
+      requireRange("Rebalance delay in seconds", value.toSeconds(), 0, TimeUnit.DAYS.toSeconds(1));
+      rebalanceDelay = value;
+      return this;
+    }
+
+    /**
+     * Sets the hook that loads a shard's state (H-6). It runs after the fences are claimed, and
+     * before the work or any {@link Shards#call}. Until it returns, the shard is not served or
+     * routed to, and counts as unowned in {@link ShardStatus}. After a minute, it is also reported
+     * as {@code slow}. It has no time limit, so give its requests timeouts.
+     *
+     * <p>If it throws, that counts as a failure of the {@link ShardWork}, and {@link #onClose} does
+     * not run. If the stop signal is set meanwhile, it has the drain timeout to return, and only
+     * {@code onClose} follows.
+     */
+    public Builder onOpen(ShardHook value) {
+      onOpen = Optional.of(blocking(Objects.requireNonNull(value, "onOpen")::run));
+      return this;
+    }
+
+    /**
+     * Sets the hook that stores and drops a shard's state (H-6). It runs once for each {@link
+     * #onOpen} that returned, or without that hook for each start of the work: after the stop
+     * signal or the work's failure, the work's stage, and the last call. This member does not open
+     * the shard again before it has returned.
+     *
+     * <p>The release waits for it within the drain timeout, which it shares with the work and the
+     * calls. A failure sets no stop signal: there, the lease is given up at the drain timeout, and
+     * the hook is abandoned after another. If it throws under a valid lease, that is logged as an
+     * error and counted in {@link ShardStatus#failures}, and the shard is released.
+     *
+     * <p>After a lost lease or an abandonment it runs late, when another member may own the shard,
+     * and must only drop the state. So check {@link Leadership#remaining}, store through a fence as
+     * {@code WriterIdentity.of(leadership)}, and drop the state in {@code finally}. It does not run
+     * if the process dies.
+     */
+    public Builder onClose(ShardHook value) {
+      onClose = Optional.of(blocking(Objects.requireNonNull(value, "onClose")::run));
+      return this;
+    }
+
+    /**
+     * Sets how long a shard's work, calls and hooks may take to return after its stop signal, and
+     * how long {@link #drain} hands over gradually. Work that takes longer is abandoned, and its
+     * shard moves when the lease has expired. 1 s to 1 day. Default: 20 s.
      */
     public Builder drainTimeout(Duration value) {
       requireRange("Drain timeout in seconds", value.toSeconds(), 1, TimeUnit.DAYS.toSeconds(1));
@@ -464,12 +575,14 @@ public final class Shards implements AutoCloseable {
      * @throws RejectedException see {@link Shards#join}
      */
     public Shards start(ShardWork work) {
-      Objects.requireNonNull(work, "work");
-      return startAsync(
-          shard -> {
-            work.run(shard);
-            return CompletableFuture.completedStage(shard);
-          });
+      return startAsync(blocking(Objects.requireNonNull(work, "work")));
+    }
+
+    private static AsyncShardWork blocking(ShardWork work) {
+      return shard -> {
+        work.run(shard);
+        return CompletableFuture.completedStage(shard);
+      };
     }
 
     /** Like {@link #start(ShardWork)}, with no work of its own: for {@link Shards#call} only. */
@@ -513,6 +626,9 @@ public final class Shards implements AutoCloseable {
           maxMoves.orElse(Math.max(4, count / 100)),
           initialDelay,
           drainTimeout,
+          rebalanceDelay,
+          onOpen,
+          onClose,
           inTransaction);
     }
   }

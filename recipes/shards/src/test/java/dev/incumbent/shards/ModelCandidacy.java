@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * The client's side of one candidacy, as {@code Incumbent} runs it with {@code finishAfterLoss}.
@@ -85,10 +86,14 @@ final class ModelCandidacy implements Candidacy {
     }
     wasElected = true;
     try {
-      var unused = task.begin(granted).whenComplete((it, e) -> returned(granted, e != null));
+      var unused = task.begin(granted).whenComplete((it, e) -> drain(granted, e != null));
     } catch (Exception e) {
       throw new AssertionError(e);
     }
+  }
+
+  private void drain(Lease granted, boolean failed) {
+    var unused = granted.lastAction.get().whenComplete((it, e) -> returned(granted, failed));
   }
 
   private void returned(Lease granted, boolean failed) {
@@ -198,6 +203,7 @@ final class ModelCandidacy implements Candidacy {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private String successor = "";
     private boolean isOver;
+    Supplier<CompletionStage<?>> lastAction = () -> CompletableFuture.completedStage(null);
 
     Lease(long token) {
       this.token = token;

@@ -304,6 +304,16 @@ final class ModelProcess implements ShardHost {
   }
 
   @Override
+  public void log(Level level, String message, Throwable failure) {
+    log.add(level + " " + message);
+  }
+
+  @Override
+  public void afterLastCall(Leadership leadership, Supplier<CompletionStage<?>> action) {
+    ((ModelCandidacy.Lease) leadership).lastAction = action;
+  }
+
+  @Override
   public CompletableFuture<Elections.Page> list(String prefix, String after) {
     listings++;
     if (isCut()) {

@@ -8,6 +8,7 @@ import dev.incumbent.shards.MemberReport.State;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -91,7 +92,8 @@ class ShardAssignmentTest {
   @Test
   void assignsNothingWhenAllDrain() {
     MemberReport last =
-        new MemberReport("a", 2, State.DRAINING, BitSet.valueOf(new long[] {3}), "");
+        new MemberReport(
+            "a", 2, State.DRAINING, BitSet.valueOf(new long[] {3}), Optional.empty(), "");
     assertThat(ShardAssignment.assign(2, List.of(last))).containsOnly(ShardAssignment.NOBODY);
   }
 
@@ -100,7 +102,8 @@ class ShardAssignmentTest {
     BitSet all = new BitSet();
     all.set(0, Shards.MAX_COUNT);
     String address = "http://a/ address=" + "x".repeat(237);
-    MemberReport report = new MemberReport("a", Shards.MAX_COUNT, State.DRAINING, all, address);
+    MemberReport report =
+        new MemberReport("a", Shards.MAX_COUNT, State.DRAINING, all, Optional.empty(), address);
     assertThat(report.metadata(7).length()).isLessThan(CampaignConfig.MAX_METADATA_BYTES);
     assertThat(MemberReport.parse("a", report.metadata(7))).contains(report);
   }
@@ -108,7 +111,9 @@ class ShardAssignmentTest {
   @Test
   void readsReportsOfLaterVersionsAndIgnoresOtherMetadata() {
     assertThat(MemberReport.parse("a", Bytes.utf8("shards=8 state=new owns=Aw zone=b address=x")))
-        .contains(new MemberReport("a", 8, State.FAILING, BitSet.valueOf(new long[] {3}), "x"));
+        .contains(
+            new MemberReport(
+                "a", 8, State.FAILING, BitSet.valueOf(new long[] {3}), Optional.empty(), "x"));
     assertThat(MemberReport.parse("a", Bytes.EMPTY)).isEmpty();
     assertThat(MemberReport.parse("a", Bytes.utf8("shards=8 state=active owns=? address=")))
         .isEmpty();
@@ -139,7 +144,7 @@ class ShardAssignmentTest {
       int size = 1 + random.nextInt(9);
       for (int i = 0; i < size; i++) {
         State state = states[random.nextInt(states.length)];
-        members.add(new MemberReport("m" + i, count, state, new BitSet(), ""));
+        members.add(new MemberReport("m" + i, count, state, new BitSet(), Optional.empty(), ""));
       }
       int lowest = random.nextInt(size);
       int range = 1 + random.nextInt(size + 1);

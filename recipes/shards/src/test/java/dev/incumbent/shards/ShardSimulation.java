@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -91,6 +92,9 @@ final class ShardSimulation {
             4,
             Duration.ofSeconds(1),
             Duration.ofSeconds(20),
+            Duration.ZERO,
+            Optional.empty(),
+            Optional.empty(),
             () -> false);
     ModelProcess process =
         new ModelProcess(time, elections, config, ttl, it -> started(config, it));
