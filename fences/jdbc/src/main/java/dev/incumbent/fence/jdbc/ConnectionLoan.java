@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionLoan {
   /** Null without Agroal's integration: the first call creates the transaction manager. */
-  private static final @Nullable Method NARAYANA =
+  static final @Nullable Method NARAYANA =
       JtaEnlistment.find("io.agroal.narayana.NarayanaTransactionIntegration", "getTransactionAware")
               == null
           ? null
@@ -88,7 +88,7 @@ final class ConnectionLoan {
     }
   }
 
-  private static @Nullable Object call(@Nullable Object owner, String method) {
+  static @Nullable Object call(@Nullable Object owner, String method) {
     try {
       return owner == null ? null : call(owner, owner.getClass().getMethod(method));
     } catch (NoSuchMethodException e) {

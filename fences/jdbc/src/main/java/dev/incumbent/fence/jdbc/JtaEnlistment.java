@@ -20,7 +20,7 @@ final class JtaEnlistment {
   private static final @Nullable Method DBCP_COMPLETE =
       find("org.apache.commons.dbcp2.managed.TransactionContext", "isTransactionComplete");
 
-  private static final @Nullable Method ATOMIKOS_MANAGER =
+  static final @Nullable Method ATOMIKOS_MANAGER =
       find("com.atomikos.icatch.config.Configuration", "getCompositeTransactionManager");
   private static final @Nullable Method ATOMIKOS_TRANSACTION =
       find("com.atomikos.icatch.CompositeTransactionManager", "getCompositeTransaction");

@@ -110,6 +110,25 @@ abstract class JtaReuseContract {
     assertThat(scene.entries()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"DBCP, false", "DBCP, true", "ATOMIKOS, false", "ATOMIKOS, true"})
+  final void createsTheFenceOutsideTheCallersTransaction(Pool pool, boolean isMarked)
+      throws Exception {
+    try (Connection connection = connect(pool)) {
+      manager.begin();
+      scene.ledger().write(connection, "caller's", 5);
+      if (isMarked) {
+        manager.setRollbackOnly();
+      }
+      int status = manager.getStatus();
+      FencedDataSource.of(scene.dataSource().unfenced()).create();
+
+      assertThat(manager.getStatus()).isEqualTo(status);
+      assertThat(catchThrowable(manager::commit) != null).isEqualTo(isMarked);
+    }
+    assertThat(scene.entries()).hasSize(isMarked ? 0 : 1);
+  }
+
   private Connection connect(Pool pool) throws Exception {
     scene = FencedScene.created(database(), pool == Pool.DBCP ? dbcp() : atomikos());
     scene.claim(5);
