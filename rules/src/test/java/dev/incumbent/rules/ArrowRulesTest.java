@@ -58,6 +58,11 @@ class ArrowRulesTest {
   }
 
   @Test
+  void theLayersOfTheStoreProtocolHaveNoCycle() {
+    ArrowRules.packagesHaveNoCycle(Layout.PROJECT, "core.records").check(Classes.PROJECT);
+  }
+
+  @Test
   void detectsACycleBetweenAPackageAndOneBelowIt() {
     assertThat(
             ArrowRules.packagesHaveNoCycle(SEEDED, "agent")

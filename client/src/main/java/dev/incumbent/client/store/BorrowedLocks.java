@@ -1,7 +1,7 @@
 package dev.incumbent.client.store;
 
-import dev.incumbent.core.records.StoreAction;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.LivenessLocks;

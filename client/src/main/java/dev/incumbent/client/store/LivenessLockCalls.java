@@ -2,8 +2,8 @@ package dev.incumbent.client.store;
 
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
-import dev.incumbent.core.records.StoreAction;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.LivenessLocks;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.client.Clocks;
 import dev.incumbent.client.SessionClient;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.core.session.ClientSettings;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;

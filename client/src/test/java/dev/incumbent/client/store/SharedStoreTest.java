@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.client.Clocks;
 import dev.incumbent.client.SerialLoop;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.LivenessLocks;

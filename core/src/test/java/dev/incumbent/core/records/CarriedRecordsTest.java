@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.store.Sighting;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a notification's record replaces a read or a ping, and which records are watched. */
 final class CarriedRecordsTest {
+  private static final int MAX_WATCHES = 80;
   private static final long RENEWAL_MILLIS = TTL_MILLIS / 5;
 
   private final StoreWorld world = new StoreWorld();
@@ -164,14 +166,14 @@ final class CarriedRecordsTest {
   void watchesALimitedNumberOfElectionsAndNoJob() {
     for (StoreClient client : List.of(leader, standby)) {
       client.campaignIn("job/report");
-      for (int i = 0; i < CarriedRecords.MAX_ELECTIONS + 10; i++) {
+      for (int i = 0; i < MAX_WATCHES + 10; i++) {
         client.campaignIn("other-" + i);
       }
       world.run(2 * RENEWAL_MILLIS);
     }
 
     assertThat(standby.wire().watched())
-        .hasSize(CarriedRecords.MAX_ELECTIONS)
+        .hasSize(MAX_WATCHES)
         .doesNotContain(new ElectionName("job/report"));
     assertThat(leader.wire().watched()).isEmpty();
   }

@@ -9,6 +9,7 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.CandidateName;
 import java.util.List;
 import java.util.Optional;

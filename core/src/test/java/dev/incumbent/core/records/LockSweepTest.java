@@ -2,6 +2,8 @@ package dev.incumbent.core.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;

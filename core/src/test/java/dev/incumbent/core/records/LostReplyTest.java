@@ -6,6 +6,8 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** A write takes effect, its reply is lost, and the next read does not show it. */
 final class LostReplyTest {
+  private static final int MAX_UNCONFIRMED = 16;
   private final StoreWorld world = new StoreWorld();
 
   private StoreClient open(String name) {
@@ -190,13 +193,13 @@ final class LostReplyTest {
               }
               held.add(write);
               FailureCode code =
-                  held.size() <= UnconfirmedWrites.MAX + 1
+                  held.size() <= MAX_UNCONFIRMED + 1
                       ? FailureCode.OUTCOME_UNKNOWN
                       : FailureCode.UNAVAILABLE;
               return Optional.of(new StoreEvent.Failed(write.call(), Failure.of(code, "locked")));
             });
     long asked = two.campaign("again");
-    for (int i = 0; i < 20_000 && held.size() <= UnconfirmedWrites.MAX; i++) {
+    for (int i = 0; i < 20_000 && held.size() <= MAX_UNCONFIRMED; i++) {
       world.run(1);
     }
     assertThat(world.set(held.get(0))).isTrue();
@@ -235,7 +238,7 @@ final class LostReplyTest {
     long asked = caller.campaign("caller#lock", 0, true);
     world.run(3);
     caller.stop();
-    for (int i = 0; i < UnconfirmedWrites.MAX; i++) {
+    for (int i = 0; i < MAX_UNCONFIRMED; i++) {
       other.campaign("b");
       other.request(new Operation.Cancel(StoreWorld.ELECTION, new CandidateName("b")));
       world.run(20);

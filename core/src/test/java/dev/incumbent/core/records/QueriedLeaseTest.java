@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Query;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.store.StoredRecord;
 import java.util.Optional;

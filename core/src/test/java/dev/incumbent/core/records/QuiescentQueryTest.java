@@ -11,6 +11,7 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionView;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;

@@ -9,6 +9,8 @@ import dev.incumbent.core.machine.RecordEntry;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;

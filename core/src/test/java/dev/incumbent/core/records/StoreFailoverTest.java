@@ -2,6 +2,7 @@ package dev.incumbent.core.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;

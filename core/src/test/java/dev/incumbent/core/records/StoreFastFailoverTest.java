@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.SessionEvent;
+import dev.incumbent.core.records.step.StoreEvent;
+import dev.incumbent.core.records.sync.AdvertisedLock;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;

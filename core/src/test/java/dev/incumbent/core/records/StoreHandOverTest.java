@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a planned hand-over costs on a store that pushes changes (L-4). */
 final class StoreHandOverTest {
+  private static final long SUCCESSOR_WINDOW_MILLIS = 100;
   private static final long CALL_MILLIS = 10;
 
   private final StoreWorld world = new StoreWorld();
@@ -58,7 +59,7 @@ final class StoreHandOverTest {
     old.release(old.token(), EndReason.RESIGNED, Optional.empty());
     long request = old.campaign("old");
 
-    world.run(SuccessorWindow.NANOS / StoreWorld.MILLI + 3 * CALL_MILLIS);
+    world.run(SUCCESSOR_WINDOW_MILLIS + 3 * CALL_MILLIS);
 
     assertThat(old.answer(request)).isPresent();
   }

@@ -9,6 +9,8 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Revocation;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.incumbent.SeededMutation;
+import dev.incumbent.core.records.call.ServerChangesTest;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -316,7 +317,7 @@ class StoreMutationsTest {
             seeds),
         arguments(
             "S-2: takes a late reply for a server's return",
-            tests,
+            ServerChangesTest.class,
             mutation(
                 tests, "ServerChanges", "inDoubt = sentStamp < sinceStamp;", "inDoubt = false;"),
             "s2_aFormerServersLateReplyDoesNotDateItsReturn"),

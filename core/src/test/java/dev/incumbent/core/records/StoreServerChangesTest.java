@@ -3,7 +3,8 @@ package dev.incumbent.core.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.core.protocol.ClientMessage;
-import dev.incumbent.core.session.ClockReading;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;
@@ -129,30 +130,6 @@ final class StoreServerChangesTest {
     candidate("holder").stop();
 
     assertThat(millisUntilItLeadsAlone()).isGreaterThanOrEqualTo(TTL);
-  }
-
-  @Test
-  void s2_aFormerServersLateReplyDoesNotDateItsReturn() {
-    ClockedChanges changes = new ClockedChanges();
-    changes.reply(1, "A", 0);
-    changes.reply(2, "B", 1);
-    changes.reply(3, "A", 1);
-    changes.reply(4, "A", 1);
-
-    assertThat(changes.reply(5, "A", 4)).isEqualTo(5);
-    assertThat(changes.reply(6, "A", 5)).isEqualTo(5);
-  }
-
-  /** One event per nanosecond. */
-  private final class ClockedChanges {
-    private final RecordStep step = new RecordStep(() -> 0, world.capabilities(), idle.clock());
-    private final ServerChanges changes = new ServerChanges(step);
-
-    long reply(long at, String server, long sent) {
-      step.begin(new ClockReading(at, 0));
-      changes.replied(StoreWorld.ELECTION, Optional.of(server), sent);
-      return changes.sinceNanos();
-    }
   }
 
   @Test

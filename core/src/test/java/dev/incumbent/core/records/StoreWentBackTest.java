@@ -9,6 +9,8 @@ import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;

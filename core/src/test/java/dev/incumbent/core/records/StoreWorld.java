@@ -1,6 +1,8 @@
 package dev.incumbent.core.records;
 
 import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.lease.LeaseTimings;

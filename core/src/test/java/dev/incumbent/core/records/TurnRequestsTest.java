@@ -3,7 +3,7 @@ package dev.incumbent.core.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.core.records.TurnRequests.TurnRequest;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.EndReason;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +29,7 @@ final class TurnRequestsTest {
   }
 
   private void farRequests() {
-    String text = new TurnRequest(far.session(), 0, StoreWorld.ELECTION).text();
+    String text = far.session().high() + " " + far.session().low() + " 0 " + StoreWorld.ELECTION;
     near.on(new StoreEvent.TurnRequested(text));
   }
 

@@ -279,15 +279,27 @@ class JobSimulationTest {
             FaultScript.REJOIN_FAILS));
   }
 
+  static Stream<Arguments> defects() {
+    return Stream.of(
+            scheduleDefects(),
+            runDefects(),
+            timingDefects(),
+            dispatchDefects(),
+            controlDefects(),
+            scriptedDefects())
+        .flatMap(it -> it);
+  }
+
   @ParameterizedTest(name = "{0}")
-  @MethodSource({
-    "scheduleDefects",
-    "runDefects",
-    "timingDefects",
-    "dispatchDefects",
-    "controlDefects",
-    "scriptedDefects"
-  })
+  @MethodSource("defects")
+  void everyPatternMatches(String defect, String type, String sound) throws Exception {
+    assertThat(Files.readString(SOURCES.resolve(type + ".java")))
+        .as(defect)
+        .containsOnlyOnce(sound);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("defects")
   @Tag("simulation")
   void detects(
       String defect,

@@ -36,7 +36,7 @@ final class AgentSoakTest {
   private static final int CACHED_ELECTIONS = 2_200;
 
   private static final String CACHE = "a client caches up to 2,200 records";
-  private static final String CACHE_ENTRY = "dev.incumbent.core.records.RecordSync";
+  private static final String CACHE_ENTRY = "dev.incumbent.core.records.sync.RecordSync";
 
   /** What an entry refers to. It includes no type of the agent or of the client's threads. */
   private static final String CACHED_TYPES =

@@ -94,13 +94,14 @@ class HistoryMutationsTest {
   /** Fixed in 0.5.0. */
   @Test
   void s1_detectsARegrantOfAQueriedToken() throws Exception {
-    assertFound("I3", "records/RecordKnowledge", "rollbacks.saw(shown.token());", "");
+    assertFound("I3", "records/sync/RecordKnowledge", "rollbacks.saw(shown.token());", "");
   }
 
   /** Fixed in 0.5.0. */
   @Test
   void s1_detectsARegrantOfATokenFromAnIgnoredRead() throws Exception {
-    assertFound("I3", "records/RecordKnowledge", "rollbacks.saw(read.state().lastToken());", "");
+    assertFound(
+        "I3", "records/sync/RecordKnowledge", "rollbacks.saw(read.state().lastToken());", "");
   }
 
   /** Fixed in 0.4. */
@@ -121,7 +122,7 @@ class HistoryMutationsTest {
   void s1_detectsAnIdleClientThatForgetsAPause() throws Exception {
     assertFound(
         "S-1",
-        "records/RecordKnowledge",
+        "records/sync/RecordKnowledge",
         "lostActs = lostActs.map(it -> healed(best.get(), it)).or(() -> best);",
         "");
   }
@@ -141,7 +142,7 @@ class HistoryMutationsTest {
   /** Fixed in 0.11.0. */
   @Test
   void s9_detectsARejectionOfAnAppliedRequest() throws Exception {
-    assertFound("I4", "records/UnconfirmedWrites", "mayBeStale || read", "read");
+    assertFound("I4", "records/sync/UnconfirmedWrites", "mayBeStale || read", "read");
   }
 
   /** Fixed in 0.12.0. */
@@ -149,7 +150,7 @@ class HistoryMutationsTest {
   void s2_detectsAGrantDuringAQueriedLease() throws Exception {
     assertFound(
         "I7",
-        "records/QueriedRecord",
+        "records/sync/QueriedRecord",
         "read.lease().map(RecordState.Lease::ttlMillis).orElse(0L)",
         "0");
   }
@@ -170,7 +171,7 @@ class HistoryMutationsTest {
   void s2_detectsAWaitThatIsShorterThanTheQueriedLease() throws Exception {
     assertFound(
         "I7",
-        "records/RecordKnowledge",
+        "records/sync/RecordKnowledge",
         "rollbacks.guard(step.nanos() + lost.ttlMillis() * 1_000_000);",
         "rollbacks.serverChanged(step.nanos());");
   }
@@ -180,7 +181,7 @@ class HistoryMutationsTest {
   void s2_detectsAQueriedChainThatIsNotEnded() throws Exception {
     assertFound(
         "I7",
-        "records/RecordKnowledge",
+        "records/sync/RecordKnowledge",
         "lost.hints().forEach(it -> gate.rolledBack(Optional.of(it)));",
         "");
   }
@@ -200,7 +201,7 @@ class HistoryMutationsTest {
   void detectsACandidacyThatAdoptsARestoredEntry() throws Exception {
     assertFound(
         "adopted-grant",
-        "records/ReportedState",
+        "records/sync/ReportedState",
         "state.hasCampaign(session.id(), requireNonNull(candidacies.get(name)))",
         "state.hasCandidate(session.id(), name)");
   }
@@ -219,7 +220,10 @@ class HistoryMutationsTest {
   @Test
   void s10_detectsAnAnswerThatIsOlderThanItReports() throws Exception {
     assertFound(
-        "I6", "records/RecordSync", "confirmed.filter(it -> it.isIncludedIn(shown))", "confirmed");
+        "I6",
+        "records/sync/RecordSync",
+        "confirmed.filter(it -> it.isIncludedIn(shown))",
+        "confirmed");
   }
 
   /** Fixed in 0.12.0. */
@@ -228,7 +232,7 @@ class HistoryMutationsTest {
     assertRarelyFound(
         1_111,
         "I7",
-        "records/QueriedRecord",
+        "records/sync/QueriedRecord",
         "isBehind ? hintsAnd(next.hints) : next.hints",
         "isBehind && !hints.isEmpty() ? hints : next.hints");
   }
@@ -239,7 +243,7 @@ class HistoryMutationsTest {
     assertRarelyFound(
         439,
         "falsely-busy",
-        "records/RecordKnowledge",
+        "records/sync/RecordKnowledge",
         "it -> it.isAheadOf(stored) &&",
         "it -> it.ttlMillis() > 0 && it.isAheadOf(stored) &&");
   }
@@ -272,7 +276,7 @@ class HistoryMutationsTest {
     assertRarelyFound(
         22_601,
         "S-1",
-        "records/RecordKnowledge",
+        "records/sync/RecordKnowledge",
         "undone.isPresent() || !notes(healed(now, it)).equals(notes(now))",
         "undone.isPresent()");
   }
@@ -281,7 +285,11 @@ class HistoryMutationsTest {
   @Test
   void s1_detectsACompletedRunThatAnIdleClientForgets() throws Exception {
     assertRarelyFound(
-        404, "S-1", "records/RecordKnowledge", " || !lastRun(healed).equals(lastRun(read))", "");
+        404,
+        "S-1",
+        "records/sync/RecordKnowledge",
+        " || !lastRun(healed).equals(lastRun(read))",
+        "");
   }
 
   /** Fixed in 0.12.0. */
@@ -301,7 +309,7 @@ class HistoryMutationsTest {
     assertRarelyFound(
         1_006_242_231L,
         "metadata",
-        "records/Participation",
+        "records/sync/Participation",
         "reported.missingIn(remaining)",
         "reported.missingIn(known.state())");
   }
@@ -317,7 +325,7 @@ class HistoryMutationsTest {
   @Test
   void s2_detectsTheExpiryOfALeaseWhoseRenewalWasQueried() throws Exception {
     assertRarelyFound(
-        1_471_843_953L, "I7", "records/Participation", "due.withoutDecisions()", "due");
+        1_471_843_953L, "I7", "records/sync/Participation", "due.withoutDecisions()", "due");
   }
 
   /** Fixed in 0.12.0. */

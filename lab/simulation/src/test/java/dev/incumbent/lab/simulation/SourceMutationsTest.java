@@ -50,7 +50,7 @@ class SourceMutationsTest {
     assertTooSlow(
         10,
         "L-1: the end of a crashed leader",
-        "records/AdvertisedLock",
+        "records/sync/AdvertisedLock",
         "boolean all = !campaigns.isEmpty();",
         "boolean all = false;");
   }
@@ -110,7 +110,7 @@ class SourceMutationsTest {
     assertTooSlow(
         147,
         "L-4: the grant to the next waiter",
-        "records/PollSchedule",
+        "records/sync/PollSchedule",
         "} else if (followed) {",
         "} else if (followed && !notified) {");
   }
@@ -167,7 +167,7 @@ class SourceMutationsTest {
         300,
         "I12",
         new SourceMutation(
-            "dev/incumbent/core/records/StaleReadGuard",
+            "dev/incumbent/core/records/sync/StaleReadGuard",
             directory,
             "return (refuted && !retryTimer.isWaiting()) || isPatienceOver();",
             "return true;"));
@@ -180,7 +180,7 @@ class SourceMutationsTest {
         700,
         "I6",
         new SourceMutation(
-            "dev/incumbent/core/records/RecordSync",
+            "dev/incumbent/core/records/sync/RecordSync",
             directory,
             "if (!step.capabilities().staleReads()) {",
             "if (sentNanos != 0) {"));
@@ -206,7 +206,7 @@ class SourceMutationsTest {
         100,
         "I12",
         new SourceMutation(
-            "dev/incumbent/core/records/ObservedDeadlines",
+            "dev/incumbent/core/records/sync/ObservedDeadlines",
             directory,
             "new LastWrite(it.session(), it.heartbeat())",
             "new LastWrite(it.session(), 0)"));
@@ -219,7 +219,7 @@ class SourceMutationsTest {
         300,
         "I7",
         new SourceMutation(
-            "dev/incumbent/core/records/RecordKnowledge",
+            "dev/incumbent/core/records/sync/RecordKnowledge",
             directory,
             "MAX_VALUE && LockNames.isWide(name)",
             "MAX_VALUE && false"));
@@ -245,7 +245,7 @@ class SourceMutationsTest {
         300,
         "L-1",
         new SourceMutation(
-            "dev/incumbent/core/records/TakeoverOrder", directory, " / others.size();", ";"));
+            "dev/incumbent/core/records/sync/TakeoverOrder", directory, " / others.size();", ";"));
   }
 
   @Test
@@ -255,7 +255,7 @@ class SourceMutationsTest {
         300,
         "L-1",
         new SourceMutation(
-            "dev/incumbent/core/records/DeadProcessWatch",
+            "dev/incumbent/core/records/sync/DeadProcessWatch",
             directory,
             "stamp.isStalled();",
             "false;"));
@@ -268,7 +268,7 @@ class SourceMutationsTest {
         300,
         "L-1",
         new SourceMutation(
-            "dev/incumbent/core/records/DeadProcessWatch",
+            "dev/incumbent/core/records/sync/DeadProcessWatch",
             directory,
             "revoked.isPresent() || ",
             ""));

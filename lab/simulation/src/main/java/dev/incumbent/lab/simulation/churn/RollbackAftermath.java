@@ -2,7 +2,7 @@ package dev.incumbent.lab.simulation.churn;
 
 import dev.incumbent.core.machine.Heartbeat;
 import dev.incumbent.core.protocol.Operation;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.error.Failure;

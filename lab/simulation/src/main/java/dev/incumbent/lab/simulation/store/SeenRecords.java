@@ -4,7 +4,7 @@ import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;

@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.store;
 
-import dev.incumbent.core.records.StoreAction;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.runtime.Scheduler;

@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.store;
 
 import dev.incumbent.core.machine.Heartbeat;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.lab.simulation.Exercised;

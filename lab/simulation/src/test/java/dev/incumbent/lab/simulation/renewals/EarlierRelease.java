@@ -4,6 +4,7 @@ import dev.incumbent.lab.simulation.renewals.host.CurrentReplica;
 import dev.incumbent.lab.simulation.renewals.host.ReleasedReplica;
 import dev.incumbent.lab.simulation.renewals.port.Replica;
 import dev.incumbent.lab.simulation.renewals.port.Surroundings;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.net.URL;
@@ -14,9 +15,14 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /** Creates replicas that run the classes of an earlier release, in a class loader of their own. */
@@ -41,21 +47,23 @@ final class EarlierRelease extends URLClassLoader {
 
   private static final Path ROOT = Path.of("..", "..");
 
+  private static final Path HOST_SOURCES =
+      Path.of("src/test/java", ReleasedReplica.class.getPackageName().replace('.', '/'));
+
   private final Release release;
+  private final Path hostClasses;
   private final Constructor<? extends Replica> constructor;
 
   /**
    * @param classes a jar or directory with that release's {@code api} and {@code core}
    */
-  private EarlierRelease(Release release, Path classes)
+  private EarlierRelease(Release release, Path classes, Path hostClasses)
       throws IOException, ReflectiveOperationException {
     super(
-        new URL[] {
-          classes.toUri().toURL(),
-          ReleasedReplica.class.getProtectionDomain().getCodeSource().getLocation()
-        },
+        new URL[] {classes.toUri().toURL(), hostClasses.toUri().toURL()},
         EarlierRelease.class.getClassLoader());
     this.release = release;
+    this.hostClasses = hostClasses;
     constructor =
         loadClass(release.host.getName())
             .asSubclass(Replica.class)
@@ -79,7 +87,50 @@ final class EarlierRelease extends URLClassLoader {
       Files.delete(sources);
       Files.move(building, classes, StandardCopyOption.ATOMIC_MOVE);
     }
-    return new EarlierRelease(release, classes);
+    return new EarlierRelease(release, classes, compileHost(release, classes));
+  }
+
+  /** Compiles this version's host against the release, and returns the directory of its classes. */
+  private static Path compileHost(Release release, Path classes) throws IOException {
+    List<JavaFileObject> sources = new ArrayList<>();
+    for (String name :
+        Set.copyOf(List.of("HostedLeaderships", "ReleasedReplica", release.host.getSimpleName()))) {
+      Path file = HOST_SOURCES.resolve(name + ".java");
+      String source = backported(Files.readString(file));
+      sources.add(
+          new SimpleJavaFileObject(file.toUri(), JavaFileObject.Kind.SOURCE) {
+            @Override
+            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+              return source;
+            }
+          });
+    }
+    Path output = Files.createTempDirectory(Path.of("target"), "host");
+    String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
+    List<String> options = List.of("-proc:none", "-cp", classPath, "-d", output.toString());
+    if (!ToolProvider.getSystemJavaCompiler()
+        .getTask(null, null, null, options, null, sources)
+        .call()) {
+      throw new IOException("The host does not compile against " + release);
+    }
+    return output;
+  }
+
+  /** Up to 0.11.0, {@code records} is one package, and no class checks its invariants. */
+  private static String backported(String source) {
+    return source
+        .replace(".core.records.step.", ".core.records.")
+        .replaceAll("\\w+\\.checkInvariants\\(\\);", "");
+  }
+
+  @Override
+  public void close() throws IOException {
+    super.close();
+    try (Stream<Path> paths = Files.walk(hostClasses)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
   }
 
   private static void archive(String commit, Path zip) throws IOException, InterruptedException {

@@ -63,7 +63,7 @@ class IdleMutationsTest {
   @Test
   void s2_detectsAWriteBeforeTheChainIsOver() throws Exception {
     assertDetected(
-        54, "I7", "records/HeartbeatGate", "return isNeeded && !isOver();", "return false;");
+        54, "I7", "records/sync/HeartbeatGate", "return isNeeded && !isOver();", "return false;");
   }
 
   @Test
@@ -71,7 +71,7 @@ class IdleMutationsTest {
     assertDetected(
         202,
         "I7",
-        "records/HeartbeatWatch",
+        "records/heartbeat/HeartbeatWatch",
         "return askedNanos - nanos.orElse(askedNanos) >= 0;",
         "return true;");
   }

@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.renewals.host;
 
-import dev.incumbent.core.records.StoreAction;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.lab.simulation.renewals.port.Row;
 import dev.incumbent.lab.simulation.renewals.port.Surroundings;

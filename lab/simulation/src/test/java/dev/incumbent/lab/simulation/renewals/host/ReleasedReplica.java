@@ -6,8 +6,8 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.records.RecordCoordinator;
-import dev.incumbent.core.records.StoreAction;
-import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.core.session.CandidacySettings;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
@@ -43,9 +43,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Hosts a {@link ClientProtocol} and its {@link RecordCoordinator}. It is compiled against this
- * version and also runs with earlier releases, so it may use only what they all have. That rules
- * out the visitors, which gain methods.
+ * Hosts a {@link ClientProtocol} and its {@link RecordCoordinator}. It is also compiled against
+ * each earlier release, with that release's imports, so it may use only what they all have. That
+ * rules out the visitors, which gain methods.
  */
 public class ReleasedReplica implements Replica {
   private static final String CLUSTER_ID = "00000000000000000000000000000001";

@@ -1,0 +1,115 @@
+package dev.incumbent.core.records.call;
+
+import dev.incumbent.core.records.step.RecordStep;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.LockNames;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Tracks which server replies to the reads of all records, and since when.
+ *
+ * <p>Guarantees (S-2): a lease that an earlier server acknowledged began before {@link
+ * #sinceNanos}, unless two servers accept writes. A server that returns counts from its return.
+ */
+public final class ServerChanges {
+  private final RecordStep step;
+  private Optional<String> server = Optional.empty();
+  private Optional<ElectionName> lastRead = Optional.empty();
+  private long sinceNanos;
+  private long sinceStamp;
+  private long confirmedStamp;
+  private boolean inDoubt = true;
+  private boolean readSincePing;
+  private OptionalLong seenNanos = OptionalLong.empty();
+  private boolean mayBeLate;
+  private boolean hasOneServer;
+
+  ServerChanges(RecordStep step) {
+    this.step = step;
+  }
+
+  /** Records the reply to a read that started at this event number. */
+  void replied(ElectionName election, Optional<String> now, long sentStamp) {
+    boolean differs = !now.equals(server);
+    hasOneServer |= LockNames.isWide(election);
+    if ((differs && server.isPresent()) || mayBeLate) {
+      mayBeLate = sentStamp < sinceStamp;
+      seenNanos = OptionalLong.of(step.nanos());
+    }
+    if (differs || inDoubt) {
+      // This may be a former server's late reply, so the next reply restarts the time too.
+      inDoubt = sentStamp < sinceStamp;
+      sinceNanos = step.nanos();
+      sinceStamp = differs ? step.stamp() : sinceStamp;
+    }
+    if (differs && (hasOneServer || lastRead.equals(Optional.of(election)))) {
+      confirm();
+    }
+    server = now;
+    lastRead = Optional.of(election);
+    readSincePing = true;
+  }
+
+  /** Another server may come and go while calls fail, so the next reply restarts the time. */
+  void failed() {
+    inDoubt = true;
+  }
+
+  /** Whether another reply from this server would change nothing here. */
+  public boolean isSteady(Optional<String> expected) {
+    return !inDoubt && !mayBeLate && server.equals(expected);
+  }
+
+  /** When the reply arrived that showed the latest change. */
+  public long sinceNanos() {
+    return sinceNanos;
+  }
+
+  /**
+   * Records that one record came from two servers. Only that affects records whose server looks
+   * unchanged, or an adapter that spreads records over servers could never grant anything.
+   */
+  public void confirm() {
+    confirmedStamp = sinceStamp;
+  }
+
+  /**
+   * Confirms every further change, because the sweep and wide groups rarely read a record twice in
+   * a row. A store that supports them has all records on one server.
+   */
+  public void assumeOneServer() {
+    hasOneServer = true;
+  }
+
+  /**
+   * When a reply last showed a change, confirmed or not. Failed calls do not move it, or each one
+   * would block a whole wide group for a lease.
+   */
+  public OptionalLong seenNanos() {
+    return seenNanos;
+  }
+
+  public void seenAt(long nanos) {
+    if (nanos - seenNanos.orElse(nanos) >= 0) {
+      seenNanos = OptionalLong.of(nanos);
+    }
+  }
+
+  /** Whether a confirmed change was seen after this event number. */
+  public boolean changedAfter(long stamp) {
+    return confirmedStamp > stamp;
+  }
+
+  /** The record that an idle client reads instead of every second ping, which shows no server. */
+  Optional<ElectionName> takeProbe() {
+    Optional<ElectionName> probe = lastRead.filter(it -> server.isPresent() && !readSincePing);
+    readSincePing = probe.isPresent();
+    return probe;
+  }
+
+  /** Stops probing until a read succeeds, because the record may be the one that is denied. */
+  void denied() {
+    lastRead = Optional.empty();
+  }
+}

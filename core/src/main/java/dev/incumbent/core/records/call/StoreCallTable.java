@@ -1,0 +1,284 @@
+package dev.incumbent.core.records.call;
+
+import dev.incumbent.core.records.step.RecordStep;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.StoreEvent;
+import dev.incumbent.core.records.step.WriteHints;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.store.Sighting;
+import dev.incumbent.store.StoredRecord;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Tracks the store calls that have no result yet. A result that arrives after the call timed out is
+ * ignored.
+ *
+ * <p>No call is made while the store has asked for a pause, or for two seconds after it denied a
+ * login. Each call then fails locally with the last error, unless it is part of a renewal.
+ */
+public final class StoreCallTable {
+  /** Receives the result of a call. */
+  interface Sink {
+    void failed(Failure failure);
+  }
+
+  /** Receives the result of a read. */
+  public interface Reading extends Sink {
+    void read(Sighting sighting);
+  }
+
+  /** Receives the result of a write. */
+  public interface Setting extends Sink {
+    void wasSet(boolean done);
+  }
+
+  /** Receives the names of one range. */
+  public interface Scanning extends Sink {
+    void scanned(StoreEvent.Listed range);
+  }
+
+  /** Receives a page of names. */
+  public interface Listing extends Scanning {
+    void listed(List<ElectionName> names);
+
+    @Override
+    default void scanned(StoreEvent.Listed range) {
+      listed(range.names());
+    }
+  }
+
+  /** Receives the store's cluster id. */
+  public interface Naming extends Sink {
+    void identified(String cluster);
+  }
+
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+  private static final Duration LOGIN_PAUSE = Duration.ofSeconds(2);
+
+  /** A call in flight; {@code what} names it for {@link StoreDenials}. */
+  private record Open<S extends Sink>(long stamp, String what, S sink) {}
+
+  /** A pause of all calls, and the failure that caused it. */
+  private record Pause(long endNanos, Failure why) {}
+
+  private final RecordStep step;
+  private final TreeMap<Long, Open<Reading>> readings = new TreeMap<>();
+  private final TreeMap<Long, Open<Setting>> settings = new TreeMap<>();
+  private final TreeMap<Long, Open<Scanning>> listings = new TreeMap<>();
+  private final TreeMap<Long, Open<Naming>> namings = new TreeMap<>();
+  private final StoreDenials denials;
+  private final CallWindow window;
+  private final ServerChanges servers;
+  private final CarriedRecords carried;
+  private final ArrayDeque<StoreEvent.Failed> withheld = new ArrayDeque<>();
+  private Optional<Pause> pause = Optional.empty();
+  private long last;
+  private long answered;
+  private long failures;
+
+  public StoreCallTable(RecordStep step, Duration callTimeout) {
+    this.window = new CallWindow(step, callTimeout.toNanos());
+    this.step = step;
+    this.denials = new StoreDenials(step);
+    this.servers = new ServerChanges(step);
+    this.carried = new CarriedRecords(step, servers);
+  }
+
+  public CarriedRecords carried() {
+    return carried;
+  }
+
+  public ServerChanges servers() {
+    return servers;
+  }
+
+  public CallWindow window() {
+    return window;
+  }
+
+  public StoreDenials denials() {
+    return denials;
+  }
+
+  /** The failure of the next call that was not made because of a pause. */
+  public Optional<StoreEvent.Failed> takeWithheld() {
+    return Optional.ofNullable(withheld.poll());
+  }
+
+  /** The time left of the current pause; zero if there is none. */
+  public long pauseLeftNanos() {
+    return pause.map(it -> Math.max(0, it.endNanos() - step.nanos())).orElse(0L);
+  }
+
+  public boolean isPaused() {
+    return pauseLeftNanos() > 0;
+  }
+
+  private void start(StoreAction call) {
+    start(call, false);
+  }
+
+  private void start(StoreAction call, boolean renews) {
+    if (isPaused() && !renews) {
+      withheld.add(new StoreEvent.Failed(last, pause.orElseThrow().why()));
+    } else {
+      step.act(call);
+    }
+  }
+
+  private void pauseFor(Duration time, Failure why) {
+    long endNanos =
+        step.nanos() + (time.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : time).toNanos();
+    if (!time.isZero() && pause.filter(it -> it.endNanos() - endNanos > 0).isEmpty()) {
+      pause = Optional.of(new Pause(endNanos, Failure.of(FailureCode.UNAVAILABLE, why.message())));
+    }
+  }
+
+  /** The latest event number at which a call was started that the store has since answered. */
+  public long answeredStamp() {
+    return answered;
+  }
+
+  /** How many calls have failed so far. */
+  public long failures() {
+    return failures;
+  }
+
+  /** Allocates a number for a call whose result the caller handles itself. */
+  public long nextCall() {
+    return ++last;
+  }
+
+  public void identify(Naming sink) {
+    namings.put(++last, new Open<>(step.stamp(), StoreDenials.LOGIN, sink));
+    start(new StoreAction.Identify(last));
+  }
+
+  public void read(ElectionName election, boolean renews, Reading sink) {
+    read(election, renews, StoreDenials.readOf(election), sink::read, sink);
+  }
+
+  private void read(
+      ElectionName election, boolean renews, String what, Consumer<Sighting> reply, Sink sink) {
+    long stamp = step.stamp();
+    Reading reading =
+        new Reading() {
+          @Override
+          public void read(Sighting sighting) {
+            servers.replied(election, sighting.server(), stamp);
+            reply.accept(sighting);
+          }
+
+          @Override
+          public void failed(Failure failure) {
+            sink.failed(failure);
+          }
+        };
+    readings.put(++last, new Open<>(stamp, what, reading));
+    start(new StoreAction.Read(last, election), renews);
+  }
+
+  public void set(
+      ElectionName election,
+      long ifVersion,
+      StoredRecord next,
+      Optional<String> server,
+      WriteHints hints,
+      boolean renews,
+      Setting sink) {
+    settings.put(++last, new Open<>(step.stamp(), StoreDenials.writeOf(election), sink));
+    start(new StoreAction.CompareAndSet(last, election, ifVersion, next, server, hints), renews);
+  }
+
+  void list(String prefix, String after, int limit, Scanning sink) {
+    listings.put(++last, new Open<>(step.stamp(), StoreDenials.LIST, sink));
+    start(new StoreAction.ListNames(last, prefix, after, limit, false, false));
+  }
+
+  public void listHeldLocks(String after, int limit, Scanning sink) {
+    listings.put(++last, new Open<>(step.stamp(), StoreDenials.LIST, sink));
+    start(new StoreAction.ListNames(last, "", after, limit, false, true));
+  }
+
+  /** Reads a record that need not exist, only to notice a change of server. */
+  public void probe() {
+    read(new ElectionName("incumbent-probe"), false, "ping", sighting -> {}, failure -> {});
+  }
+
+  /** Makes a cheap call to check that the store responds. */
+  public void ping(Listing sink) {
+    listings.put(++last, new Open<>(step.stamp(), "ping", sink));
+    start(new StoreAction.ListNames(last, "", "", 1, true, false));
+  }
+
+  /** A ping for a session that follows no record, which also notices a change of server. */
+  public void pingOrProbe(Listing sink) {
+    servers
+        .takeProbe()
+        .ifPresentOrElse(
+            it -> read(it, false, "ping", sighting -> sink.listed(List.of()), sink),
+            () -> ping(sink));
+  }
+
+  public void identified(StoreEvent.Identified event) {
+    // An adapter may answer this from memory, so it does not show that the store is reachable.
+    Open<Naming> open = namings.remove(event.call());
+    if (open != null) {
+      denials.succeeded(open.what());
+      open.sink().identified(event.cluster());
+    }
+  }
+
+  public void read(StoreEvent.Read event) {
+    take(readings, event.call())
+        .ifPresent(sink -> sink.read(new Sighting(event.stored(), event.server())));
+  }
+
+  public void wasSet(StoreEvent.WasSet event) {
+    take(settings, event.call()).ifPresent(sink -> sink.wasSet(event.done()));
+  }
+
+  public void listed(StoreEvent.Listed event) {
+    take(listings, event.call()).ifPresent(sink -> sink.scanned(event));
+  }
+
+  public void failed(StoreEvent.Failed event) {
+    failures++;
+    servers.failed();
+    carried.callFailed();
+    long call = event.call();
+    if (event.denied() && readings.containsKey(call)) {
+      servers.denied();
+    }
+    boolean writes = settings.containsKey(call);
+    boolean deniedLogin = event.denied() && namings.containsKey(call);
+    pauseFor(deniedLogin ? LOGIN_PAUSE : event.retryAfter(), event.failure());
+    Optional<? extends Open<? extends Sink>> open = Optional.ofNullable(readings.remove(call));
+    open = open.isPresent() ? open : Optional.ofNullable(settings.remove(call));
+    open = open.isPresent() ? open : Optional.ofNullable(listings.remove(call));
+    open = open.isPresent() ? open : Optional.ofNullable(namings.remove(call));
+    open.ifPresent(it -> denials.failed(it.what(), writes, event.denied(), event.failure()));
+    open.ifPresent(it -> it.sink().failed(event.failure()));
+  }
+
+  private <S extends Sink> Optional<S> take(Map<Long, Open<S>> open, long call) {
+    Open<S> taken = open.remove(call);
+    if (taken == null) {
+      return Optional.empty();
+    }
+    answered = Math.max(answered, taken.stamp());
+    // A write's sink decides, because a conflict can also be a failure.
+    if (!(taken.sink() instanceof Setting)) {
+      denials.succeeded(taken.what());
+    }
+    return Optional.of(taken.sink());
+  }
+}

@@ -1,0 +1,195 @@
+package dev.incumbent.core.records.heartbeat;
+
+import dev.incumbent.core.codec.CodecException;
+import dev.incumbent.core.machine.Heartbeat;
+import dev.incumbent.core.machine.QuiescentHint;
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.records.call.StoreCallTable;
+import dev.incumbent.core.records.call.StoreDenials;
+import dev.incumbent.core.records.step.RecordStep;
+import dev.incumbent.core.records.step.WriteHints;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.store.Sighting;
+import dev.incumbent.store.StoredRecord;
+import java.util.Optional;
+
+/**
+ * Reads and writes one heartbeat record, one call at a time. Each write is conditional on the
+ * version and the server that were seen last. The calls do not wait in the {@code CallWindow}.
+ *
+ * <p>Reads that keep failing, and repeated conflicts on an unchanged record, are reported as a
+ * denial (L-6). Row-level security that hides the record causes such conflicts.
+ */
+public final class HeartbeatSlot {
+  /** Receives the result of each call. */
+  interface Listener {
+    void wasRead(Content content, long sentNanos);
+
+    void wasWritten(Heartbeat heartbeat, long sentNanos);
+
+    /** Another write came first, or another server replied. */
+    void conflicted();
+
+    void failed(Failure failure, boolean writes);
+  }
+
+  /** What a slot contains. */
+  public record Content(Optional<Heartbeat> heartbeat, boolean isElection, boolean isDamaged) {
+    public static Content of(ElectionName name, Optional<StoredRecord> stored) {
+      boolean hasToken = stored.filter(it -> it.token() > 0).isPresent();
+      try {
+        Optional<RecordState> state = stored.map(it -> RecordState.decode(name, it.body()));
+        return new Content(
+            state.flatMap(Heartbeat::of),
+            state.filter(RecordState::wasElection).isPresent(),
+            false);
+      } catch (CodecException e) {
+        return new Content(Optional.empty(), hasToken, true);
+      }
+    }
+
+    public Optional<Heartbeat> of(QuiescentHint hint) {
+      return heartbeat.filter(it -> it.epoch() == hint.epoch());
+    }
+
+    /** Whether it is absent or unreadable, which proves nothing about any chain. */
+    public boolean isMissing() {
+      return heartbeat.isEmpty() && !isElection;
+    }
+  }
+
+  /** Fewer are normal after a failover. */
+  private static final int FALSE_CONFLICTS = 3;
+
+  private final RecordStep step;
+  private final StoreCallTable calls;
+  private final int number;
+  private final ElectionName name;
+  private final Listener listener;
+  private Optional<String> server = Optional.empty();
+  private long version;
+  private boolean busy;
+  private long failedReadStamp;
+
+  /** The number of conflicts since the version last changed. */
+  private long conflicts;
+
+  HeartbeatSlot(RecordStep step, StoreCallTable calls, int number, Listener listener) {
+    this.step = step;
+    this.calls = calls;
+    this.number = number;
+    this.name = Heartbeat.name(number);
+    this.listener = listener;
+  }
+
+  int number() {
+    return number;
+  }
+
+  ElectionName name() {
+    return name;
+  }
+
+  Optional<String> server() {
+    return server;
+  }
+
+  boolean isBusy() {
+    return busy;
+  }
+
+  boolean isDenied() {
+    return calls.denials().isDenied(StoreDenials.readOf(name))
+        || calls.denials().isDenied(StoreDenials.recordOf(name))
+        || calls.denials().isDenied(StoreDenials.writeOf(name));
+  }
+
+  /** Makes this the record that the next write replaces. */
+  void accept(Sighting sighting) {
+    long found = sighting.stored().map(StoredRecord::version).orElse(0L);
+    conflicts = found == version ? conflicts : 0;
+    version = found;
+    server = sighting.server();
+  }
+
+  void read() {
+    busy = true;
+    long sentNanos = step.nanos();
+    calls.read(
+        name,
+        false,
+        new StoreCallTable.Reading() {
+          @Override
+          public void read(Sighting sighting) {
+            busy = false;
+            calls.denials().succeeded(StoreDenials.recordOf(name));
+            accept(sighting);
+            listener.wasRead(Content.of(name, sighting.stored()), sentNanos);
+          }
+
+          @Override
+          public void failed(Failure failure) {
+            busy = false;
+            if (calls.answeredStamp() > failedReadStamp && !calls.isPaused()) {
+              String cause = "heartbeat record '" + name + "' cannot be read: " + failure.message();
+              calls
+                  .denials()
+                  .failed(
+                      StoreDenials.recordOf(name), true, false, Failure.of(failure.code(), cause));
+            }
+            failedReadStamp = step.stamp();
+            listener.failed(failure, false);
+          }
+        });
+  }
+
+  /**
+   * @param renews whether it is part of a renewal, and so is sent even while the store asks for a
+   *     pause
+   */
+  void write(Heartbeat heartbeat, boolean renews) {
+    busy = true;
+    long sentNanos = step.nanos();
+    StoredRecord next = new StoredRecord(step.nextVersion(version), 0, "", heartbeat.encode(name));
+    calls.set(
+        name,
+        version,
+        next,
+        server,
+        WriteHints.NONE,
+        renews,
+        new StoreCallTable.Setting() {
+          @Override
+          public void wasSet(boolean done) {
+            busy = false;
+            if (done) {
+              calls.denials().succeeded(StoreDenials.writeOf(name));
+              accept(new Sighting(Optional.of(next), server));
+              listener.wasWritten(heartbeat, sentNanos);
+            } else if (++conflicts < FALSE_CONFLICTS) {
+              listener.conflicted();
+            } else {
+              reportConflicts();
+            }
+          }
+
+          @Override
+          public void failed(Failure failure) {
+            busy = false;
+            listener.failed(failure, true);
+          }
+        });
+  }
+
+  private void reportConflicts() {
+    String message =
+        "the store rejects conditional writes to heartbeat record '"
+            + name
+            + "' although it has not changed. Let every candidate read and write such records";
+    Failure failure = Failure.of(FailureCode.UNAVAILABLE, message);
+    calls.denials().failed(StoreDenials.writeOf(name), true, true, failure);
+    listener.failed(failure, true);
+  }
+}

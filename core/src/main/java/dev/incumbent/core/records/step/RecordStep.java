@@ -1,0 +1,126 @@
+package dev.incumbent.core.records.step;
+
+import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.session.ClockReading;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.store.StoreCapabilities;
+import dev.incumbent.time.RandomSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The context that all parts share during one event: the time, and the actions so far. Events are
+ * numbered, so a larger number means a later start, whatever the clock shows.
+ */
+public final class RecordStep {
+  /** The largest random step between versions, which leaves room for four billion writes. */
+  private static final long MAX_VERSION_STEP = 1L << 30;
+
+  private final RandomSource random;
+  private final FutureStamps futureStamps = new FutureStamps();
+  private final StoreCapabilities capabilities;
+  private ClockReading now;
+  private long stamp;
+  private Optional<String> unreachable = Optional.empty();
+  private List<StoreAction> actions = new ArrayList<>();
+
+  /** Whether the store follows {@link WriteHints}. */
+  public boolean usesHints;
+
+  /** Whether the host performs {@link StoreAction.Watch}. */
+  public boolean usesWatches;
+
+  /** See {@code RecordCoordinator.shareRenewals}. */
+  public boolean sharesRenewals;
+
+  public RecordStep(RandomSource random, StoreCapabilities capabilities, ClockReading now) {
+    this.random = random;
+    this.capabilities = capabilities;
+    this.now = now;
+  }
+
+  public void begin(ClockReading reading) {
+    now = reading;
+    stamp++;
+  }
+
+  public List<StoreAction> take() {
+    List<StoreAction> taken = actions;
+    actions = new ArrayList<>();
+    return taken;
+  }
+
+  public RandomSource random() {
+    return random;
+  }
+
+  public StoreCapabilities capabilities() {
+    return capabilities;
+  }
+
+  public long pollNanos() {
+    return capabilities.pollEvery().toNanos();
+  }
+
+  public long nanos() {
+    return now.nanos();
+  }
+
+  public long wallMillis() {
+    return now.wallMillis();
+  }
+
+  /** The number of this event. */
+  public long stamp() {
+    return stamp;
+  }
+
+  /** Records why the store is unreachable; empty if it is reachable. */
+  public void unreachable(Optional<String> why) {
+    unreachable = why;
+  }
+
+  public boolean isUnreachable() {
+    return unreachable.isPresent();
+  }
+
+  /**
+   * The failure to report for a call that definitely had no effect: {@code NO_QUORUM} while the
+   * store is unreachable, else {@code UNAVAILABLE}.
+   */
+  public Failure unavailable(Failure failure) {
+    return unreachable
+        .map(why -> Failure.of(FailureCode.NO_QUORUM, why))
+        .orElseGet(() -> Failure.of(FailureCode.UNAVAILABLE, failure.message()));
+  }
+
+  public void act(StoreAction action) {
+    actions.add(action);
+  }
+
+  public void send(long connection, ServerMessage message) {
+    act(new StoreAction.Send(connection, message));
+  }
+
+  public void warn(String message) {
+    act(new StoreAction.Log(false, message));
+  }
+
+  /** The age of a timestamp in that record ({@link FutureStamps}). */
+  public long ageMillis(ElectionName name, long stampMillis) {
+    return futureStamps.ageMillis(name, stampMillis, wallMillis(), nanos());
+  }
+
+  /**
+   * Picks a random next version, so that no two writes of a record share one, even after a
+   * rollback.
+   */
+  public long nextVersion(long version) {
+    return version == 0
+        ? (random.nextLong() >>> 2) + 1
+        : version + 1 + random.nextLong(MAX_VERSION_STEP);
+  }
+}

@@ -1,0 +1,177 @@
+package dev.incumbent.core.records.sync;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.records.call.KnownRecord;
+import dev.incumbent.core.records.step.RecordStep;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Decides when a record is read: on demand, on a notification, and periodically while it is
+ * followed.
+ *
+ * <p>A holder renews every fifth of its TTL, and a store that pushes notifies each renewal. While
+ * those notifications arrive, the next poll is a quarter of the TTL away and so never happens. If
+ * one is missing, polling returns to the store's own interval until the next notification.
+ *
+ * <p>A store also notifies a client of its own writes. The read for such an echo is postponed, so
+ * that the next write can replace it: a short leadership then costs two writes and no read.
+ *
+ * <p>The echo of a renewal is not read at all, if it arrives in time. Another client's write has a
+ * notification of its own, which is read immediately. If one of the two is lost, the next renewal
+ * conflicts, as after any lost notification.
+ *
+ * <p>A leader still reads its renewal if reads can be stale, or if a call has failed since the last
+ * read.
+ *
+ * <p>A quiescent record is not polled while its heartbeats arrive.
+ */
+final class PollSchedule {
+  private static final int POLLS_A_LEASE = 4;
+
+  /** For how long after a write the read for its echo may be postponed. */
+  private static final long ECHO_NANOS = 50_000_000;
+
+  private final RecordStep step;
+  private long wantedStamp;
+  private long pollNanos;
+  private long intervalNanos;
+  private boolean notified;
+  private boolean isSuspended;
+  private int expectedEchoes;
+  private long echoEndNanos;
+
+  /** The event number of the last notification whose read is postponed, or 0. */
+  private long echoStamp;
+
+  /** The result of the last write, if that was a renewal that replaces a read. */
+  private Optional<RecordState> renewed = Optional.empty();
+
+  PollSchedule(RecordStep step) {
+    this.step = step;
+    pollNanos = step.nanos();
+    intervalNanos = step.pollNanos();
+  }
+
+  /** Requests a read that starts at the current event or later. */
+  void want() {
+    wantedStamp = step.stamp();
+  }
+
+  /** Requests a read that starts at the given event or later. */
+  void wantSince(long stamp) {
+    wantedStamp = Math.max(wantedStamp, stamp);
+  }
+
+  /** Requests a read of a followed record, because the store has pushed a notification. */
+  void notified(boolean followed) {
+    notified |= followed;
+    if (expectedEchoes > 0) {
+      expectedEchoes--;
+      echoStamp = step.stamp();
+    } else if (followed) {
+      want();
+    }
+  }
+
+  /** Called before {@link #wasRead} for a notification that replaces the read. */
+  void carried() {
+    notified = true;
+  }
+
+  /** Called when a write starts, because its echo can arrive before its reply. */
+  void writing() {
+    expectedEchoes++;
+  }
+
+  /** Postpones the read for an echo beyond a write that is planned for that time. */
+  void willWrite(long atNanos) {
+    echoEndNanos = atNanos + ECHO_NANOS;
+  }
+
+  /** Called after {@link #wrote} for a renewal that replaces the read for its echo. */
+  void renewed(RecordState state) {
+    renewed = Optional.of(state);
+  }
+
+  /** Called when a write has ended. Unless it succeeded, the record must be read. */
+  void wrote(boolean succeeded) {
+    renewed = Optional.empty();
+    echoEndNanos = step.nanos() + (succeeded ? ECHO_NANOS : 0);
+    if (!succeeded) {
+      want();
+    }
+  }
+
+  /**
+   * Requests a postponed read when it is due, in case the notification was of another's write.
+   *
+   * @param awaitsChange whether this client waits for such a write, and so postpones nothing
+   */
+  void reviewEchoes(boolean followed, boolean awaitsChange) {
+    boolean isOver = echoEndNanos - step.nanos() <= 0;
+    if (!isOver && renewed.isPresent() && expectedEchoes == 0 && echoStamp > 0) {
+      // Only the echo delays the poll, so that polling resumes when notifications stop.
+      wasRead(renewed.get(), false);
+      echoStamp = 0;
+    } else if (isOver || (awaitsChange && renewed.isEmpty())) {
+      wantSince(followed ? echoStamp : 0);
+      expectedEchoes = 0;
+      echoStamp = 0;
+    } else if (!followed) {
+      echoStamp = 0;
+    }
+  }
+
+  /** Schedules the next poll one interval after this read. No caller waits for a sweep's. */
+  void wasRead(RecordState state, boolean isSweep) {
+    long slowNanos = state.lease().map(it -> it.ttlMillis() * 1_000_000 / POLLS_A_LEASE).orElse(0L);
+    intervalNanos = Math.max(step.pollNanos(), notified || isSweep ? slowNanos : 0);
+    pollNanos = step.nanos() + intervalNanos;
+  }
+
+  /**
+   * Called when a read starts. After a whole interval without a notification, polling speeds up
+   * again.
+   */
+  void reading() {
+    boolean wasSlow = intervalNanos > step.pollNanos();
+    if (wasSlow && pollNanos - step.nanos() <= 0) {
+      notified = false;
+    }
+  }
+
+  /** Stops or resumes the polls, while heartbeats replace them. */
+  void suspend(boolean value) {
+    isSuspended = value;
+  }
+
+  /** The planned interval between the last read and the next. */
+  long intervalNanos() {
+    return intervalNanos;
+  }
+
+  /** Whether a read must precede any write. */
+  boolean isDue(Optional<KnownRecord> known, boolean followed) {
+    boolean stale = known.isEmpty() || known.get().stamp() < wantedStamp;
+    boolean due = followed && !isSuspended && pollNanos - step.nanos() <= 0;
+    return (stale && (followed || wantedStamp > 0)) || due;
+  }
+
+  /** The event number of the last notification or request that needs a read, or 0. */
+  long wantedStamp() {
+    return Math.max(wantedStamp, echoStamp);
+  }
+
+  /** Whether a notification has arrived that has been neither read nor taken for an echo. */
+  boolean hasUnreadEcho() {
+    return echoStamp > 0;
+  }
+
+  OptionalLong nextPollNanos(boolean followed) {
+    boolean isEchoFirst = echoStamp > 0 && (isSuspended || echoEndNanos - pollNanos < 0);
+    return followed && (isEchoFirst || !isSuspended)
+        ? OptionalLong.of(isEchoFirst ? echoEndNanos : pollNanos)
+        : OptionalLong.empty();
+  }
+}

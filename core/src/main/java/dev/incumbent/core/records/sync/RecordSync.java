@@ -1,0 +1,700 @@
+package dev.incumbent.core.records.sync;
+
+import dev.incumbent.core.codec.CodecException;
+import dev.incumbent.core.machine.Heartbeat;
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.records.call.CallWindow;
+import dev.incumbent.core.records.call.KnownRecord;
+import dev.incumbent.core.records.call.PendingWrite;
+import dev.incumbent.core.records.call.StoreCallTable;
+import dev.incumbent.core.records.call.StoreDenials;
+import dev.incumbent.core.records.call.StoreRetryTimer;
+import dev.incumbent.core.records.heartbeat.HeartbeatWatch;
+import dev.incumbent.core.records.heartbeat.Heartbeats;
+import dev.incumbent.core.records.step.MonotonicTimes;
+import dev.incumbent.core.records.step.RecordStep;
+import dev.incumbent.core.records.step.StoreAction;
+import dev.incumbent.core.records.step.WriteHints;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.store.Sighting;
+import dev.incumbent.store.StoredRecord;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Synchronizes one election's record. It reads the record while anything in this client needs it,
+ * and writes it when the client's participation requires that. It makes one call at a time.
+ *
+ * <pre>
+ * state    event                                        next     action
+ * idle     never read, notified, poll due, or in doubt  busy     read
+ * idle     notified with a record that replaces a read  idle     accept it ({@code CarriedRecords})
+ * idle     a write is due                               busy     compare-and-set
+ * idle     the same, but another's heartbeats renew it  idle     end them first ({@link HeartbeatGate})
+ * busy     read: the known record, or a successor       idle     accept it
+ * busy     read: rolled back                            idle     a write must confirm the rollback
+ * busy     written                                      idle     confirm the write, accept the record
+ * busy     conflict                                     idle     read
+ * busy     read: unchanged after a second conflict      waiting  as for a failure without effect
+ * busy     failed without effect                        waiting  reject the requests; back off
+ * busy     outcome unknown                              waiting  keep as unconfirmed; read after a backoff
+ * waiting  backoff elapsed                              idle
+ * </pre>
+ *
+ * <p>{@link PollSchedule} decides when to read, {@link RecordKnowledge} what to accept, and {@link
+ * Participation} what to write. A call waits for room in the {@link CallWindow}, unless a leader
+ * needs it for a renewal or a request, or the record has a pass. While the store asks for a pause,
+ * a leader only renews, and its requests are written with the next renewal.
+ */
+public final class RecordSync implements HeartbeatWatch.Follower {
+  /** Is notified of accepted records and completed calls. */
+  public interface Listener {
+    void accepted(RecordSync sync);
+
+    /** Marks the sync for another {@link #step}, for example after a call has completed. */
+    void touched(RecordSync sync);
+  }
+
+  /** A call that takes longer than the TTL divided by this counts as failed. */
+  private static final int CALLS_A_LEASE = 4;
+
+  private static final int RENEWALS_A_LEASE = 5;
+
+  private static final long LEAST_TTL_MILLIS = LeaseTimings.MIN_TTL.toMillis();
+
+  private final RecordStep step;
+  private final StoreCallTable calls;
+  private final AdvertisedLock lock;
+  private final Heartbeats heartbeats;
+  private final Listener listener;
+  private final ElectionName name;
+  private final PollSchedule polls;
+  private final StoreRetryTimer readRetries;
+  private final StoreRetryTimer writeRetries;
+  private final StaleReadGuard staleReads;
+  private final RecordKnowledge knowledge;
+  private final MissedRenewal missed = new MissedRenewal();
+  private Optional<Participation> part = Optional.empty();
+  private boolean observed;
+  private boolean busy;
+  private boolean queued;
+  private boolean hasPass;
+  private boolean followsHeartbeats;
+  private WindowBypass turn = WindowBypass.NONE;
+  private Optional<CallWindow.Slot> slot = Optional.empty();
+
+  /** The version that the last write failed to replace, until the next read. */
+  private OptionalLong conflict = OptionalLong.empty();
+
+  /** The number of consecutive conflicts after which the record was unchanged. */
+  private long falseConflicts;
+
+  /** The event number of the last read that failed or returned an unreadable record. */
+  private long failedReadStamp;
+
+  /** The last read, or the renewal that replaced it. If reads can be stale, the last write. */
+  private Optional<ConfirmedState> confirmed = Optional.empty();
+
+  public RecordSync(
+      RecordStep step,
+      StoreCallTable calls,
+      AdvertisedLock lock,
+      Heartbeats heartbeats,
+      Listener listener,
+      ElectionName name) {
+    this.step = step;
+    this.calls = calls;
+    this.lock = lock;
+    this.heartbeats = heartbeats;
+    this.listener = listener;
+    this.name = name;
+    this.polls = new PollSchedule(step);
+    this.readRetries = new StoreRetryTimer(step);
+    this.writeRetries = new StoreRetryTimer(step);
+    this.staleReads = new StaleReadGuard(step);
+    this.knowledge =
+        new RecordKnowledge(
+            step, name, this::part, staleReads, heartbeats, this, () -> listener.accepted(this));
+  }
+
+  public ElectionName name() {
+    return name;
+  }
+
+  /** The last accepted record. */
+  public Optional<RecordState> state() {
+    return knowledge.state();
+  }
+
+  public Optional<Participation> part() {
+    return part;
+  }
+
+  /**
+   * Returns this session's participation, creating it and replacing another session's if necessary.
+   */
+  public Participation partOf(LocalSession session) {
+    if (part.filter(it -> it.session() == session).isEmpty()) {
+      part = Optional.of(new Participation(step, session, lock, heartbeats.own()));
+    }
+    return part.orElseThrow();
+  }
+
+  public void leave() {
+    part = Optional.empty();
+    unfollowHeartbeats();
+  }
+
+  public void observe(boolean value) {
+    observed = value;
+    unfollowHeartbeats();
+  }
+
+  /** Does not wait for the next step, because an inactive record has no timer. */
+  private void unfollowHeartbeats() {
+    if (!isActive()) {
+      knowledge.gate().stop();
+      followsHeartbeats = false;
+    }
+  }
+
+  public boolean isActive() {
+    return observed || part.filter(Participation::isActive).isPresent();
+  }
+
+  /** Whether this election still blocks the acknowledgement of the renewal at this event number. */
+  public boolean holdsUp(long renewal) {
+    return part.filter(it -> it.holdsUp(knowledge.known(), renewal)).isPresent();
+  }
+
+  /** Whether the session leads, and has only renewed for a while. */
+  public boolean isIdleLeadership() {
+    return isKnownAs((it, known) -> it.quiescence().isIdle(known));
+  }
+
+  /** Whether a heartbeat renews the leadership. It does not while the record may have changed. */
+  public boolean isCovered() {
+    return isKnownAs((it, known) -> it.isCovered(known, knowledge.server()))
+        && !mustRead()
+        && !polls.hasUnreadEcho()
+        && !busy
+        && !readRetries.isWaiting();
+  }
+
+  private boolean isKnownAs(BiPredicate<Participation, KnownRecord> test) {
+    return part.flatMap(it -> knowledge.known().filter(known -> test.test(it, known))).isPresent();
+  }
+
+  @Override
+  public void touched() {
+    listener.touched(this);
+  }
+
+  @Override
+  public void failed(Failure rejection) {
+    part.ifPresent(it -> it.unavailable(rejection));
+    touched();
+  }
+
+  /** Releases what the record shares with others, before it is dropped. */
+  public void forget() {
+    knowledge.gate().stop();
+    stopCarrying();
+  }
+
+  /** See {@link Participation#binds}. */
+  boolean binds() {
+    return part.filter(it -> it.binds(knowledge.known())).isPresent();
+  }
+
+  /** An election needs the liveness lock from its campaign until its release has been written. */
+  public void updateLockNeed() {
+    if (part.filter(it -> AdvertisedLock.isWanted(it.campaigns())).isPresent()) {
+      lock.neededBy(name);
+    } else if (!binds() && part.filter(Participation::awaitsRequest).isEmpty()) {
+      lock.notNeededBy(name);
+    }
+  }
+
+  /** Requests a read that starts now or later. */
+  public void want() {
+    polls.want();
+  }
+
+  /** Returns a test of whether the changes notified so far have been read, or are unreadable. */
+  public BooleanSupplier catchUp() {
+    long wanted = polls.wantedStamp();
+    return () ->
+        !isActive()
+            || failedReadStamp >= wanted
+            || knowledge.known().filter(it -> it.stamp() >= wanted).isPresent();
+  }
+
+  /** See {@link ObservedDeadlines#suspect}. */
+  public boolean suspect(Optional<ObservedDeadlines.Crash> crash) {
+    return knowledge.deadlines().suspect(crash);
+  }
+
+  /** Handles the store's notification that the record has changed. */
+  public void notified(Optional<Sighting> carried) {
+    if (isActive()) {
+      missed.notified(step.nanos());
+    }
+    if (carried.filter(this::replacesRead).isEmpty()) {
+      polls.notified(isActive());
+      return;
+    }
+    calls.carried().used();
+    polls.carried();
+    answeredBy(carried.get().server());
+    // It keeps the last read's event number, so whatever needs a fresh read still gets one.
+    wasRead(carried.get().stored(), knowledge.known().orElseThrow().stamp());
+    missed.wasRead(state().flatMap(RecordState::lease), step.nanos(), step.nanos());
+  }
+
+  private boolean replacesRead(Sighting carried) {
+    try {
+      return calls.carried().admits(name, carried, knowledge.server(), ttlNanos())
+          && isIdle()
+          && knowledge.isNext(KnownRecord.decode(name, carried.stored()));
+    } catch (CodecException e) {
+      return false; // The read reports it.
+    }
+  }
+
+  /** Whether no call is running or due. */
+  private boolean isIdle() {
+    boolean waits = queued || readRetries.isWaiting() || writeRetries.isWaiting();
+    return !waits && !mustRead() && wakeAt().orElse(step.nanos()) - step.nanos() > 0;
+  }
+
+  /** The watch of a heartbeat record belongs to its {@link HeartbeatWatch}. */
+  private void stopCarrying() {
+    if (!Heartbeat.isName(name)) {
+      calls.carried().stop(name);
+    }
+  }
+
+  /** A holder does not read its own writes, and must be notified by name of those of others. */
+  private boolean followsAnother() {
+    return isActive()
+        && !Heartbeat.isName(name)
+        && part.filter(it -> it.reported().held().isPresent()).isEmpty();
+  }
+
+  /** See {@link RecordKnowledge#watchesOf}. */
+  public ObservedDeadlines watchesOf(RecordState state) {
+    return knowledge.watchesOf(state);
+  }
+
+  /** The time left to the holder's lease, by this process's clock. */
+  public OptionalLong leaseLeftMillis() {
+    return knowledge.known().stream()
+        .flatMapToLong(it -> knowledge.deadlines().leaseEnd(it.state()).stream())
+        .map(end -> Math.max(0, (end - step.nanos()) / 1_000_000))
+        .findFirst();
+  }
+
+  /** An upper bound on the age of this state of the record (S-10); empty if that is unknown. */
+  public OptionalLong ageMillis(RecordState shown) {
+    return confirmed.filter(it -> it.isIncludedIn(shown)).stream()
+        .mapToLong(it -> Math.max(0, step.nanos() - it.sentNanos()) / 1_000_000)
+        .findFirst();
+  }
+
+  public Optional<QueriedRecord> queried() {
+    return knowledge.queried();
+  }
+
+  public void saw(QueriedRecord shown) {
+    knowledge.saw(shown);
+  }
+
+  /** Returns the newer of this read and the known record. */
+  public RecordState newer(RecordState read) {
+    return knowledge.newer(read);
+  }
+
+  /** When {@link #step()} may next have work to do, unless an event comes first. */
+  public OptionalLong wakeAt() {
+    if (busy) {
+      return OptionalLong.empty();
+    }
+    if (readRetries.isWaiting()) {
+      return OptionalLong.of(readRetries.atNanos());
+    }
+    if (writeRetries.isWaiting()) {
+      return OptionalLong.of(writeRetries.atNanos());
+    }
+    if (staleReads.isWaiting()) {
+      return OptionalLong.of(staleReads.atNanos());
+    }
+    if (awaitsRenewal()) {
+      return OptionalLong.of(step.nanos() + calls.pauseLeftNanos());
+    }
+    if (queued && !isUrgent()) {
+      return missed.atNanos().stream().filter(it -> it - step.nanos() > 0).findFirst();
+    }
+    OptionalLong poll = polls.nextPollNanos(isPolled());
+    Optional<KnownRecord> known = knowledge.known();
+    if (part.isEmpty() || known.isEmpty() || knowledge.gate().isWaiting()) {
+      return poll;
+    }
+    return MonotonicTimes.earlier(
+        poll, part.get().wakeAt(known.get(), knowledge.deadlines(), knowledge.guardNanos()));
+  }
+
+  /** Starts a call if one is due. */
+  public void step() {
+    WindowBypass given = turn;
+    turn = WindowBypass.NONE;
+    if (!followsAnother()) {
+      stopCarrying();
+    }
+    knowledge.known().ifPresent(this::followHeartbeats);
+    boolean backsOff = readRetries.isWaiting() || writeRetries.isWaiting();
+    hasPass = calls.window().updatePass(name, !backsOff && awaitsTimer());
+    if (busy || backsOff || staleReads.isWaiting() || awaitsRenewal()) {
+      return;
+    }
+    part.flatMap(it -> state().map(it::reportAt)).ifPresent(at -> at.ifPresent(polls::willWrite));
+    polls.reviewEchoes(
+        isActive(), observed || part.filter(it -> !it.reported().queued().isEmpty()).isPresent());
+    Optional<KnownRecord> known = knowledge.known();
+    boolean admitted = isUrgent() || given == WindowBypass.ANY || calls.window().hasRoom();
+    boolean mayWrite =
+        given == WindowBypass.RACE || ((admitted || given == WindowBypass.WRITE) && !mustRead());
+    if (mayWrite && known.isPresent() && part.isPresent()) {
+      Optional<PendingWrite> due =
+          part.get().next(known.get(), knowledge.deadlines(), writeContext());
+      knowledge
+          .gate()
+          .admit(due, known.get().state(), knowledge.deadlines())
+          .ifPresent(this::write);
+    }
+    if (admitted && !busy && mustRead()) {
+      busy = true;
+      polls.reading();
+      calls.read(name, binds(), new ReadCall(step.stamp(), step.nanos()));
+    }
+    if (busy) {
+      slot = Optional.of(calls.window().occupy());
+    } else if (!admitted && !queued) {
+      queued = true;
+      calls.window().await(this::admit);
+    }
+    if (!knowledge.gate().isWaiting()) {
+      unfollowHeartbeats();
+    }
+  }
+
+  private void followHeartbeats(KnownRecord known) {
+    if (followsHeartbeats) {
+      knowledge.heartbeatsReplacedPolls();
+    }
+    boolean mayWrite = part.filter(Participation::isActive).isPresent();
+    knowledge.gate().follow(known.state(), knowledge.server(), isActive(), mayWrite);
+    knowledge.gate().retry(known.state(), knowledge.deadlines());
+    followsHeartbeats = knowledge.gate().replacesPollsOf(known);
+    polls.suspend(
+        followsHeartbeats || part.filter(it -> it.quiescence().isQuiescent(known)).isPresent());
+  }
+
+  private boolean awaitsRenewal() {
+    return calls.isPaused() && binds() && !part.orElseThrow().owesRenewal();
+  }
+
+  private boolean isUrgent() {
+    return hasPass || part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
+  }
+
+  /** Whether this client waits for the end of a lease, a withdrawal, a delay or another's turn. */
+  private boolean awaitsTimer() {
+    if (state().isEmpty()
+        || followsHeartbeats
+        || part.filter(it -> it.isActive() && it.reported().held().isEmpty()).isEmpty()) {
+      return false;
+    }
+    RecordState state = state().get();
+    if (state.lease().isEmpty()) {
+      return state.isOpen() ? !state.turns().isEmpty() : !state.delays().isEmpty();
+    }
+    return state.withdrawn().isPresent()
+        || missed.atNanos().stream().anyMatch(it -> it - step.nanos() <= 0);
+  }
+
+  private void admit() {
+    queued = false;
+    turn = WindowBypass.ANY;
+    listener.touched(this);
+  }
+
+  private boolean mustRead() {
+    return polls.isDue(knowledge.known(), isPolled());
+  }
+
+  private boolean isPolled() {
+    return isActive() || knowledge.gate().isWaiting();
+  }
+
+  private WriteContext writeContext() {
+    return new WriteContext(
+        knowledge.floor(),
+        knowledge.guardNanos(),
+        knowledge.mustHeal(),
+        knowledge.lacksQueriedLease(),
+        polls::wantSince);
+  }
+
+  /** A read in flight. */
+  private final class ReadCall implements StoreCallTable.Reading {
+    private final long stamp;
+    private final long sentNanos;
+
+    ReadCall(long stamp, long sentNanos) {
+      this.stamp = stamp;
+      this.sentNanos = sentNanos;
+    }
+
+    @Override
+    public void read(Sighting sighting) {
+      answered(true);
+      turn = WindowBypass.WRITE;
+      answeredBy(sighting.server());
+      wasRead(sighting.stored(), stamp);
+      if (!step.capabilities().staleReads()) {
+        // An unreadable or rolled-back record does not confirm the one that is still shown.
+        knowledge
+            .stateAt(sighting.stored().map(StoredRecord::version).orElse(0L))
+            .ifPresent(it -> confirmed = ConfirmedState.of(sentNanos, it));
+      }
+      missed.wasRead(state().flatMap(RecordState::lease), sentNanos, step.nanos());
+      // Only after a change, so that a single attempt to lead costs no watch.
+      boolean lasts = knowledge.deadlines().sawRenewal() && !state().orElseThrow().isBrief();
+      if (lasts && followsAnother()) {
+        calls.carried().electionWasRead(name, sentNanos);
+      }
+    }
+
+    @Override
+    public void failed(Failure failure) {
+      answered(false);
+      knowledge.readFailed();
+      loseIfGone(failure);
+      readFailed(failure, "record '" + name + "' cannot be read: " + failure.message());
+    }
+  }
+
+  private void answeredBy(Optional<String> server) {
+    knowledge.answeredBy(
+        server, calls.servers(), calls.failures(), polls.intervalNanos() + longestCallNanos());
+  }
+
+  /** Counts the failure if the store has answered since the last one, and so is not down. */
+  private void readFailed(Failure failure, String cause) {
+    String call = StoreDenials.recordOf(name);
+    if (calls.answeredStamp() > failedReadStamp && !calls.isPaused()) {
+      calls.denials().failed(call, true, false, Failure.of(failure.code(), cause));
+    }
+    failedReadStamp = step.stamp();
+    backOff(
+        failure, readRetries, calls.denials().isDenied(call) ? call : StoreDenials.readOf(name));
+  }
+
+  private long longestCallNanos() {
+    return ttlNanos() / CALLS_A_LEASE;
+  }
+
+  private long ttlNanos() {
+    long ttlMillis =
+        part.map(it -> it.session().ttlMillis())
+            .or(() -> state().flatMap(RecordState::lease).map(RecordState.Lease::ttlMillis))
+            .orElse(LEAST_TTL_MILLIS);
+    return ttlMillis * 1_000_000;
+  }
+
+  private void wasRead(Optional<StoredRecord> stored, long stamp) {
+    long version = stored.map(StoredRecord::version).orElse(0L);
+    try {
+      RecordState state =
+          knowledge.stateAt(version).orElseGet(() -> KnownRecord.decode(name, stored));
+      readRetries.succeeded();
+      calls.denials().succeeded(StoreDenials.recordOf(name));
+      polls.wasRead(state, part.isPresent() && part.get().session().isSweep());
+      boolean changed = knowledge.stateAt(version).isEmpty();
+      knowledge.wasRead(new KnownRecord(version, state, stamp));
+      if (changed && knowledge.stateAt(version).isPresent()) {
+        part.ifPresent(it -> it.lostRace(knowledge.known().orElseThrow(), knowledge.deadlines()));
+      }
+      var request = part.filter(it -> changed).flatMap(it -> it.overtaken(state));
+      if (request.isPresent()) {
+        step.act(new StoreAction.RequestTurn(calls.nextCall(), request.get().text()));
+        turn = WindowBypass.RACE;
+      }
+      if (staleReads.mustReadAgain()) {
+        polls.want();
+      }
+      judgeConflict(version);
+    } catch (CodecException e) {
+      String cause = "record '" + name + "' is unreadable: " + e.getMessage();
+      readFailed(Failure.of(FailureCode.UNAVAILABLE, cause), cause);
+    }
+  }
+
+  /**
+   * A conflict means that another write succeeded, so the retry does not wait. But if the record is
+   * unchanged, it would repeat forever, so it backs off. One such conflict is normal after a
+   * failover.
+   */
+  private void judgeConflict(long version) {
+    if (conflict.isEmpty()) {
+      return;
+    }
+    // Where reads may be stale, they prove nothing, and StaleReadGuard backs off.
+    if (conflict.getAsLong() != version || step.capabilities().staleReads()) {
+      writeWorks();
+    } else if (++falseConflicts > 1) {
+      String message =
+          "the store rejects conditional writes to record '"
+              + name
+              + "' although it has not changed. Use a server that supports conditional writes";
+      Failure failure = Failure.of(FailureCode.UNAVAILABLE, message);
+      calls.denials().failed(StoreDenials.writeOf(name), true, false, failure);
+      backOff(failure, writeRetries, StoreDenials.writeOf(name));
+    }
+    conflict = OptionalLong.empty();
+  }
+
+  private void writeWorks() {
+    falseConflicts = 0;
+    writeRetries.succeeded();
+    calls.denials().succeeded(StoreDenials.writeOf(name));
+  }
+
+  private void write(PendingWrite write) {
+    busy = true;
+    Participation participation = part.orElseThrow();
+    boolean renews = binds(); // Once it is sent, a campaign binds too.
+    participation.sent(write);
+    WriteHints hints =
+        knowledge.mustHeal() || !step.usesHints
+            ? WriteHints.NONE
+            : participation.hintsFor(state().orElseThrow(), write);
+    if (!hints.quiet()) {
+      polls.writing();
+    }
+    calls.set(
+        name,
+        write.baseVersion(),
+        write.next(),
+        knowledge.server(),
+        hints,
+        renews,
+        new WriteCall(participation, write, step.nanos()));
+  }
+
+  /** A write in flight. */
+  private final class WriteCall implements StoreCallTable.Setting {
+    private final Participation participation;
+    private final PendingWrite write;
+    private final long sentNanos;
+
+    WriteCall(Participation participation, PendingWrite write, long sentNanos) {
+      this.participation = participation;
+      this.write = write;
+      this.sentNanos = sentNanos;
+    }
+
+    @Override
+    public void wasSet(boolean done) {
+      answered(true);
+      polls.wrote(done);
+      if (done) {
+        writeWorks();
+        if (step.capabilities().staleReads()) {
+          confirmed = ConfirmedState.of(sentNanos, write.write().after());
+        } else if (replacesRead()) {
+          confirmed = ConfirmedState.of(sentNanos, write.write().after());
+          answeredBy(knowledge.server());
+          polls.renewed(write.write().after());
+        }
+        knowledge.wasWritten(participation, write);
+      } else {
+        conflict = OptionalLong.of(write.baseVersion());
+        participation.notApplied(write);
+        knowledge.wasNotWritten();
+        boolean leads = participation.binds(knowledge.known());
+        staleReads.refuted(leads ? participation.session().ttlMillis() : Long.MAX_VALUE);
+      }
+    }
+
+    /** A renewal is conditional on the version and the server, so its success confirms both. */
+    private boolean replacesRead() {
+      return step.capabilities().pushes()
+          && write.asked().isEmpty()
+          && !knowledge.mustHeal()
+          && participation.reported().held().isPresent()
+          && write.write().after().isHeldBy(participation.session().id())
+          && calls.servers().isSteady(knowledge.server());
+    }
+
+    @Override
+    public void failed(Failure failure) {
+      answered(false);
+      polls.wrote(false);
+      if (failure.code().surelyNotApplied()) {
+        participation.notApplied(write);
+      }
+      knowledge.wasNotWritten();
+      loseIfGone(failure);
+      backOff(failure, writeRetries, StoreDenials.writeOf(name));
+    }
+  }
+
+  /**
+   * Ends the leadership immediately, not at its deadline, if the store reports that its records are
+   * gone or belong to another cluster.
+   */
+  public void loseIfGone(Failure failure) {
+    Optional<ReportedState> leading =
+        part.map(Participation::reported).filter(reported -> reported.held().isPresent());
+    if (failure.code() == FailureCode.LEADERSHIP_LOST && leading.isPresent()) {
+      step.warn("the leadership of '" + name + "' is lost: " + failure.message());
+      leading.get().sync(RecordState.none(name), false);
+    }
+  }
+
+  /**
+   * Reads and writes back off separately, because a successful read does not show that writes work.
+   */
+  private void backOff(Failure failure, StoreRetryTimer retries, String call) {
+    boolean denied = calls.denials().isDenied(call);
+    // NO_QUORUM fails a user's call immediately, whereas UNAVAILABLE is retried until its timeout.
+    Failure rejection =
+        denied ? Failure.of(FailureCode.NO_QUORUM, failure.message()) : step.unavailable(failure);
+    // Whatever this call's outcome, requests outside the unconfirmed writes were not applied.
+    part.ifPresent(it -> it.unavailable(rejection));
+    // An unconfirmed grant blocks the renewals of all elections, as a leadership does.
+    if (denied && part.filter(it -> it.binds(knowledge.known())).isEmpty()) {
+      retries.denied();
+    } else if (calls.isPaused() && binds()) {
+      retries.retryIn(Math.min(calls.pauseLeftNanos(), ttlNanos() / RENEWALS_A_LEASE));
+    } else if (part.isPresent()) {
+      retries.failed(longestCallNanos());
+    } else {
+      retries.failed();
+    }
+  }
+
+  private void answered(boolean succeeded) {
+    slot.ifPresent(it -> it.release(succeeded));
+    slot = Optional.empty();
+    busy = false;
+    listener.touched(this);
+  }
+}
