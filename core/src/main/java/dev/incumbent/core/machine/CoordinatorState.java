@@ -193,6 +193,11 @@ public final class CoordinatorState implements StateView {
     return OperationLimits.ofOpen(config, tables, ttlMillis, client);
   }
 
+  /** For tests and simulations; it walks the whole state. Throws {@link IllegalStateException}. */
+  public void checkInvariants() {
+    tables.checkInvariants(totals);
+  }
+
   StateConfig config() {
     return config;
   }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.machine;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.persistent.PersistentMap;
 import dev.incumbent.core.protocol.Answer;
 import dev.incumbent.election.ElectionName;
@@ -74,6 +76,42 @@ record StateTables(
 
   StateTables withoutKey(String key) {
     return new StateTables(sessions, elections, withdrawn, notable, keys.remove(key));
+  }
+
+  /**
+   * Each campaign is stored twice, in its session and in its election, and the copies must agree.
+   */
+  void checkInvariants(Totals totals) {
+    int unmatched = 0;
+    for (SessionRecord session : sessions.values()) {
+      unmatched += session.candidacies().size();
+      long oldest = session.replies().first().map(PersistentMap.Entry::key).orElse(Long.MAX_VALUE);
+      check(oldest > session.acknowledged(), "an acknowledged reply is dropped");
+    }
+    for (ElectionRecord election : elections.values()) {
+      ElectionName name = election.name();
+      Optional<Grant> holder = election.holder();
+      unmatched -= election.candidates();
+      holder.ifPresent(it -> checkInvariants(name, it.candidate()));
+      election.queue().values().forEach(it -> checkInvariants(name, it));
+      long token = election.lastGrant().map(it -> it.token().value()).orElse(0L);
+      check(token <= totals.lastToken(), "the next token is above every granted one (S-1)");
+      // The repair of a rollback can put a lost grant's delay beside an older, restored holder.
+      var delay = election.conditions().lockDelay().filter(it -> it.token().value() <= token);
+      check(holder.isEmpty() || delay.isEmpty(), "nothing is granted during a lock delay");
+      check(
+          withdrawn.find(name).equals(holder.filter(it -> it.withdrawal().isPresent())),
+          "exactly the withdrawn leaderships are timed");
+      check(
+          notable.containsKey(name) == election.conditions().isNotable(), "conditions are indexed");
+    }
+    check(unmatched == 0, "each candidacy of a session waits or leads in its election");
+  }
+
+  private void checkInvariants(ElectionName election, Campaign candidate) {
+    var key = new Campaign.CandidacyKey(election, candidate.name());
+    var copy = session(candidate.session()).flatMap(it -> it.candidacies().find(key));
+    check(copy.equals(Optional.of(candidate)), "a candidate's session has the same campaign");
   }
 
   /**

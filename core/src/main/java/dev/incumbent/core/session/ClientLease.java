@@ -1,5 +1,6 @@
 package dev.incumbent.core.session;
 
+import dev.incumbent.core.protocol.Invariant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -170,6 +171,12 @@ final class ClientLease {
   /** The generation that a leadership granted now belongs to. */
   long generation() {
     return generation;
+  }
+
+  void checkInvariants() {
+    Invariant.check(lease.stream().allMatch(it -> it.validAt(step.now())), "a held lease is valid");
+    Invariant.check(isHeld() == step.timers().isSet(TIMER), "a timer ends a held lease");
+    Invariant.check(isHeld() || !inJeopardy, "only a held lease is in jeopardy");
   }
 
   private RenewedLease earned(ClockReading sentAt) {

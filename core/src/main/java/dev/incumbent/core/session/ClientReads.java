@@ -1,5 +1,7 @@
 package dev.incumbent.core.session;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Answer;
 import dev.incumbent.core.protocol.ClientMessage;
@@ -379,6 +381,13 @@ final class ClientReads {
   private void remove(Pending read) {
     pending.remove(read.id);
     step.timers().cancel(read.timer());
+  }
+
+  void checkInvariants() {
+    for (Pending read : pending.values()) {
+      check(read.askedOf.map(NodeLink::isUp).orElse(true), "no read waits on a lost stream");
+    }
+    check(!closed || pending.isEmpty(), "no read outlives the client");
   }
 
   private static Failure closedFailure() {

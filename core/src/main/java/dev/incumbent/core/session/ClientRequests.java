@@ -1,5 +1,7 @@
 package dev.incumbent.core.session;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.access.OperationPermissions;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
@@ -461,6 +463,15 @@ final class ClientRequests {
     if (bySequence.remove(request.sequence(), request)) {
       watching.remove(request.sequence());
     }
+  }
+
+  void checkInvariants(SessionId current) {
+    queue.checkInvariants(pending.size() - bySequence.size());
+    check(session.map(current::equals).orElse(bySequence.isEmpty()), "numbers are of this session");
+    check(bySequence.keySet().containsAll(watching), "only a numbered request watches");
+    check(bySequence.isEmpty() || step.timers().isSet(AGAIN), "an unanswered request is resent");
+    check(lastSequence - acknowledged() <= RequestWindow.MAX, "the coordinator keeps every reply");
+    check(!closed || pending.isEmpty(), "no request outlives the client");
   }
 
   /** Whether a rejected request is retried instead of failed. */

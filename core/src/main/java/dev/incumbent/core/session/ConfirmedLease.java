@@ -1,5 +1,7 @@
 package dev.incumbent.core.session;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.session.CandidacySettings.OutageSettings;
 import dev.incumbent.fencing.FencingToken;
 import java.util.TreeMap;
@@ -139,6 +141,12 @@ final class ConfirmedLease {
     }
     long next = inJeopardy ? lease.deadlineNanos() : lease.jeopardyNanos();
     step.timers().set(timer, earlier(next, askNanos), this::assess);
+  }
+
+  /** It is in use until its work gets a stop signal or returns. */
+  void checkInvariants(boolean isInUse) {
+    check(!isInUse || !isFrozen, "work whose lease is frozen has been told to stop");
+    check(isFrozen != step.timers().isSet(timer), "a timer ends the lease, unless it is frozen");
   }
 
   private void extend(RenewedLease later) {

@@ -1,5 +1,6 @@
 package dev.incumbent.core.session;
 
+import dev.incumbent.core.protocol.Invariant;
 import dev.incumbent.core.session.CandidacySettings.HealthSettings;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -164,6 +165,13 @@ final class HealthWatch {
     } else if (state == State.UNKNOWN && first) {
       become(State.UNKNOWN, "unhealthy: " + reason);
     }
+  }
+
+  void checkInvariants() {
+    int limit = settings.map(HealthSettings::unhealthyAfter).orElse(1);
+    Invariant.check(!isFit() || failedInARow < limit, "a candidate that keeps failing is not fit");
+    Invariant.check(
+        healthySinceNanos.isEmpty() || failedInARow == 0, "a failure ends the hold time");
   }
 
   private void become(State next, String reason) {

@@ -1,5 +1,7 @@
 package dev.incumbent.core.session;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.election.ElectionName;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -122,6 +124,17 @@ final class RequestQueue {
   private void disable(PendingRequest request) {
     ready.remove(request.id());
     departures.remove(request.id());
+  }
+
+  /** Takes the number of pending requests without a sequence number, which must all be here. */
+  void checkInvariants(int unnumbered) {
+    int heldBack =
+        backoffs.keySet().stream()
+            .mapToInt(it -> byElection.getOrDefault(it, new TreeMap<>()).size())
+            .sum();
+    check(ready.size() + heldBack == unnumbered, "a request is numbered, ready or backing off");
+    check(byElection.size() <= unnumbered, "an election without requests is forgotten");
+    check(backoffs.values().stream().allMatch(step.timers()::isSet), "every backoff ends");
   }
 
   private NavigableMap<Long, PendingRequest> of(ElectionName election) {

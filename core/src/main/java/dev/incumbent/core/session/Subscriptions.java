@@ -1,5 +1,7 @@
 package dev.incumbent.core.session;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.ElectionEvent;
@@ -260,6 +262,13 @@ final class Subscriptions {
         .filter(NodeLink::isUp)
         .ifPresent(at -> step.send(at, new ClientMessage.Unobserve(subscription.id)));
     subscription.at = Optional.empty();
+  }
+
+  void checkInvariants() {
+    for (Subscription it : byObservation.values()) {
+      check(it.isSubscribed() == byId.containsKey(it.id), "only a subscription gets messages");
+      check(it.at.map(NodeLink::isUp).orElse(!it.connected), "no observer relies on a lost stream");
+    }
   }
 
   private void reportConnected(Subscription subscription, boolean connected) {

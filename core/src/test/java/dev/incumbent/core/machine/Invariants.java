@@ -74,6 +74,7 @@ final class Invariants {
 
   void check(CoordinatorState before, ApplyResult applied, CoordinatorState after) {
     applied.electionEvents().forEach(this::observe);
+    after.checkInvariants();
     checkChanges(applied, after);
     checkElections(applied, after);
     checkSessions(after);

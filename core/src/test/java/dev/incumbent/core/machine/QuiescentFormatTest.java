@@ -39,6 +39,7 @@ final class QuiescentFormatTest {
         Stream.of(asked).<Command>map(it -> new Command.Sequenced(by, ++number, 0, it)).toList();
     var entry = new RecordEntry(writer, 1, ++number, 0, true, List.of(), List.of(), commands);
     record = RecordState.decode(record.name(), record.apply(entry).after().encode());
+    record.checkInvariants();
   }
 
   private void hint(String text) {

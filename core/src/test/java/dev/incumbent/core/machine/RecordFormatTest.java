@@ -40,6 +40,7 @@ final class RecordFormatTest {
                 List.of(),
                 List.of(new Command.Sequenced(by, number, number - 1, operation))));
     record = RecordState.decode(ORDERS, write.after().encode());
+    write.after().checkInvariants();
     assertThat(record.encode()).isEqualTo(write.after().encode());
     return write.results().get(0);
   }

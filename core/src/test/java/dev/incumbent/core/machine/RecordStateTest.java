@@ -48,6 +48,7 @@ final class RecordStateTest {
                 .toList());
     RecordWrite write = state.apply(entry);
     state = write.after();
+    state.checkInvariants();
     return write;
   }
 
@@ -81,6 +82,23 @@ final class RecordStateTest {
     assertThat(state.turns()).containsExactly(TWO);
     write(TWO, true, 0);
     assertThat(holder()).contains(TWO);
+  }
+
+  @Test
+  void theInvariantsDetectACorruptedState() {
+    write(ONE, true, 0, campaign("a"));
+    write(TWO, true, 0, campaign("b"));
+    CoordinatorState sound = state.state();
+    StateTables tables = sound.tables();
+    RecordState.Extras stale = state.extras().trimmed(List.of(new RecordState.Mark(1, 1)), 0);
+
+    assertThatThrownBy(state.with(tables.withoutSession(TWO))::checkInvariants)
+        .hasMessageContaining("session has the same campaign");
+    assertThatThrownBy(state.with(tables.without(ELECTION))::checkInvariants)
+        .hasMessageContaining("waits or leads");
+    assertThatThrownBy(() -> tables.checkInvariants(sound.totals().withLastToken(0)))
+        .hasMessageContaining("the next token");
+    assertThatThrownBy(state.with(stale)::checkInvariants).hasMessageContaining("left its mark");
   }
 
   @Test

@@ -74,6 +74,7 @@ final class Rig {
     index++;
     LogEntry entry = new LogEntry(31 * index, 17 * index, 1_000 * index, List.of(commands));
     ApplyResult applied = machine.apply(term, index, entry);
+    machine.state().checkInvariants();
     log.add(applied);
     return applied;
   }

@@ -209,6 +209,7 @@ final class HostHarness {
   ApplyResult apply(long term, LogEntry entry) {
     index++;
     ApplyResult applied = machine.apply(term, index, entry);
+    machine.state().checkInvariants();
     on(new HostEvent.EntryApplied(applied, machine.state()));
     return applied;
   }

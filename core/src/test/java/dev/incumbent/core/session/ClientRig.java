@@ -97,6 +97,7 @@ final class ClientRig {
   /** What one event makes the client do. */
   List<ClientAction> tell(ClientEvent event) {
     List<ClientAction> actions = protocol.on(event, now());
+    protocol.checkInvariants();
     for (ClientAction action : actions) {
       if (action instanceof ClientAction.Connect connect) {
         connections.put(connect.address(), connect.connection());

@@ -52,6 +52,7 @@ final class RaftLog {
 
   ApplyResult append(long term, LogEntry entry) {
     ApplyResult applied = machine.apply(term, baseIndex + length() + 1, entry);
+    machine.state().checkInvariants();
     entries.add(new Committed(List.of(applied), machine.state()));
     return applied;
   }

@@ -62,6 +62,7 @@ final class Version {
         state =
             row.map(it -> RecordState.decode(election, Bytes.copyOf(it.body().array())))
                 .orElseGet(() -> RecordState.none(election));
+        state.checkInvariants();
       } catch (CodecException e) {
         unreadable = true;
         state = RecordState.none(election);
