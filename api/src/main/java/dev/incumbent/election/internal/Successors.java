@@ -11,6 +11,8 @@ import java.util.Optional;
 public final class Successors {
   private static final String NONE =
       "election '%s' has no waiting candidate with a priority above -1000, so there is no successor: start another replica first";
+  private static final String SHARD =
+      "election '%s' is a shard, and its group assigns its shards: to move them off a replica, drain that replica";
 
   private Successors() {}
 
@@ -27,7 +29,9 @@ public final class Successors {
 
   /** Returns the same, or throws an {@code IncumbentException} with the code {@code NOT_FOUND}. */
   public static CandidateName require(ElectionView view) {
-    Failure none = Failure.of(FailureCode.NOT_FOUND, NONE.formatted(view.election()));
+    // A shard has a second candidate only while it moves, however many replicas run.
+    String message = view.election().value().matches(".+/shard/[0-9]+") ? SHARD : NONE;
+    Failure none = Failure.of(FailureCode.NOT_FOUND, message.formatted(view.election()));
     return find(view).orElseThrow(none::toException);
   }
 }

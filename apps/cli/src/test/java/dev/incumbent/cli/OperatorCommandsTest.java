@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.incumbent.Incumbent;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.election.CampaignConfig;
@@ -82,6 +83,19 @@ class OperatorCommandsTest {
       done(run(node, "handover", "orders"), "bert 2");
       assertThat(json(run(node, "handover", "orders", "--json")).get("candidate").getAsString())
           .isEqualTo("cleo");
+    }
+  }
+
+  @Test
+  void aHandOverOfAShardSaysThatItsGroupAssignsIt() throws Exception {
+    String shard = "tenants/shard/7";
+    try (Node node = start("node");
+        Incumbent replica = Incumbent.with(node.connect(ClientConfig.of("replica")))) {
+      Candidacy owner = replica.lead(shard, it -> it.stopSignal().await());
+      Await.until(() -> owner.findLeadership().isPresent());
+
+      refused(run(node, "handover", shard), ExitCode.NO, "its group assigns its shards");
+      refused(run(node, "handover", shard, "--to=b"), ExitCode.NO, "its group assigns its shards");
     }
   }
 

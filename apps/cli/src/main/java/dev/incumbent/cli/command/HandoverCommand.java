@@ -10,6 +10,7 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.internal.Successors;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.monitor.health.ShardName;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,10 @@ public final class HandoverCommand implements Runnable {
     Optional<CandidateName> named = Optional.ofNullable(to).map(CandidateName::new);
     try (Coordinator coordinator = options.connectWithoutBound();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
+      if (named.isPresent() && ShardName.parse(election).filter(it -> !it.isSlot()).isPresent()) {
+        // For its explanation of why the named replica is not a candidate.
+        read(coordinator).ifPresent(Successors::require);
+      }
       Optional<ElectionView> before = named.isPresent() ? Optional.empty() : read(coordinator);
       CandidateName successor =
           named
