@@ -26,6 +26,7 @@ public class AotApplication {
         Map.of(
             "incumbent.coordinator", "datasource",
             "incumbent.ttl", "30s",
+            "incumbent.shards.tenants.join-when-ready", "true",
             "spring.datasource.url", "jdbc:h2:mem:aot",
             "spring.autoconfigure.exclude",
                 "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration"));
@@ -67,7 +68,24 @@ public class AotApplication {
 
   record Order(long id) {}
 
-  static class Work {
+  static class Work implements ShardListener {
+    @Override
+    public String group() {
+      return "tenants";
+    }
+
+    @Override
+    @Transactional
+    public void onOpen(Shard shard) {
+      System.out.println("opened shard " + shard.number());
+    }
+
+    @Override
+    @Transactional
+    public void onClose(Shard shard) {
+      System.out.println("closed shard " + shard.number());
+    }
+
     @PerShard("tenants")
     @Transactional
     public void perShard() {

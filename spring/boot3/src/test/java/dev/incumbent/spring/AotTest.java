@@ -40,7 +40,7 @@ class AotTest {
 
     assertThat(java("-Dspring.aot.enabled=true", main, TENANTS + 2))
         .contains("AOT-processed", "ran shard 0", "ran shard 1", "ran leader", "ran job")
-        .contains("stopped feed", "ran orders/lock/")
+        .contains("stopped feed", "ran orders/lock/", "opened shard 1", "closed shard 1")
         .endsWith("exit 0");
     assertThat(java("-Dspring.aot.enabled=true", main, TENANTS + 2, "--incumbent.shards.x.count=1"))
         .contains("Set incumbent.shards.x.count in the build");

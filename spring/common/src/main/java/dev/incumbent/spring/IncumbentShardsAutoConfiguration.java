@@ -7,10 +7,12 @@ import dev.incumbent.shards.ShardMetrics;
 import dev.incumbent.shards.Shards;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -19,18 +21,25 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Creates a {@link Shards} bean named {@code NAMEShards} for each {@code incumbent.shards.NAME},
- * and enables {@link PerShard}.
+ * and enables {@link PerShard} and {@link ShardListener}.
  */
 @AutoConfiguration(after = IncumbentAutoConfiguration.class)
 @ConditionalOnBean(LeaderElections.class)
@@ -42,17 +51,48 @@ public class IncumbentShardsAutoConfiguration {
   }
 
   @Bean
+  ShardListeners incumbentShardListeners(ConfigurableApplicationContext context) {
+    return new ShardListeners(
+        context, ShardGroupProperties.bind(context.getEnvironment()).keySet());
+  }
+
+  @Bean
   GroupLifecycle incumbentShardsLifecycle(
-      BeanFactory beans,
-      Environment environment,
+      ConfigurableApplicationContext context,
       IncumbentProperties properties,
       LeaderElections elections,
       CampaignSwitch campaign) {
-    List<Shards> groups =
-        ShardGroupProperties.bind(environment).keySet().stream()
-            .map(it -> group(beans, it))
-            .toList();
-    return campaign.add(new GroupLifecycle(groups, properties, elections, campaign));
+    List<Shards> groups = new ArrayList<>();
+    List<Shards> unready = new ArrayList<>();
+    ShardGroupProperties.bind(context.getEnvironment())
+        .forEach((name, it) -> (it.joinWhenReady() ? unready : groups).add(group(context, name)));
+    var lifecycle = new GroupLifecycle(groups, unready, properties, elections, campaign);
+    if (!unready.isEmpty()) {
+      context.addApplicationListener(new ReadinessListener(context, lifecycle));
+    }
+    return campaign.add(lifecycle);
+  }
+
+  /**
+   * First and on the publishing thread, so that a wrong count fails the start before a probe can
+   * see that the replica is ready.
+   */
+  @Order(Ordered.HIGHEST_PRECEDENCE)
+  private record ReadinessListener(ApplicationContext context, GroupLifecycle lifecycle)
+      implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+      // A child context, such as a message binder's, is ready before its parent.
+      boolean isOfChild = event.getSource() instanceof ApplicationContext it && !it.equals(context);
+      if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && !isOfChild) {
+        lifecycle.ready();
+      }
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+      return false;
+    }
   }
 
   private static Shards group(BeanFactory beans, String name) {
@@ -116,6 +156,7 @@ public class IncumbentShardsAutoConfiguration {
       // So that the shards are closed first.
       List.of(incumbents).forEach(it -> beans.registerDependentBean(it, beanName(name)));
       LeaderElections elections = beans.getBean(LeaderElections.class);
+      ShardListeners listeners = beans.getBean(ShardListeners.class);
       // With equal priorities, no replica is favoured, and a preference displaces none.
       LeadOptions options =
           beans
@@ -132,6 +173,7 @@ public class IncumbentShardsAutoConfiguration {
           builder.transactionCheck(TransactionSynchronizationManager::isActualTransactionActive);
         }
         group.applyTo(builder);
+        listeners.applyTo(builder, name);
         return builder.build();
       } catch (IllegalArgumentException e) {
         // Without the cause: Spring Boot shows only the innermost message.
@@ -143,6 +185,10 @@ public class IncumbentShardsAutoConfiguration {
   /** In the last phase: joins once the web server listens, and drains before it stops. */
   static final class GroupLifecycle implements SmartLifecycle, CampaignSwitch.Participant {
     private final List<Shards> groups;
+
+    /** Those with {@code join-when-ready}. They move to {@link #groups} once, and stay there. */
+    private final List<Shards> unready;
+
     private final IncumbentProperties properties;
     private final LeaderElections elections;
     private final CampaignSwitch campaign;
@@ -150,11 +196,13 @@ public class IncumbentShardsAutoConfiguration {
 
     GroupLifecycle(
         List<Shards> groups,
+        List<Shards> unready,
         IncumbentProperties properties,
         LeaderElections elections,
         CampaignSwitch campaign) {
       this.campaign = campaign;
       this.groups = groups;
+      this.unready = unready;
       this.properties = properties;
       this.elections = elections;
     }
@@ -162,40 +210,51 @@ public class IncumbentShardsAutoConfiguration {
     @Override
     public synchronized void start() {
       if (campaign.isOn()) {
-        join();
+        join(groups);
       }
       running = true;
+    }
+
+    synchronized void ready() {
+      List<Shards> due = List.copyOf(unready);
+      unready.clear();
+      groups.addAll(due);
+      if (running && campaign.isOn()) {
+        join(due);
+      }
     }
 
     @Override
     public synchronized void switchOn() {
       if (running) {
-        join();
+        join(groups);
       }
     }
 
     @Override
     public synchronized CompletableFuture<Void> switchOff() {
-      return CampaignSwitch.allOf(groups, it -> it.drain().toCompletableFuture());
+      return CampaignSwitch.allOf(
+          Stream.concat(groups.stream(), unready.stream()).toList(),
+          it -> it.drain().toCompletableFuture());
     }
 
-    private void join() {
-      if (!groups.isEmpty() && properties.fastFailover() && elections.hasUnfenced()) {
+    private void join(List<Shards> due) {
+      if (!due.isEmpty() && properties.fastFailover() && elections.hasUnfenced()) {
         throw new IllegalStateException(
             "incumbent.fast-failover could run an @Unfenced method for one shard on two replicas."
                 + " Remove the property or the annotation.");
       }
-      groups.forEach(Shards::join);
+      due.forEach(Shards::join);
       if (properties.isUnfencedTest()) {
-        awaitOwners();
+        awaitOwners(due);
       }
     }
 
     /** Otherwise a test's first call of a {@link PerShard} method would find no shards. */
-    private void awaitOwners() {
+    private void awaitOwners(List<Shards> due) {
       long endNanos = System.nanoTime() + properties.effectiveStartupWait().toNanos();
       try {
-        while (!groups.stream().allMatch(GroupLifecycle::hasOwners)
+        while (!due.stream().allMatch(GroupLifecycle::hasOwners)
             && endNanos - System.nanoTime() > 0) {
           Thread.sleep(10);
         }

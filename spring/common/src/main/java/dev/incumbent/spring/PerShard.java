@@ -26,6 +26,8 @@ import java.lang.annotation.Target;
  * reported. The call of a {@link ClusterJob} throws {@link IllegalStateException} unless that
  * replica owns all of them.
  *
+ * <p>To keep a shard's state in memory, load and store it in a {@link ShardListener}.
+ *
  * <p>Guarantees: those of {@link dev.incumbent.shards.Shards#call}. NOT guaranteed: one run per
  * shard and tick. A shard that is moving can miss a tick or get it twice, so process whatever is
  * pending.

@@ -12,6 +12,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * What can be set under {@code incumbent.shards.NAME}: see the methods of {@link Shards.Builder}.
+ *
+ * @param joinWhenReady whether to join only once the application has accepted traffic
  */
 @ApiStatus.Internal
 public record ShardGroupProperties(
@@ -20,7 +22,9 @@ public record ShardGroupProperties(
     @Nullable String address,
     @Nullable Integer maxMoves,
     @Nullable Duration initialDelay,
-    @Nullable Duration drainTimeout) {
+    @Nullable Duration drainTimeout,
+    @Nullable Duration rebalanceDelay,
+    boolean joinWhenReady) {
 
   static Map<String, ShardGroupProperties> bind(Environment environment) {
     return Binder.get(environment)
@@ -35,5 +39,6 @@ public record ShardGroupProperties(
     Optional.ofNullable(maxMoves).ifPresent(builder::maxMoves);
     Optional.ofNullable(initialDelay).ifPresent(builder::initialDelay);
     Optional.ofNullable(drainTimeout).ifPresent(builder::drainTimeout);
+    Optional.ofNullable(rebalanceDelay).ifPresent(builder::rebalanceDelay);
   }
 }

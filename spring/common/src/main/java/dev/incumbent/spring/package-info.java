@@ -35,7 +35,8 @@
  *   <li><b>Locks:</b> {@code ClusterLockInterceptor} runs each {@code ClusterLockMethod} under a
  *       lock from {@link ClusterLocks}. {@code LockCounts} counts the calls.
  *   <li><b>Shards:</b> {@link IncumbentShardsAutoConfiguration} reads {@link ShardGroupProperties}.
- *       {@code PerShardPostProcessor} finds each {@code PerShardMethod}.
+ *       {@code PerShardPostProcessor} finds each {@code PerShardMethod}, and {@code ShardListeners}
+ *       each {@link ShardListener}.
  *   <li><b>Components:</b> {@code BoundComponent} starts and stops one through a {@code
  *       ComponentControl}: {@code KafkaContainerControl} with its {@code RejectedRecordHandler}, or
  *       {@code PollerControl}. {@code LeaderLifecycleAutoConfiguration} keeps the context from

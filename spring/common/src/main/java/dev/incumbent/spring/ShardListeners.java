@@ -1,0 +1,94 @@
+package dev.incumbent.spring;
+
+import static org.springframework.core.annotation.AnnotatedElementUtils.hasAnnotation;
+
+import dev.incumbent.shards.Shard;
+import dev.incumbent.shards.ShardHook;
+import dev.incumbent.shards.Shards;
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Connects each {@link ShardListener} to its group. The listeners are created after the groups,
+ * because they may inject them.
+ */
+final class ShardListeners implements SmartInitializingSingleton {
+  private final SingletonSupplier<Map<String, ShardListener>> byGroup;
+
+  /** An application without listeners gets no hooks, and its shards open as soon as elected. */
+  private final boolean isDeclared;
+
+  ShardListeners(ListableBeanFactory beans, Set<String> groups) {
+    isDeclared = beans.getBeanNamesForType(ShardListener.class, true, false).length > 0;
+    byGroup = SingletonSupplier.of(() -> resolve(beans, groups));
+  }
+
+  void applyTo(Shards.Builder builder, String group) {
+    if (isDeclared) {
+      builder.onOpen(hook(group, it -> it::onOpen)).onClose(hook(group, it -> it::onClose));
+    }
+  }
+
+  private ShardHook hook(String group, Function<ShardListener, ShardHook> method) {
+    return shard -> {
+      ShardListener listener = byGroup.obtain().get(group);
+      if (listener != null) {
+        method.apply(listener).run(shard);
+      }
+    };
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    var unused = byGroup.obtain();
+  }
+
+  private Map<String, ShardListener> resolve(ListableBeanFactory beans, Set<String> groups) {
+    Map<String, ShardListener> found = new HashMap<>();
+    for (var bean : beans.getBeansOfType(ShardListener.class, true, false).entrySet()) {
+      String name = bean.getKey();
+      String group = bean.getValue().group();
+      if (group == null && ClusterJobMethod.isMock(bean.getValue())) {
+        continue;
+      }
+      require(isDeclared, name, "was found too late. Return that type from its @Bean method");
+      require(
+          groups.contains(group),
+          name,
+          "names the unknown group '%s'. Set incumbent.shards.%s.count".formatted(group, group));
+      require(
+          found.put(group, bean.getValue()) == null,
+          name,
+          "is the second one of the group '" + group + "'. Keep one, and call the other from it");
+      for (String hook : List.of("onOpen", "onClose")) {
+        Class<?> type = AopUtils.getTargetClass(bean.getValue());
+        require(
+            runsOnce(ClassUtils.getMethod(type, hook, Shard.class)),
+            name,
+            "must finish " + hook + " for one shard. Remove @Async, @PerShard and @LeaderOnly");
+      }
+    }
+    return found;
+  }
+
+  private static boolean runsOnce(Method hook) {
+    return !LeaderOnlyMethod.isAsync(hook)
+        && !hasAnnotation(hook, PerShard.class)
+        && !hasAnnotation(hook, LeaderOnly.class);
+  }
+
+  private static void require(boolean isRight, String bean, String problem) {
+    if (!isRight) {
+      throw new IllegalStateException("ShardListener '" + bean + "' " + problem + ".");
+    }
+  }
+}
