@@ -20,13 +20,13 @@ public final class AccountsDemo {
     pool.setMaxConnections(20);
     try (Connection connection = pool.getConnection();
         PreparedStatement create =
-            connection.prepareStatement("CREATE TABLE entry (account BIGINT, settled BOOLEAN)")) {
+            connection.prepareStatement("CREATE TABLE entry (account BIGINT)")) {
       create.execute();
     }
-    try (Accounts a = new Accounts(pool, "http://a:8080")) {
+    try (Accounts a = new Accounts(pool, shard -> {}, "http://a:8080")) {
       await(() -> a.shards.owned().size() == 8);
       out.println("a owns " + a.shards.owned());
-      try (Accounts b = new Accounts(pool, "http://b:8080")) {
+      try (Accounts b = new Accounts(pool, shard -> {}, "http://b:8080")) {
         await(() -> b.shards.owned().size() == 4 && a.shards.status().unowned() == 0);
         out.println("b has joined, and owns " + b.shards.owned());
         await(() -> a.shards.ownerOf(7).isPresent());
