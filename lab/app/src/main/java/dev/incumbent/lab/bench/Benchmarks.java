@@ -24,6 +24,7 @@ import dev.incumbent.lab.bench.scale.ScaleBenchmark;
 import dev.incumbent.lab.bench.servers.RestartBenchmark;
 import dev.incumbent.lab.bench.servers.SoakBenchmark;
 import dev.incumbent.lab.bench.servers.StartupBenchmark;
+import dev.incumbent.lab.bench.shards.RoutedBenchmark;
 import dev.incumbent.lab.bench.shards.ShardsBenchmark;
 import dev.incumbent.lab.bench.throughput.FenceCostBenchmark;
 import dev.incumbent.lab.bench.throughput.OperationRate;
@@ -237,6 +238,7 @@ public final class Benchmarks {
           ShardsBenchmark.of("shards", 64, ScaleOptions.DEFAULT_LIMIT),
           ShardsBenchmark.of("shards-512", 512, ScaleOptions.DEFAULT_LIMIT),
           ShardsBenchmark.of("shards-10000", 10_000, ScaleOptions.DEFAULT_LIMIT),
+          RoutedBenchmark.BENCHMARK,
           SOAK,
           RENEWALS,
           MASS_ACQUIRE,

@@ -84,6 +84,15 @@ class SingleRunTest {
   }
 
   @Test
+  void aRoutedServiceSurvivesADeploymentAndLosesOnlyUnstoredUpdatesInACrash() {
+    JsonObject object = bench("shards-routed");
+
+    assertThat(incumbent(object).get("median").getAsDouble()).isBetween(64.0, 70.0);
+    assertThat(beside(object, "deployment: acknowledged").get("median").getAsDouble())
+        .isGreaterThan(1_000);
+  }
+
+  @Test
   void measuresACrashAndShardsOnMariadb() throws Exception {
     MysqlServer server = MysqlServer.mariadb();
     try {

@@ -175,7 +175,7 @@ public final class BenchDatabase {
   }
 
   /** The first column of a query's result. */
-  List<Double> numbers(String database, String query) {
+  public List<Double> numbers(String database, String query) {
     try (Connection connection = DriverManager.getConnection(url(database));
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(query)) {

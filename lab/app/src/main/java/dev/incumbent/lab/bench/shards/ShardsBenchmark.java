@@ -64,7 +64,7 @@ public record ShardsBenchmark(
   private static final int MEMBERS = 5;
 
   /** On two cores, the optimizing compilers of five new JVMs would take much of the time. */
-  private static final List<String> MEMBER_JVM_OPTIONS =
+  static final List<String> MEMBER_JVM_OPTIONS =
       List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private static final Duration MIN_IDLE = Duration.ofSeconds(6);
@@ -103,7 +103,8 @@ public record ShardsBenchmark(
     if (startsDatabase) {
       BenchDatabase.requireInstalled();
     }
-    return new Settings(inDatabase(), ttl, fastFailover);
+    String pool = inDatabase() ? "a pool of " + ShardsBenchMember.FENCE_POOL : "";
+    return new Settings(MEMBERS, pool, ttl, fastFailover);
   }
 
   @Override
@@ -150,7 +151,7 @@ public record ShardsBenchmark(
     return failures;
   }
 
-  private static Path createDirectory(Path path) {
+  static Path createDirectory(Path path) {
     try {
       return Files.createDirectories(path);
     } catch (IOException e) {
@@ -308,7 +309,7 @@ public record ShardsBenchmark(
             .allMatch(it -> it.get("status", 0) == members.size() && it.get("status", 2) == 0);
   }
 
-  private static void require(String what, BooleanSupplier condition) throws InterruptedException {
+  static void require(String what, BooleanSupplier condition) throws InterruptedException {
     if (!await(TIMEOUT, condition)) {
       throw new IllegalStateException(TIMEOUT.toSeconds() + " s passed before " + what);
     }
@@ -353,8 +354,12 @@ public record ShardsBenchmark(
     }
   }
 
-  /** Only describes the settings, because the benchmark starts its own processes. */
-  private record Settings(boolean inDatabase, Duration ttl, boolean fastFailover)
+  /**
+   * Only describes the settings, because the benchmark starts its own processes.
+   *
+   * @param pool that of the fence; empty without a fence
+   */
+  record Settings(int members, String pool, Duration ttl, boolean fastFailover)
       implements ComparedSystem {
     @Override
     public String name() {
@@ -364,13 +369,11 @@ public record ShardsBenchmark(
     @Override
     public SortedMap<String, String> settings() {
       SortedMap<String, String> settings = new TreeMap<>();
-      settings.put("members", MEMBERS + " JVMs, " + String.join(" ", MEMBER_JVM_OPTIONS));
+      settings.put("members", members + " JVMs, " + String.join(" ", MEMBER_JVM_OPTIONS));
       settings.put(
           "session",
           "time to live " + JobSchedule.text(ttl) + (fastFailover ? ", fast failover" : ""));
-      settings.put(
-          "fence",
-          inDatabase ? "the JDBC fence, on a pool of " + ShardsBenchMember.FENCE_POOL : "none");
+      settings.put("fence", pool.isEmpty() ? "none" : "the JDBC fence, on " + pool);
       return settings;
     }
 
