@@ -2,6 +2,7 @@ package dev.incumbent.examples.micronaut;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.fence.jdbc.ClaimReservation;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.Jobs;
 import io.micronaut.context.event.ShutdownEvent;
@@ -16,11 +17,13 @@ import java.time.ZoneOffset;
 class BackgroundWork {
   private final Incumbent incumbent;
   private final Jobs jobs;
+  private final ClaimReservation claims;
   private final Billing billing;
 
-  BackgroundWork(Incumbent incumbent, Jobs jobs, Billing billing) {
+  BackgroundWork(Incumbent incumbent, Jobs jobs, ClaimReservation claims, Billing billing) {
     this.incumbent = incumbent;
     this.jobs = jobs;
+    this.claims = claims;
     this.billing = billing;
   }
 
@@ -43,5 +46,6 @@ class BackgroundWork {
   void stop(ShutdownEvent event) {
     jobs.close(); // lets a run finish
     incumbent.close(); // releases the leaderships
+    claims.close();
   }
 }

@@ -1,6 +1,8 @@
 package dev.incumbent.examples.micronaut;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
+import dev.incumbent.fence.jdbc.ClaimReservation;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.locks.Locks;
@@ -20,14 +22,26 @@ class IncumbentFactory {
     database.create();
   }
 
+  /** Keeps two connections for claims, which would otherwise queue behind the requests. */
   @Singleton
-  Incumbent incumbent() {
-    return Incumbent.connect(database);
+  ClaimReservation claims() throws SQLException {
+    return database.reserveClaimConnections();
   }
 
   @Singleton
-  Jobs jobs(Incumbent incumbent) {
-    return Jobs.builder(incumbent, database).build();
+  Incumbent incumbent() {
+    return Incumbent.connect(database.unfenced());
+  }
+
+  /** Leaves three connections for the elections, two for claims, and one for everything else. */
+  @Singleton
+  Jobs jobs(Incumbent incumbent) throws SQLException {
+    int spare = database.unwrap(HikariDataSource.class).getMaximumPoolSize() - 6;
+    if (spare < 1) {
+      throw new IllegalStateException(
+          "The pool is too small. Set datasources.default.maximum-pool-size to at least 7.");
+    }
+    return Jobs.builder(incumbent, database).maxConcurrentRuns(Math.min(10, spare)).build();
   }
 
   @Singleton

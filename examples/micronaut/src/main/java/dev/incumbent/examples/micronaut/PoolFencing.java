@@ -14,7 +14,8 @@ import javax.sql.DataSource;
 class PoolFencing implements BeanCreatedEventListener<DataSource> {
   @Override
   public DataSource onCreated(BeanCreatedEvent<DataSource> event) {
-    return FencedDataSource.of(event.getBean());
+    String name = event.getBeanDefinition().getBeanName().orElse("default");
+    return name.equals("default") ? FencedDataSource.of(event.getBean()) : event.getBean();
   }
 }
 // docs end

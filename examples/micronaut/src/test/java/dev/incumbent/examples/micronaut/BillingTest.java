@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.locks.Locks;
@@ -14,9 +15,14 @@ import io.micronaut.http.HttpStatus;
 import io.micronaut.test.extensions.junit5.annotation.MicronautTest;
 import io.micronaut.transaction.TransactionOperations;
 import jakarta.inject.Inject;
+import jakarta.inject.Named;
 import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +38,12 @@ class BillingTest {
   @Inject OrderController controller;
   @Inject Heartbeat.Repository heartbeats;
   @Inject Payment.Repository payments;
+  @Inject Reminder.Repository reminders;
   @Inject TransactionOperations<Connection> transactions;
+
+  @Inject
+  @Named("reports")
+  TransactionOperations<Connection> reports;
 
   @Test
   void fencesTheServiceTheJobAndTheLock() throws Exception {
@@ -56,6 +67,60 @@ class BillingTest {
 
       audit.assertAllWritesFenced();
     }
+  }
+
+  @Test
+  void fencesTheScheduledMethod() throws Exception {
+    try (FenceAudit audit = FenceAudit.of(database)) {
+      long before = reminders.count();
+      while (reminders.count() < before + 2) {
+        Thread.sleep(100);
+      }
+
+      audit.assertAllWritesFenced();
+    }
+  }
+
+  @Test
+  void readsASecondDatabaseUnderALock() throws Exception {
+    assertEquals(true, orders.call(5, WAIT, lock -> readReports()));
+  }
+
+  private boolean readReports() {
+    return reports.executeRead(
+        status -> {
+          try (Statement statement = status.getConnection().createStatement()) {
+            return statement.execute("SELECT 1");
+          }
+        });
+  }
+
+  @Test
+  void jobsLeaveConnectionsForARequest() throws Exception {
+    Semaphore started = new Semaphore(0);
+    CountDownLatch end = new CountDownLatch(1);
+    try {
+      for (int i = 0; i < 10; i++) {
+        jobs.scheduleTransactional(
+            JobDefinition.onRequest("slow-" + i),
+            (run, connection) -> {
+              started.release();
+              end.await();
+            });
+        jobs.runNow("slow-" + i);
+      }
+      started.acquire(4);
+
+      assertFalse(started.tryAcquire(3, TimeUnit.SECONDS), "a fifth job has started");
+      assertEquals(HttpStatus.CREATED, controller.pay(6));
+    } finally {
+      end.countDown();
+    }
+  }
+
+  @Test
+  void hasReservedTheClaimsConnections() {
+    assertThrows(IllegalStateException.class, jobs.dataSource()::reserveClaimConnections);
   }
 
   @Test
