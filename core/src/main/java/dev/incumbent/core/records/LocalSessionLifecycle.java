@@ -27,6 +27,8 @@ final class LocalSessionLifecycle {
   private final RecordStep step;
   private final RecordSyncs syncs;
   private final RenewalRounds renewing;
+
+  /** Present from {@code Open} until it has been closed in every record, or another replaces it. */
   private Optional<LocalSession> session = Optional.empty();
 
   LocalSessionLifecycle(RecordStep step, RecordSyncs syncs, RenewalRounds renewing) {

@@ -8,6 +8,8 @@ import java.util.TreeMap;
 /** How this coordinator presents itself as a node: the records' location and their reachability. */
 final class NodeSelf {
   private final String label;
+
+  /** The store's cluster id; "" until a client's {@code Hello} has been answered with it. */
   private String cluster = "";
 
   NodeSelf(String label) {

@@ -62,8 +62,16 @@ final class StoreObservers {
   private static final class Subscription {
     final Key key;
     final boolean ofAll;
+
+    /** The elections whose first read is still missing. The first resync waits for them all. */
     final TreeSet<ElectionName> awaited;
+
+    /**
+     * For each other election, the last write that the observer has, or gets with the first resync.
+     */
     final TreeMap<ElectionName, Place> delivered = new TreeMap<>();
+
+    /** Whether the first resync has been sent. Events are delivered only after it. */
     boolean live;
 
     Subscription(Key key, List<ElectionName> elections) {
@@ -79,10 +87,20 @@ final class StoreObservers {
 
   private final RecordStep step;
   private final StoreCallTable calls;
+
+  /** Set once, directly after construction, because the syncs and this class call each other. */
   private Optional<RecordSyncs> syncs = Optional.empty();
+
+  /** The running observations. The record of each election that one follows is polled. */
   private final TreeMap<Key, Subscription> subscriptions = new TreeMap<>();
-  private boolean listing;
+
+  /** Whether the names of all elections are being listed, which can take several calls. */
+  private boolean isListing;
+
+  /** When to list them next. Empty unless an observation is of all elections. */
   private OptionalLong listAtNanos = OptionalLong.empty();
+
+  /** The position of the last event or resync that was sent to any observer. It only grows. */
   private long position;
 
   StoreObservers(RecordStep step, StoreCallTable calls) {
@@ -139,15 +157,15 @@ final class StoreObservers {
   }
 
   OptionalLong wakeAt() {
-    return listing ? OptionalLong.empty() : listAtNanos;
+    return isListing ? OptionalLong.empty() : listAtNanos;
   }
 
   /** Lists the elections periodically, to find new ones for observations of all elections. */
   void settle() {
-    if (listing || listAtNanos.isEmpty() || listAtNanos.getAsLong() - step.nanos() > 0) {
+    if (isListing || listAtNanos.isEmpty() || listAtNanos.getAsLong() - step.nanos() > 0) {
       return;
     }
-    listing = true;
+    isListing = true;
     list(new ArrayList<>());
   }
 
@@ -175,7 +193,7 @@ final class StoreObservers {
   }
 
   private void listAgain() {
-    listing = false;
+    isListing = false;
     if (subscriptions.values().stream().anyMatch(it -> it.ofAll)) {
       listAtNanos = OptionalLong.of(step.nanos() + Math.max(LIST_NANOS, step.pollNanos()));
     }
@@ -249,7 +267,7 @@ final class StoreObservers {
   }
 
   private void resyncIfComplete(Subscription one) {
-    boolean known = !one.ofAll || !listing;
+    boolean known = !one.ofAll || !isListing;
     if (!one.live && known && one.awaited.isEmpty()) {
       one.live = true;
       resync(one);

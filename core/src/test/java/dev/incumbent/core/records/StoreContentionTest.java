@@ -73,7 +73,7 @@ final class StoreContentionTest {
     world.saysThatItPushes(1_000);
     start();
     long campaign = far.campaign("far");
-    while (far.wire().turnRequests() == 0) {
+    while (far.wire().yieldRequests() == 0) {
       world.run(1);
     }
 

@@ -63,7 +63,7 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "Participation",
-                "return writtenStamp < renewal && binds(known);",
+                "return writtenEvent < renewal && binds(known);",
                 "return false;"),
             "leaseRule1_acknowledgesARenewalOnlyAfterAWriteThatStartedLater"),
         arguments(
@@ -77,7 +77,7 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "RenewalRounds",
-                "if (awaitsWrite() || !isAnswered(stamp)) {",
+                "if (awaitsWrite() || !isAnswered(eventNumber)) {",
                 "if (awaitsWrite()) {"),
             "sessionThatHoldsNothingIsAcknowledgedByAnyAnswer"));
   }
@@ -126,10 +126,7 @@ class StoreMutationsTest {
             "S-1: believes a stale read",
             tests,
             mutation(
-                tests,
-                "RecordKnowledge",
-                "best.filter(it -> rollbacks.isRolledBack(read.state(), it)).isEmpty()",
-                "best.equals(state())"),
+                tests, "RecordKnowledge", "if (!isRolledBack) {", "if (best.equals(state())) {"),
             "s1_isNotMisledByAReadOfWhatWasBeforeItsGrant"),
         arguments(
             "S-1: takes an older record for one that went back, though reads may be stale",
@@ -154,7 +151,7 @@ class StoreMutationsTest {
             StoreStaleReadsTest.class,
             mutation(
                 StoreStaleReadsTest.class,
-                "Participation",
+                "WritePlanner",
                 "return !step.capabilities().staleReads() ||",
                 "return known.version() >= 0 ||"),
             "s10_refusesNothingByWhatItReads"),
@@ -191,9 +188,9 @@ class StoreMutationsTest {
             StoreDeadProcessesTest.class,
             mutation(
                 StoreDeadProcessesTest.class,
-                "Participation",
+                "WritePlanner",
                 "long past = step.nanos() - patience(takeoverOrder);",
-                "long past = step.nanos() + (dead.awaitsRequest() ? 1L << 40 : 0);"),
+                "long past = step.nanos() + (part.awaitsRequest() ? 1L << 40 : 0);"),
             "s2_timestampOfALiveHolderWithASlowClockEndsNothing"),
         arguments(
             "lease rule 5: tells no withdrawal",
@@ -226,7 +223,7 @@ class StoreMutationsTest {
             tests,
             mutation(
                 tests,
-                "Participation",
+                "RecordSpace",
                 "return needed <= largest + slackBytes",
                 "return largest > 0"),
             convicting),
@@ -235,7 +232,7 @@ class StoreMutationsTest {
             tests,
             mutation(
                 tests,
-                "Participation",
+                "RecordSpace",
                 "within(step.capabilities().largestBodyBytes())",
                 "within(Integer.MAX_VALUE)"),
             convicting));
@@ -247,7 +244,7 @@ class StoreMutationsTest {
         arguments(
             "S-2: counts on after a read that failed",
             tests,
-            mutation(tests, "ReadContinuity", "&& !missed", ""),
+            mutation(tests, "ReadContinuity", "&& !readFailedSince", ""),
             "s2_restartsTheLeaseWaitAfterOneFailedRead"),
         arguments(
             "S-2: counts the time in which it stood still",
@@ -255,18 +252,23 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "ReadContinuity",
-                "nanos - lastNanos.getAsLong() <= patienceNanos",
+                "nanos - watchedUntilNanos.getAsLong() <= patienceNanos",
                 "nanos != 0"),
             "s2_doesNotCountTimeDuringWhichItWasPaused"),
         arguments(
             "S-2: does not care which server answers",
             tests,
-            mutation(tests, "ServerChanges", "return confirmedStamp > stamp;", "return false;"),
+            mutation(
+                tests, "ServerChanges", "return confirmedEvent > eventNumber;", "return false;"),
             "s2_restartsTheLeaseWaitWhenAnotherServerAnswers"),
         arguments(
             "S-2: goes on counting though the storage may have failed over",
             tests,
-            mutation(tests, "ReadContinuity", "failedCalls == failures", "failedCalls >= failures"),
+            mutation(
+                tests,
+                "ReadContinuity",
+                "failedCalls == failedCallsAtLastRead",
+                "failedCalls >= failedCallsAtLastRead"),
             "s2_restartsTheLeaseWaitAfterAnyFailedCallIfTheStoreNamesNoServer"),
         arguments(
             "S-2: writes to whichever server answers",
@@ -283,8 +285,8 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "RollbackGuard",
-                "anotherSinceNanos = OptionalLong.of(nanos);",
-                "anotherSinceNanos = OptionalLong.empty();"),
+                "serverChangedNanos = OptionalLong.of(nanos);",
+                "serverChangedNanos = OptionalLong.empty();"),
             "s2_waitsALeaseAfterAServerChangeEvenIfTheElectionLooksVacant"));
   }
 
@@ -299,7 +301,7 @@ class StoreMutationsTest {
                 tests,
                 "ServerChanges",
                 "sinceNanos = step.nanos();",
-                "sinceNanos = confirmedStamp == 0 ? step.nanos() : sinceNanos;"),
+                "sinceNanos = confirmedEvent == 0 ? step.nanos() : sinceNanos;"),
             seeds),
         arguments(
             "S-2: ignores a server that only other records have shown",
@@ -307,7 +309,7 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "RecordKnowledge",
-                "servers.changedAfter(answeredStamp)",
+                "servers.changedAfter(answeredEvent)",
                 "continuity.isAnother(server)"),
             seeds),
         arguments(
@@ -319,7 +321,7 @@ class StoreMutationsTest {
             "S-2: takes a late reply for a server's return",
             ServerChangesTest.class,
             mutation(
-                tests, "ServerChanges", "inDoubt = sentStamp < sinceStamp;", "inDoubt = false;"),
+                tests, "ServerChanges", "inDoubt = sentEvent < sinceEvent;", "inDoubt = false;"),
             "s2_aFormerServersLateReplyDoesNotDateItsReturn"),
         arguments(
             "L-1: counts from each record's next read",
@@ -356,7 +358,7 @@ class StoreMutationsTest {
         arguments(
             "S-2: writes a quiescent record without ending its chain",
             standby,
-            mutation(standby, "HeartbeatGate", "return isNeeded && !isOver();", "return false;"),
+            mutation(standby, "HeartbeatGate", "return hasChain && !isOver();", "return false;"),
             "aPausedHolderLearnsOfTheTakeoverWithoutANotification"),
         arguments(
             "S-2: forgets the chain of a record that was rolled back",

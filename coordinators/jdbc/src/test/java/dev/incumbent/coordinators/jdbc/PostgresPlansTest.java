@@ -157,7 +157,7 @@ final class PostgresPlansTest {
       use(store, "a");
       standby.stop();
 
-      store.requestTurn("text");
+      store.requestYield("text");
       var write =
           store.compareAndSetLater(
               new ElectionName("a0"), 3, Stores.record(4, "x"), Optional.empty());

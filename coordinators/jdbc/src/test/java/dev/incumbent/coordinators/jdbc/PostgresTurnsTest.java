@@ -26,8 +26,8 @@ final class PostgresTurnsTest {
 
       Await.until(
           () -> {
-            other.requestTurn("from another schema");
-            far.requestTurn("1 2 0 Zoë's orders");
+            other.requestYield("from another schema");
+            far.requestYield("1 2 0 Zoë's orders");
             return requests.size() > 1;
           });
 

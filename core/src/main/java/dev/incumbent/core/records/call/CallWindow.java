@@ -35,15 +35,26 @@ public final class CallWindow {
 
   private final RecordStep step;
   private final long timeoutNanos;
+
+  /** What starts each call that found no room, in order of arrival. Empty while there is room. */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+  /** The elections whose calls need not wait, the oldest pass first. */
   private final List<ElectionName> passes = new ArrayList<>();
-  private int size = INITIAL_SIZE;
+
+  /** How many calls may be in flight before one has to wait. */
+  private int limit = INITIAL_SIZE;
+
+  /** The slots that are not yet released. Calls that never wait can take it above the limit. */
   private int inFlight;
 
-  /** When at least half of the window was last in use. */
+  /** When at least half of the window was last in use. An old limit is forgotten. */
   private long usedNanos;
 
-  /** The latency of the latest call that had few others ahead of it. */
+  /**
+   * The latency of the latest call that had few others ahead of it. What a call takes beyond this,
+   * it has spent in the store's queue.
+   */
   private long baselineNanos;
 
   CallWindow(RecordStep step, long timeoutNanos) {
@@ -58,29 +69,29 @@ public final class CallWindow {
 
   /** Whether a call may start now without overtaking another. */
   public boolean hasRoom() {
-    return inFlight < size && waiting.isEmpty();
+    return inFlight < limit && waiting.isEmpty();
   }
 
   /** Takes, keeps or returns the election's pass. Returns whether it has one now. */
   public boolean updatePass(ElectionName election, boolean wanted) {
     int rank = passes.indexOf(election);
     // The limit oscillates. The oldest passes must outlast that, or no timer would ever run out.
-    if (!wanted || rank >= 2 * size) {
+    if (!wanted || rank >= 2 * limit) {
       passes.remove(election);
-    } else if (rank < 0 && passes.size() < size) {
+    } else if (rank < 0 && passes.size() < limit) {
       passes.add(election);
     }
     return passes.contains(election);
   }
 
-  /** Runs {@code turn} when there is room for one call. {@code turn} may leave the room unused. */
-  public void await(Runnable turn) {
-    waiting.add(turn);
+  /** Runs {@code start} when there is room for one call. It may leave the room unused. */
+  public void await(Runnable start) {
+    waiting.add(start);
   }
 
-  /** Gives the next waiter its turn if there is room, and returns whether it did. */
+  /** Runs the next waiter if there is room, and returns whether it did. */
   public boolean admitNext() {
-    if (inFlight >= size || waiting.isEmpty()) {
+    if (inFlight >= limit || waiting.isEmpty()) {
       return false;
     }
     waiting.remove().run();
@@ -90,11 +101,11 @@ public final class CallWindow {
   /** Counts a call that starts now. */
   public Slot occupy() {
     if (step.nanos() - usedNanos > 2 * timeoutNanos) {
-      size = INITIAL_SIZE; // The store may have slowed down since the limit was learned.
+      limit = INITIAL_SIZE; // The store may have slowed down since the limit was learned.
       usedNanos = step.nanos();
     }
     inFlight++;
-    if (2 * inFlight >= size) {
+    if (2 * inFlight >= limit) {
       usedNanos = step.nanos();
     }
     return new Slot(inFlight <= MIN_SIZE);
@@ -117,9 +128,9 @@ public final class CallWindow {
       }
       long promptNanos = Math.min(baselineNanos + timeoutNanos / 10, timeoutNanos / 2);
       if (!succeeded || latencyNanos > promptNanos) {
-        size = Math.max(size - 1, MIN_SIZE);
+        limit = Math.max(limit - 1, MIN_SIZE);
       } else if (!waiting.isEmpty()) {
-        size = Math.min(size + 1, MAX_SIZE);
+        limit = Math.min(limit + 1, MAX_SIZE);
       }
     }
   }

@@ -15,12 +15,12 @@ import java.util.TreeSet;
  * that no call for it is running or due.
  *
  * <pre>
- * state      event                                      next       action
- * unwatched  read, and there is room                    watched    start the watch
- * watched    read                                       watched    note when it was sent
- * watched    carried: same server, read under a TTL ago watched    it may replace the read
- * any        carried: otherwise                         unchanged  the caller reads
- * watched    no longer followed, or held by this client unwatched  end the watch
+ * state       event                                       next        action
+ * !isWatched  read, and there is room                     isWatched   start the watch
+ * isWatched   read                                        isWatched   note when it was sent
+ * isWatched   carried: same server, read under a TTL ago  isWatched   it may replace the read
+ * any         carried: otherwise                          unchanged   the caller reads
+ * isWatched   no longer followed, or held by this client  !isWatched  end the watch
  * </pre>
  *
  * <p>A carried record can be arbitrarily late, so it never counts as a fresh read. Timers start at
@@ -40,7 +40,13 @@ public final class CarriedRecords {
   /** When the last read of each watched record was sent. */
   private final TreeMap<ElectionName, Long> readNanos = new TreeMap<>();
 
+  /** The watched records that count towards {@link #MAX_ELECTIONS}: all but heartbeat slots. */
   private final TreeSet<ElectionName> elections = new TreeSet<>();
+
+  /**
+   * When a watched record last arrived, which shows that the store is reachable. Empty after a
+   * failed call.
+   */
   private OptionalLong usedNanos = OptionalLong.empty();
 
   CarriedRecords(RecordStep step, ServerChanges servers) {
@@ -73,12 +79,15 @@ public final class CarriedRecords {
     }
   }
 
+  private boolean isWatched(ElectionName name) {
+    return readNanos.containsKey(name);
+  }
+
   /** Whether the carried record may replace a read. {@code server} replied to the last one. */
   public boolean admits(
       ElectionName name, Sighting carried, Optional<String> server, long ttlNanos) {
-    Long sentNanos = readNanos.get(name);
-    return sentNanos != null
-        && step.nanos() - sentNanos < ttlNanos
+    return isWatched(name)
+        && step.nanos() - readNanos.getOrDefault(name, 0L) < ttlNanos
         && carried.stored().isPresent()
         && carried.server().equals(server)
         && servers.isSteady(server);

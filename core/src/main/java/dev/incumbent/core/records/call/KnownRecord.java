@@ -9,16 +9,16 @@ import java.util.Optional;
  * The last known state of a record.
  *
  * @param version 0 if the record does not exist
- * @param stamp the number of the event at which the call that returned it was started
+ * @param eventNumber the number of the event at which the call that returned it was started
  */
-public record KnownRecord(long version, RecordState state, long stamp) {
+public record KnownRecord(long version, RecordState state, long eventNumber) {
   public static RecordState decode(ElectionName name, Optional<StoredRecord> stored) {
     return stored
         .map(it -> RecordState.decode(name, it.body()))
         .orElseGet(() -> RecordState.none(name));
   }
 
-  public KnownRecord at(long newStamp) {
-    return new KnownRecord(version, state, Math.max(stamp, newStamp));
+  public KnownRecord at(long newEvent) {
+    return new KnownRecord(version, state, Math.max(eventNumber, newEvent));
   }
 }

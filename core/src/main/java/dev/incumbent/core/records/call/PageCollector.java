@@ -9,7 +9,10 @@ import java.util.List;
 
 /** Fills a page of names from consecutive ranges, so that each range has its own call timeout. */
 public final class PageCollector implements StoreCallTable.Scanning {
+
+  /** What the ranges so far have returned, in order; at most {@link #limit}. */
   private final List<ElectionName> names = new ArrayList<>();
+
   private final StoreCallTable calls;
   private final String prefix;
   private final int limit;

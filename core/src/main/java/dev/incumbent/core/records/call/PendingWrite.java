@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
  * A write that was sent, or is about to be.
  *
  * @param baseVersion the version that it replaces; 0 for a new record
- * @param stamp the number of the event at which it was sent
+ * @param eventNumber the number of the event at which it was sent
  * @param rollCall the request for which it drops all waiters ({@code DeadProcessWatch})
  */
 public record PendingWrite(
@@ -21,7 +21,7 @@ public record PendingWrite(
     StoredRecord next,
     RecordWrite write,
     List<Asked> asked,
-    long stamp,
+    long eventNumber,
     Optional<Asked> rollCall) {
 
   public void forEachResult(BiConsumer<Asked, OperationResult> action) {
@@ -32,17 +32,17 @@ public record PendingWrite(
 
   /** Returns a copy that is marked as the roll call for this request. */
   public PendingWrite asRollCall(Asked request) {
-    return new PendingWrite(baseVersion, next, write, asked, stamp, Optional.of(request));
+    return new PendingWrite(baseVersion, next, write, asked, eventNumber, Optional.of(request));
   }
 
   /**
    * A request of the client's session to one election.
    *
-   * @param stamp the number of the event at which it arrived
+   * @param eventNumber the number of the event at which it arrived
    * @param nanos when it arrived
    */
   public record Asked(
-      Command command, long sequence, Optional<Operation> operation, long stamp, long nanos) {
+      Command command, long sequence, Optional<Operation> operation, long eventNumber, long nanos) {
     public boolean is(Class<? extends Operation> kind) {
       return kind.isInstance(operation.orElse(null));
     }

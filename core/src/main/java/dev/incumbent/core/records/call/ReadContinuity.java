@@ -13,10 +13,21 @@ import java.util.OptionalLong;
  * servers, any failed call may mean a different server.
  */
 public final class ReadContinuity {
+
+  /** The server that answered the last read; empty before it, or if the store names none. */
   private Optional<String> server = Optional.empty();
-  private OptionalLong lastNanos = OptionalLong.empty();
-  private boolean missed;
-  private long failures;
+
+  /** When the last read returned, or a bridge ended; empty before the first. */
+  private OptionalLong watchedUntilNanos = OptionalLong.empty();
+
+  /** Whether a read has failed since the last one that succeeded. */
+  private boolean readFailedSince;
+
+  /**
+   * The node's count of failed calls at the last read. If servers have no names, a higher count at
+   * the next read is a gap.
+   */
+  private long failedCallsAtLastRead;
 
   /** The server that replied last; empty if unknown. */
   public Optional<String> server() {
@@ -25,17 +36,17 @@ public final class ReadContinuity {
 
   /** Records a failed read. */
   public void miss() {
-    missed = true;
+    readFailedSince = true;
   }
 
   /** Records that something else has watched the holder until now, in place of the reads. */
   public void bridge(long nanos) {
-    lastNanos = OptionalLong.of(nanos);
+    watchedUntilNanos = OptionalLong.of(nanos);
   }
 
   /** Whether a different server replied than before. Call this before {@link #seen}. */
   public boolean isAnother(Optional<String> now) {
-    return lastNanos.isPresent() && !now.equals(server);
+    return watchedUntilNanos.isPresent() && !now.equals(server);
   }
 
   /**
@@ -47,14 +58,14 @@ public final class ReadContinuity {
    */
   public boolean seen(Optional<String> now, long nanos, long failedCalls, long patienceNanos) {
     boolean steady =
-        lastNanos.isPresent()
-            && nanos - lastNanos.getAsLong() <= patienceNanos
-            && !missed
-            && (now.isPresent() || failedCalls == failures);
+        watchedUntilNanos.isPresent()
+            && nanos - watchedUntilNanos.getAsLong() <= patienceNanos
+            && !readFailedSince
+            && (now.isPresent() || failedCalls == failedCallsAtLastRead);
     server = now;
-    lastNanos = OptionalLong.of(nanos);
-    failures = failedCalls;
-    missed = false;
+    watchedUntilNanos = OptionalLong.of(nanos);
+    failedCallsAtLastRead = failedCalls;
+    readFailedSince = false;
     return steady;
   }
 }

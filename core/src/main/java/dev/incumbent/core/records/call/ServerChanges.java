@@ -14,15 +14,52 @@ import java.util.OptionalLong;
  */
 public final class ServerChanges {
   private final RecordStep step;
+
+  /** The server that answered the last read of any record; empty if unknown. */
   private Optional<String> server = Optional.empty();
+
+  /** The record of that read. An idle client reads it again as a probe. Empty after a denial. */
   private Optional<ElectionName> lastRead = Optional.empty();
+
+  /**
+   * From when {@link #server} has certainly been the only one to reply. Valid after the first
+   * reply.
+   */
   private long sinceNanos;
-  private long sinceStamp;
-  private long confirmedStamp;
+
+  /** The event number of the last reply that came from another server than the one before it. */
+  private long sinceEvent;
+
+  /**
+   * The value of {@link #sinceEvent} at the last change that {@link #confirm} found to be a
+   * failover; 0 if there was none.
+   */
+  private long confirmedEvent;
+
+  /**
+   * Whether the next reply restarts {@link #sinceNanos} even if it is from the same server: at
+   * first, after a failed call, and after a reply to a read that predates the last change.
+   */
   private boolean inDoubt = true;
+
+  /**
+   * Whether a read has shown the server since the last ping, so the next ping need not be a probe.
+   */
   private boolean readSincePing;
+
+  /**
+   * When a reply to this or another session of the client last showed a change; empty if none has.
+   * Unlike {@link #sinceNanos}, neither the first reply nor a failed call sets it.
+   */
   private OptionalLong seenNanos = OptionalLong.empty();
+
+  /**
+   * Whether the reply that set {@link #seenNanos} was to a read that predates the previous change.
+   * It may be from a former server, so the next reply sets that time again.
+   */
   private boolean mayBeLate;
+
+  /** Whether all records are known to be on one server, so that any change is a failover. */
   private boolean hasOneServer;
 
   ServerChanges(RecordStep step) {
@@ -30,18 +67,18 @@ public final class ServerChanges {
   }
 
   /** Records the reply to a read that started at this event number. */
-  void replied(ElectionName election, Optional<String> now, long sentStamp) {
+  void replied(ElectionName election, Optional<String> now, long sentEvent) {
     boolean differs = !now.equals(server);
     hasOneServer |= LockNames.isWide(election);
     if ((differs && server.isPresent()) || mayBeLate) {
-      mayBeLate = sentStamp < sinceStamp;
+      mayBeLate = sentEvent < sinceEvent;
       seenNanos = OptionalLong.of(step.nanos());
     }
     if (differs || inDoubt) {
       // This may be a former server's late reply, so the next reply restarts the time too.
-      inDoubt = sentStamp < sinceStamp;
+      inDoubt = sentEvent < sinceEvent;
       sinceNanos = step.nanos();
-      sinceStamp = differs ? step.stamp() : sinceStamp;
+      sinceEvent = differs ? step.eventNumber() : sinceEvent;
     }
     if (differs && (hasOneServer || lastRead.equals(Optional.of(election)))) {
       confirm();
@@ -71,7 +108,7 @@ public final class ServerChanges {
    * unchanged, or an adapter that spreads records over servers could never grant anything.
    */
   public void confirm() {
-    confirmedStamp = sinceStamp;
+    confirmedEvent = sinceEvent;
   }
 
   /**
@@ -97,8 +134,8 @@ public final class ServerChanges {
   }
 
   /** Whether a confirmed change was seen after this event number. */
-  public boolean changedAfter(long stamp) {
-    return confirmedStamp > stamp;
+  public boolean changedAfter(long eventNumber) {
+    return confirmedEvent > eventNumber;
   }
 
   /** The record that an idle client reads instead of every second ping, which shows no server. */

@@ -64,24 +64,51 @@ public final class StoreCallTable {
   private static final Duration LOGIN_PAUSE = Duration.ofSeconds(2);
 
   /** A call in flight; {@code what} names it for {@link StoreDenials}. */
-  private record Open<S extends Sink>(long stamp, String what, S sink) {}
+  private record Open<S extends Sink>(long eventNumber, String what, S sink) {}
 
   /** A pause of all calls, and the failure that caused it. */
   private record Pause(long endNanos, Failure why) {}
 
   private final RecordStep step;
+
+  /** The reads in flight, by call number. The next three maps hold the other kinds of call. */
   private final TreeMap<Long, Open<Reading>> readings = new TreeMap<>();
+
+  /** The conditional writes in flight, by call number. */
   private final TreeMap<Long, Open<Setting>> settings = new TreeMap<>();
+
+  /** The listings and pings in flight, by call number. */
   private final TreeMap<Long, Open<Scanning>> listings = new TreeMap<>();
+
+  /** The requests for the cluster id in flight, by call number. */
   private final TreeMap<Long, Open<Naming>> namings = new TreeMap<>();
+
   private final StoreDenials denials;
   private final CallWindow window;
   private final ServerChanges servers;
   private final CarriedRecords carried;
+
+  /**
+   * The failures of the calls that a pause kept from being made. They are handled later in the same
+   * event, so that no caller gets a result before its call has returned.
+   */
   private final ArrayDeque<StoreEvent.Failed> withheld = new ArrayDeque<>();
+
+  /** The pause that ends last. It stays here after its end, so ask {@link #isPaused}. */
   private Optional<Pause> pause = Optional.empty();
-  private long last;
-  private long answered;
+
+  /** The last call number that was given out. The host returns it with the result. */
+  private long lastCall;
+
+  /**
+   * The latest event number at which a call was started that has succeeded, so the store was
+   * reachable then or later. A conflict counts as a success.
+   */
+  private long answeredEvent;
+
+  /**
+   * How many calls have failed since the node started. Readers compare two values to notice one.
+   */
   private long failures;
 
   public StoreCallTable(RecordStep step, Duration callTimeout) {
@@ -128,7 +155,7 @@ public final class StoreCallTable {
 
   private void start(StoreAction call, boolean renews) {
     if (isPaused() && !renews) {
-      withheld.add(new StoreEvent.Failed(last, pause.orElseThrow().why()));
+      withheld.add(new StoreEvent.Failed(lastCall, pause.orElseThrow().why()));
     } else {
       step.act(call);
     }
@@ -137,14 +164,15 @@ public final class StoreCallTable {
   private void pauseFor(Duration time, Failure why) {
     long endNanos =
         step.nanos() + (time.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : time).toNanos();
-    if (!time.isZero() && pause.filter(it -> it.endNanos() - endNanos > 0).isEmpty()) {
+    boolean endsLater = pause.filter(it -> it.endNanos() - endNanos > 0).isPresent();
+    if (!time.isZero() && !endsLater) {
       pause = Optional.of(new Pause(endNanos, Failure.of(FailureCode.UNAVAILABLE, why.message())));
     }
   }
 
   /** The latest event number at which a call was started that the store has since answered. */
-  public long answeredStamp() {
-    return answered;
+  public long answeredEvent() {
+    return answeredEvent;
   }
 
   /** How many calls have failed so far. */
@@ -154,12 +182,12 @@ public final class StoreCallTable {
 
   /** Allocates a number for a call whose result the caller handles itself. */
   public long nextCall() {
-    return ++last;
+    return ++lastCall;
   }
 
   public void identify(Naming sink) {
-    namings.put(++last, new Open<>(step.stamp(), StoreDenials.LOGIN, sink));
-    start(new StoreAction.Identify(last));
+    namings.put(++lastCall, new Open<>(step.eventNumber(), StoreDenials.LOGIN, sink));
+    start(new StoreAction.Identify(lastCall));
   }
 
   public void read(ElectionName election, boolean renews, Reading sink) {
@@ -168,12 +196,12 @@ public final class StoreCallTable {
 
   private void read(
       ElectionName election, boolean renews, String what, Consumer<Sighting> reply, Sink sink) {
-    long stamp = step.stamp();
+    long eventNumber = step.eventNumber();
     Reading reading =
         new Reading() {
           @Override
           public void read(Sighting sighting) {
-            servers.replied(election, sighting.server(), stamp);
+            servers.replied(election, sighting.server(), eventNumber);
             reply.accept(sighting);
           }
 
@@ -182,8 +210,8 @@ public final class StoreCallTable {
             sink.failed(failure);
           }
         };
-    readings.put(++last, new Open<>(stamp, what, reading));
-    start(new StoreAction.Read(last, election), renews);
+    readings.put(++lastCall, new Open<>(eventNumber, what, reading));
+    start(new StoreAction.Read(lastCall, election), renews);
   }
 
   public void set(
@@ -194,18 +222,19 @@ public final class StoreCallTable {
       WriteHints hints,
       boolean renews,
       Setting sink) {
-    settings.put(++last, new Open<>(step.stamp(), StoreDenials.writeOf(election), sink));
-    start(new StoreAction.CompareAndSet(last, election, ifVersion, next, server, hints), renews);
+    settings.put(++lastCall, new Open<>(step.eventNumber(), StoreDenials.writeOf(election), sink));
+    start(
+        new StoreAction.CompareAndSet(lastCall, election, ifVersion, next, server, hints), renews);
   }
 
   void list(String prefix, String after, int limit, Scanning sink) {
-    listings.put(++last, new Open<>(step.stamp(), StoreDenials.LIST, sink));
-    start(new StoreAction.ListNames(last, prefix, after, limit, false, false));
+    listings.put(++lastCall, new Open<>(step.eventNumber(), StoreDenials.LIST, sink));
+    start(new StoreAction.ListNames(lastCall, prefix, after, limit, false, false));
   }
 
   public void listHeldLocks(String after, int limit, Scanning sink) {
-    listings.put(++last, new Open<>(step.stamp(), StoreDenials.LIST, sink));
-    start(new StoreAction.ListNames(last, "", after, limit, false, true));
+    listings.put(++lastCall, new Open<>(step.eventNumber(), StoreDenials.LIST, sink));
+    start(new StoreAction.ListNames(lastCall, "", after, limit, false, true));
   }
 
   /** Reads a record that need not exist, only to notice a change of server. */
@@ -215,8 +244,8 @@ public final class StoreCallTable {
 
   /** Makes a cheap call to check that the store responds. */
   public void ping(Listing sink) {
-    listings.put(++last, new Open<>(step.stamp(), "ping", sink));
-    start(new StoreAction.ListNames(last, "", "", 1, true, false));
+    listings.put(++lastCall, new Open<>(step.eventNumber(), "ping", sink));
+    start(new StoreAction.ListNames(lastCall, "", "", 1, true, false));
   }
 
   /** A ping for a session that follows no record, which also notices a change of server. */
@@ -274,7 +303,7 @@ public final class StoreCallTable {
     if (taken == null) {
       return Optional.empty();
     }
-    answered = Math.max(answered, taken.stamp());
+    answeredEvent = Math.max(answeredEvent, taken.eventNumber());
     // A write's sink decides, because a conflict can also be a failure.
     if (!(taken.sink() instanceof Setting)) {
       denials.succeeded(taken.what());

@@ -28,7 +28,14 @@ public final class StoreDenials {
   private record Denial(String cause, int failures, boolean reported, long endNanos) {}
 
   private final RecordStep step;
+
+  /**
+   * The calls that have failed lately, by names such as {@link #readOf}. An entry is a denial only
+   * once it is marked as reported.
+   */
   private final TreeMap<String, Denial> byCall = new TreeMap<>();
+
+  /** What the client's health was last told; empty if that nothing is denied. */
   private Optional<String> reportedCause = Optional.empty();
 
   StoreDenials(RecordStep step) {

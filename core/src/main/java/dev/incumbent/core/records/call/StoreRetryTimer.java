@@ -16,6 +16,8 @@ public final class StoreRetryTimer {
 
   private final RecordStep step;
   private final Backoff backoff;
+
+  /** The earliest time of the retry. Valid only from a failure until the next success. */
   private long atNanos;
 
   public StoreRetryTimer(RecordStep step) {

@@ -15,15 +15,15 @@ import java.util.OptionalLong;
  *
  * <pre>
  * state     event                                           next      action
- * stopped   renewal with an idle leadership, after a pause  starting  read the slot
- * starting  read: own, absent or two minutes old            starting  write a new epoch
- * starting  read: another session's, an election, damaged   starting  read slot 0, or the next one
- * starting  written                                         running
- * running   renewal                                         running   write the next heartbeat
- * running   notified of that write                          running   records may get the hint
- * running   renewal, and that notification is missing       stopped   log it once if it lasts
- * any       conflict, failure or timeout                    stopped
- * any       new subscription or session; no idle leadership stopped
+ * STOPPED   renewal with an idle leadership, after a pause  STARTING  read the slot
+ * STARTING  read: own, absent or two minutes old            STARTING  write a new epoch
+ * STARTING  read: another session's, an election, damaged   STARTING  read slot 0, or the next one
+ * STARTING  written                                         RUNNING
+ * RUNNING   renewal                                         RUNNING   write the next heartbeat
+ * RUNNING   notified of that write                          RUNNING   records may get the hint
+ * RUNNING   renewal, and that notification is missing       STOPPED   log it once if it lasts
+ * any       conflict, failure or timeout                    STOPPED
+ * any       new subscription or session; no idle leadership STOPPED
  * </pre>
  *
  * <p>Guarantees (S-2): each heartbeat replaces the previous one, on the same server, and a chain is
@@ -57,23 +57,62 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
 
   private final RecordStep step;
   private final StoreCallTable calls;
+
+  /** The slot that the chain uses, or that the search for a free one has reached. */
   private HeartbeatSlot slot;
+
+  /** A chain exists only from {@code STARTING} to the next stop. Only {@code RUNNING} renews. */
   private State state = State.STOPPED;
 
   /** The last heartbeat that succeeded in the slot, which outlives its chain. */
   private Optional<Heartbeat> last = Optional.empty();
 
+  /**
+   * The epoch of the last heartbeat that was sent. If its reply was lost, this still identifies the
+   * slot as the session's own.
+   */
   private long sentEpoch;
+
+  /** The session's TTL at the last renewal, which the hint passes on to the standbys. */
   private long ttlMillis;
+
+  /**
+   * How often a record with the hint has lost it or changed its lock. Each heartbeat carries the
+   * count, and a standby that sees it change reads its records again.
+   */
   private long wakeUps;
-  private long sentStamp;
-  private long confirmedStamp;
+
+  /** The event number at which the last heartbeat was sent, whatever became of it. */
+  private long sentEvent;
+
+  /** The event number at which {@link #last} was sent. It covers the renewals up to that number. */
+  private long confirmedEvent;
+
+  /** When {@link #last} was sent. Valid while that is present. */
   private long confirmedNanos;
-  private long startNanos;
-  private boolean isDue;
+
+  /** The end of the pause after a chain has stopped. Valid while {@code STOPPED}. */
+  private long earliestStartNanos;
+
+  /** Whether a renewal arrived while the slot was busy, so its heartbeat is still to be sent. */
+  private boolean owesHeartbeat;
+
+  /**
+   * Whether this start has found a slot taken. The search then counts up from slot 0. Valid while
+   * {@code STARTING}.
+   */
   private boolean isSearching;
+
+  /** Whether a heartbeat was sent, and no notification of the slot (its echo) has arrived since. */
   private boolean awaitsEcho;
+
+  /**
+   * Whether this chain has had an echo, which shows that notifications reach this client. No record
+   * gets the hint before.
+   */
   private boolean wasHeard;
+
+  /** How many chains in a row were stopped without ever having had an echo. */
   private long unheardChains;
 
   /** When the oldest heartbeat succeeded whose notification has not arrived. */
@@ -83,7 +122,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
     this.step = step;
     this.calls = calls;
     slot = new HeartbeatSlot(step, calls, 0, this);
-    startNanos = step.nanos();
+    earliestStartNanos = step.nanos();
   }
 
   /** The hint for an idle record; empty unless the chain is running and has been notified. */
@@ -101,8 +140,8 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   }
 
   /** The event number at which the last successful heartbeat was sent. */
-  public long confirmedStamp() {
-    return confirmedStamp;
+  public long confirmedEvent() {
+    return confirmedEvent;
   }
 
   /** When that heartbeat was sent, if it belongs to the hint's chain. */
@@ -126,7 +165,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
     } else if (!hasIdleLeadership) {
       stop();
     } else {
-      isDue = true;
+      owesHeartbeat = true;
       sendIfDue();
     }
   }
@@ -135,7 +174,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
     stop();
     unheardChains = wasHeard ? 0 : unheardChains + 1;
     if (unheardChains >= UNHEARD_CHAINS) {
-      startNanos = step.nanos() + UNHEARD_PAUSE_NANOS;
+      earliestStartNanos = step.nanos() + UNHEARD_PAUSE_NANOS;
     }
     if (unheardChains == UNHEARD_CHAINS) {
       step.warn(
@@ -148,10 +187,10 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   /** Ends the chain for good. The result of a call in flight is ignored. */
   void stop() {
     if (state != State.STOPPED) {
-      startNanos = step.nanos() + Math.min(PAUSE_NANOS, ttlMillis * 1_000_000);
+      earliestStartNanos = step.nanos() + Math.min(PAUSE_NANOS, ttlMillis * 1_000_000);
     }
     state = State.STOPPED;
-    isDue = false;
+    owesHeartbeat = false;
     awaitsEcho = false;
     unheardNanos = OptionalLong.empty();
   }
@@ -167,13 +206,13 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   }
 
   private void sendIfDue() {
-    if (!isDue || slot.isBusy()) {
+    if (!owesHeartbeat || slot.isBusy()) {
       return;
     }
-    isDue = false;
+    owesHeartbeat = false;
     if (isRunning()) {
       write(last.orElseThrow().epoch(), last.orElseThrow().count() + 1);
-    } else if (startNanos - step.nanos() <= 0) {
+    } else if (earliestStartNanos - step.nanos() <= 0) {
       state = State.STARTING;
       wasHeard = false;
       isSearching = false;
@@ -183,7 +222,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
 
   private void write(long epoch, long count) {
     sentEpoch = epoch;
-    sentStamp = step.stamp();
+    sentEvent = step.eventNumber();
     awaitsEcho = true;
     slot.write(new Heartbeat(epoch, count, wakeUps, step.wallMillis(), false), true);
   }
@@ -218,7 +257,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
     }
     state = State.RUNNING;
     last = Optional.of(heartbeat);
-    confirmedStamp = sentStamp;
+    confirmedEvent = sentEvent;
     confirmedNanos = sentNanos;
     if (awaitsEcho && unheardNanos.isEmpty()) {
       unheardNanos = OptionalLong.of(step.nanos());

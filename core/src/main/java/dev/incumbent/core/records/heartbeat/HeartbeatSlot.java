@@ -68,10 +68,22 @@ public final class HeartbeatSlot {
   private final int number;
   private final ElectionName name;
   private final Listener listener;
+
+  /**
+   * The server that returned {@link #version}, and the only one that may execute the next write.
+   */
   private Optional<String> server = Optional.empty();
+
+  /** The version that was last read or written, and that the next write replaces; 0 if absent. */
   private long version;
-  private boolean busy;
-  private long failedReadStamp;
+
+  private boolean hasCallInFlight;
+
+  /**
+   * The event number at which a read last failed. If the store has answered a later call, it is not
+   * down, so the next failure counts against this record.
+   */
+  private long failedReadEvent;
 
   /** The number of conflicts since the version last changed. */
   private long conflicts;
@@ -97,7 +109,7 @@ public final class HeartbeatSlot {
   }
 
   boolean isBusy() {
-    return busy;
+    return hasCallInFlight;
   }
 
   boolean isDenied() {
@@ -115,7 +127,7 @@ public final class HeartbeatSlot {
   }
 
   void read() {
-    busy = true;
+    hasCallInFlight = true;
     long sentNanos = step.nanos();
     calls.read(
         name,
@@ -123,7 +135,7 @@ public final class HeartbeatSlot {
         new StoreCallTable.Reading() {
           @Override
           public void read(Sighting sighting) {
-            busy = false;
+            hasCallInFlight = false;
             calls.denials().succeeded(StoreDenials.recordOf(name));
             accept(sighting);
             listener.wasRead(Content.of(name, sighting.stored()), sentNanos);
@@ -131,15 +143,15 @@ public final class HeartbeatSlot {
 
           @Override
           public void failed(Failure failure) {
-            busy = false;
-            if (calls.answeredStamp() > failedReadStamp && !calls.isPaused()) {
+            hasCallInFlight = false;
+            if (calls.answeredEvent() > failedReadEvent && !calls.isPaused()) {
               String cause = "heartbeat record '" + name + "' cannot be read: " + failure.message();
               calls
                   .denials()
                   .failed(
                       StoreDenials.recordOf(name), true, false, Failure.of(failure.code(), cause));
             }
-            failedReadStamp = step.stamp();
+            failedReadEvent = step.eventNumber();
             listener.failed(failure, false);
           }
         });
@@ -150,7 +162,7 @@ public final class HeartbeatSlot {
    *     pause
    */
   void write(Heartbeat heartbeat, boolean renews) {
-    busy = true;
+    hasCallInFlight = true;
     long sentNanos = step.nanos();
     StoredRecord next = new StoredRecord(step.nextVersion(version), 0, "", heartbeat.encode(name));
     calls.set(
@@ -163,7 +175,7 @@ public final class HeartbeatSlot {
         new StoreCallTable.Setting() {
           @Override
           public void wasSet(boolean done) {
-            busy = false;
+            hasCallInFlight = false;
             if (done) {
               calls.denials().succeeded(StoreDenials.writeOf(name));
               accept(new Sighting(Optional.of(next), server));
@@ -177,7 +189,7 @@ public final class HeartbeatSlot {
 
           @Override
           public void failed(Failure failure) {
-            busy = false;
+            hasCallInFlight = false;
             listener.failed(failure, true);
           }
         });

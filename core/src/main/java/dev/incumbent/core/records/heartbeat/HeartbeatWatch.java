@@ -22,15 +22,15 @@ import java.util.Set;
  * the hint was seen, so each of its reads is later than the chain's start.
  *
  * <pre>
- * state    event                                      next     the timers
- * any      read after a gap, or from another server   by read  restart
- * any      read: the chain, with another count        running  restart
- * running  read: the ended flag, or a write of it     over     continue if the count is the same
- * not over read: another epoch, or an election        over     restart
- * over     read: another epoch, or an election        over     continue
- * any      read: absent or unreadable                 missing  do not run
- * missing  replaced with an ended heartbeat           over     restart
- * any      read failed                                unknown  do not run
+ * state         event                                     next     the timers
+ * any           read after a gap, or from another server  by read  restart
+ * any           read: the chain, with another count       RUNNING  restart
+ * RUNNING       read: the ended flag, or a write of it    OVER     continue if the count is the same
+ * all but OVER  read: another epoch, or an election       OVER     restart
+ * OVER          read: another epoch, or an election       OVER     continue
+ * any           read: absent or unreadable                MISSING  do not run
+ * MISSING       replaced with an ended heartbeat          OVER     restart
+ * any           read failed                               UNKNOWN  do not run
  * </pre>
  *
  * <p>Guarantees (S-2): the write that ends a chain replaces exactly the heartbeat that was timed.
@@ -61,29 +61,86 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
   private final long ttlNanos;
   private final long longestCallNanos;
   private final HeartbeatSlot slot;
+
+  /** The records that depend on this chain. The watch is dropped with the last one. */
   private final Set<Follower> followers = new LinkedHashSet<>();
+
   private final ReadContinuity continuity = new ReadContinuity();
   private final StoreRetryTimer readRetries;
   private final StoreRetryTimer writeRetries;
+
+  /** What the last reply has shown of the chain. {@code UNKNOWN} also before the first read. */
   private State state = State.UNKNOWN;
 
-  /** The chain's last heartbeat that was seen, and since when. */
+  /**
+   * The last heartbeat of this chain that was seen. It stays when the slot shows something else.
+   */
   private Optional<Heartbeat> last = Optional.empty();
 
-  /** When the last call was sent that succeeded. */
+  /**
+   * When the last call was sent that succeeded, so {@link #state} was true then or later. Valid
+   * unless that is {@code UNKNOWN}.
+   */
   private long askedNanos;
 
-  private long lastNanos;
+  /**
+   * When the count of {@link #last} was first seen. It only estimates an age, so unlike {@link
+   * #silentSinceNanos} it survives a gap. Valid while that heartbeat is present.
+   */
+  private long countSeenNanos;
+
+  /**
+   * Whether the last count was seen to rise from an earlier one, without a gap. Its age is then
+   * measured on this process's clock, and its timestamp is ignored.
+   */
   private boolean sawChange;
-  private long sinceNanos;
-  private long pollNanos;
+
+  /**
+   * The start of the timer that expires the followers' leases: the last new count, gap or change of
+   * state, as the table shows. Valid while {@code RUNNING} or {@code OVER}.
+   */
+  private long silentSinceNanos;
+
+  /** When the slot is read again, unless a notification comes first. */
+  private long nextPollNanos;
+
+  /**
+   * The planned time from the last reply to the next poll. A reply that comes more than one call
+   * later than that follows a gap.
+   */
   private long intervalNanos;
+
+  /** When the slot's last notification arrived; empty if none ever has. */
   private OptionalLong notifiedNanos = OptionalLong.empty();
-  private long answeredStamp;
-  private long rereadStamp;
-  private boolean isWanted = true;
-  private boolean isAwaited;
+
+  /** The event number of the last reply. A change of server after it restarts the timer. */
+  private long answeredEvent;
+
+  /**
+   * The event number of the last sign that a record's notification may have been lost. A record
+   * whose read started earlier must be polled again.
+   */
+  private long rereadEvent;
+
+  /**
+   * Whether the slot must be read before the next poll: at first, and after a notification, a
+   * conflict or a failure. Nothing is written meanwhile.
+   */
+  private boolean mustRead = true;
+
+  /**
+   * Whether the next result concerns the followers, because one waits for {@link #end} or something
+   * has changed. An ordinary heartbeat wakes none of them.
+   */
+  private boolean mustTouchFollowers;
+
+  /**
+   * Whether the last result found both a new heartbeat and a notification within two fifths of the
+   * TTL. The followers then need not poll their records.
+   */
   private boolean isAlive;
+
+  /** Whether this has asked for the slot's notifications to carry the record, and must end that. */
   private boolean isCarried;
 
   HeartbeatWatch(RecordStep step, StoreCallTable calls, QuiescentHint hint) {
@@ -95,7 +152,7 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
     slot = new HeartbeatSlot(step, calls, hint.slot(), this);
     readRetries = new StoreRetryTimer(step);
     writeRetries = new StoreRetryTimer(step);
-    pollNanos = step.nanos();
+    nextPollNanos = step.nanos();
   }
 
   public QuiescentHint hint() {
@@ -130,12 +187,12 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
 
   /** Whether heartbeats and their notifications arrive, and replace the polls of this record. */
   public boolean replacesPollsOf(KnownRecord known) {
-    return isAlive && known.stamp() >= rereadStamp;
+    return isAlive && known.eventNumber() >= rereadEvent;
   }
 
   /** Since when the chain has not been seen to renew; empty if that cannot be timed. */
   OptionalLong silentSinceNanos() {
-    return isKnown() && !isMissing() ? OptionalLong.of(sinceNanos) : OptionalLong.empty();
+    return isKnown() && !isMissing() ? OptionalLong.of(silentSinceNanos) : OptionalLong.empty();
   }
 
   /** Whether a read would add nothing to {@link #ageMillis}. */
@@ -143,9 +200,9 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
     return state == State.RUNNING && !isReadDue();
   }
 
-  /** The age of the last heartbeat, estimated as {@code RenewalStamp} does it for a write. */
+  /** The age of the last heartbeat, estimated as {@code RenewalAge} does it for a write. */
   OptionalLong ageMillis() {
-    long watchedMillis = (step.nanos() - lastNanos) / 1_000_000;
+    long watchedMillis = (step.nanos() - countSeenNanos) / 1_000_000;
     return last.stream()
         .mapToLong(it -> sawChange ? 0 : step.ageMillis(slot.name(), it.atMillis()))
         .map(it -> Math.max(it, watchedMillis))
@@ -154,7 +211,7 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
 
   /** Tries to make {@link #isOver} true. The followers are touched when there is a result. */
   public void end(OptionalLong fromNanos) {
-    isAwaited = true;
+    mustTouchFollowers = true;
     if (slot.isBusy() || isReadDue() || writeRetries.isWaiting()) {
       return;
     }
@@ -164,7 +221,7 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
     } else if (state == State.MISSING) {
       slot.write(new Heartbeat(hint.epoch(), 0, 0, 0, true), false);
     } else {
-      isWanted = !wasSeenFrom(fromNanos);
+      mustRead = !wasSeenFrom(fromNanos);
     }
   }
 
@@ -178,7 +235,7 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
       slot.accept(event.carried().orElseThrow());
       seeReply(next.get());
     } else {
-      isWanted = true;
+      mustRead = true;
     }
   }
 
@@ -195,13 +252,13 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
   }
 
   private boolean isReadDue() {
-    return isWanted || pollNanos - step.nanos() <= 0;
+    return mustRead || nextPollNanos - step.nanos() <= 0;
   }
 
   /** Starts a read if one is due. */
   void settle() {
     if (!slot.isBusy() && isReadDue() && !readRetries.isWaiting()) {
-      isWanted = false;
+      mustRead = false;
       slot.read();
     }
   }
@@ -209,7 +266,7 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
   OptionalLong wakeAt() {
     return slot.isBusy()
         ? OptionalLong.empty()
-        : OptionalLong.of(readRetries.isWaiting() ? readRetries.atNanos() : pollNanos);
+        : OptionalLong.of(readRetries.isWaiting() ? readRetries.atNanos() : nextPollNanos);
   }
 
   @Override
@@ -235,7 +292,7 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
 
   /** Notifications may have been lost, so the records must be read again. */
   void resubscribed() {
-    rereadStamp = step.stamp();
+    rereadEvent = step.eventNumber();
     followers.forEach(Follower::touched);
   }
 
@@ -248,12 +305,12 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
         continuity.seen(
                 slot.server(), step.nanos(), calls.failures(), intervalNanos + longestCallNanos)
             && !isAnother
-            && !calls.servers().changedAfter(answeredStamp);
-    answeredStamp = step.stamp();
+            && !calls.servers().changedAfter(answeredEvent);
+    answeredEvent = step.eventNumber();
     // The next notification should come before this time, and then no poll happens.
     long slowNanos = notifiedNanos.orElse(step.nanos()) + ttlNanos / POLLS_A_LEASE - step.nanos();
     intervalNanos = Math.max(step.pollNanos(), notifiedNanos.isPresent() ? slowNanos : 0);
-    pollNanos = step.nanos() + intervalNanos;
+    nextPollNanos = step.nanos() + intervalNanos;
     see(content, isSteady);
   }
 
@@ -271,17 +328,17 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
     // Only a flag on the heartbeat that was timed shows that no later one has been missed.
     boolean continues = state == before || (before == State.RUNNING && now.isPresent());
     if (!isSteady || counted || !continues) {
-      sinceNanos = step.nanos();
+      silentSinceNanos = step.nanos();
     }
     if (counted) {
       sawChange = isSteady && last.isPresent() && now.get().count() > last.get().count();
-      lastNanos = step.nanos();
+      countSeenNanos = step.nanos();
     }
     boolean woke =
         now.isPresent() && !now.map(Heartbeat::wakeUps).equals(last.map(Heartbeat::wakeUps));
-    rereadStamp = woke || !isSteady ? step.stamp() : rereadStamp;
+    rereadEvent = woke || !isSteady ? step.eventNumber() : rereadEvent;
     last = now.isPresent() ? now : last;
-    isAwaited |= woke || !isSteady || state != before || sawChange != hadSeenChange;
+    mustTouchFollowers |= woke || !isSteady || state != before || sawChange != hadSeenChange;
     report();
   }
 
@@ -290,16 +347,16 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
     long recentNanos = step.nanos() - ttlNanos * 2 / 5;
     boolean alive =
         state == State.RUNNING
-            && sinceNanos - recentNanos > 0
+            && silentSinceNanos - recentNanos > 0
             && notifiedNanos.orElse(recentNanos) - recentNanos > 0;
     if (alive) {
       calls.carried().used();
     }
-    if (isAwaited || alive != isAlive) {
+    if (mustTouchFollowers || alive != isAlive) {
       followers.forEach(Follower::touched);
     }
     isAlive = alive;
-    isAwaited = false;
+    mustTouchFollowers = false;
   }
 
   @Override
@@ -311,12 +368,12 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
 
   @Override
   public void conflicted() {
-    isWanted = true;
+    mustRead = true;
   }
 
   @Override
   public void failed(Failure failure, boolean writes) {
-    isWanted = true;
+    mustRead = true;
     StoreRetryTimer retries = writes ? writeRetries : readRetries;
     boolean isDenied = slot.isDenied();
     if (isDenied) {

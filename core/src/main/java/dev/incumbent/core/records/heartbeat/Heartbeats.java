@@ -18,6 +18,8 @@ public final class Heartbeats {
   private final RecordStep step;
   private final StoreCallTable calls;
   private final HeartbeatChain own;
+
+  /** One for each chain that has a follower, however many records name it. */
   private final Map<QuiescentHint, HeartbeatWatch> watches = new LinkedHashMap<>();
 
   /** The last session that was opened. It still writes its own records while it closes. */
@@ -41,7 +43,11 @@ public final class Heartbeats {
 
   /** The record's hint, unless this client's session holds the election. */
   public Optional<QuiescentHint> hintOfAnother(RecordState state) {
-    return state.quiescentHint().filter(it -> session.filter(state::isLeasedTo).isEmpty());
+    return state.quiescentHint().filter(it -> !isOwn(state));
+  }
+
+  private boolean isOwn(RecordState state) {
+    return session.isPresent() && state.isLeasedTo(session.get());
   }
 
   public HeartbeatWatch follow(QuiescentHint hint, HeartbeatWatch.Follower follower) {

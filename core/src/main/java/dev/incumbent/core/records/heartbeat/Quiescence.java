@@ -13,15 +13,22 @@ import java.util.Optional;
  * <i>plain</i> write carries no request, and directly follows the session's previous one.
  *
  * <pre>
- * state      event                                        next       the next write
- * active     the fifth plain write in a row               idle       has the hint, if a chain runs
- * idle       written with the hint                        hinted     has the hint
- * hinted     a later heartbeat, and then a plain write    quiescent  is due within eight minutes
- * quiescent  that write                                   quiescent  is due in eight minutes
- * quiescent  the chain stops                              idle       is due now, and has no hint
- * any        a request, or another client's write         active     has no hint
- * any        the leadership is withdrawn                  active     keeps the hint that it finds
+ * state        event                                      next         the next write
+ * !isIdle      the fifth plain write in a row             isIdle       has the hint, if a chain runs
+ * isIdle       written with the hint                      isHinted     has the hint
+ * isHinted     a later heartbeat, and then a plain write  isQuiescent  is due within eight minutes
+ * isQuiescent  that write                                 isQuiescent  is due in eight minutes
+ * isQuiescent  the chain stops                            !isCovered   is due now, and has no hint
+ * any          a request, or another client's write       !isIdle      has no hint
+ * any          the leadership is withdrawn                !isIdle      keeps the hint that it finds
  * </pre>
+ *
+ * <p>For example, write W1 stores the hint, heartbeat H succeeds, and W2, sent after that, finds
+ * the record as W1 left it. Only now do heartbeats replace the writes. Had they done so directly
+ * after W1, a restore to just before W1 could remove the hint and leave the slot as it was. A
+ * standby would time an ordinary lease while the heartbeats still succeed, and both would lead.
+ * After W2, every state of the store without the hint also lacks H, so the next heartbeat
+ * conflicts.
  *
  * <p>Guarantees (S-2): a restore that takes the hint out of a quiescent record also undoes a
  * heartbeat, and so ends the chain. The last renewal that a heartbeat covers expires before the TTL
@@ -38,18 +45,41 @@ public final class Quiescence {
   private final HeartbeatChain chain;
   private final SessionId session;
 
-  /** The hint and the liveness lock that the session has in the record. */
+  /** The hint in the last accepted record; empty if it has none, or another session holds it. */
   private Optional<QuiescentHint> hint = Optional.empty();
 
+  /** The liveness lock that this record advertises. Only a write of the record can change it. */
   private Optional<String> lock = Optional.empty();
-  private long version;
+
+  /** The version of the session's last confirmed write. Any other one is another client's. */
+  private long writtenVersion;
+
+  /** How many of the session's last confirmed writes in a row were plain. */
   private long plainWrites;
-  private long hintedStamp;
+
+  /**
+   * The event number at which the current hint was confirmed, or a write that was not plain. Only a
+   * heartbeat that is sent later counts for {@link #hintOutlivedHeartbeat}.
+   */
+  private long hintedEvent;
+
+  /** The version of the last write that was sent. The next two fields describe only that write. */
   private long sentVersion;
+
+  /** When the write of {@link #sentVersion} was sent. */
   private long sentNanos;
+
+  /** Whether a heartbeat later than {@link #hintedEvent} had succeeded when that write was sent. */
   private boolean sentAfterHeartbeat;
-  private boolean isProved;
-  private long endNanos;
+
+  /**
+   * Whether a write found the hint in the record after a later heartbeat. A restore that removes
+   * the hint then also undoes that heartbeat, so the next one fails (S-2).
+   */
+  private boolean hintOutlivedHeartbeat;
+
+  /** When heartbeats stop renewing the record. Valid only while it is quiescent. */
+  private long rewriteDueNanos;
 
   public Quiescence(RecordStep step, HeartbeatChain chain, SessionId session) {
     this.step = step;
@@ -58,12 +88,16 @@ public final class Quiescence {
   }
 
   public boolean isIdle(KnownRecord known) {
-    return plainWrites >= IDLE_WRITES && known.version() == version;
+    return plainWrites >= IDLE_WRITES && known.version() == writtenVersion;
+  }
+
+  private boolean isHinted() {
+    return hint.isPresent();
   }
 
   /** Whether the record was quiescent at its last write, and is not known to have changed. */
   public boolean isQuiescent(KnownRecord known) {
-    return isProved && isIdle(known);
+    return hintOutlivedHeartbeat && isIdle(known);
   }
 
   /** Whether the next heartbeat renews the record, which was last seen on that server. */
@@ -71,7 +105,7 @@ public final class Quiescence {
     return isQuiescent(known)
         && hint.equals(chain.hint())
         && server.equals(chain.server())
-        && endNanos - step.nanos() > 0;
+        && rewriteDueNanos - step.nanos() > 0;
   }
 
   public boolean advertises(Optional<String> wantedLock) {
@@ -92,7 +126,7 @@ public final class Quiescence {
   public void sent(PendingWrite write) {
     sentVersion = write.next().version();
     sentNanos = step.nanos();
-    sentAfterHeartbeat = chain.confirmedStamp() > hintedStamp;
+    sentAfterHeartbeat = chain.confirmedEvent() > hintedEvent;
   }
 
   public void confirmed(PendingWrite write, Optional<String> advertised) {
@@ -103,22 +137,22 @@ public final class Quiescence {
     // Only the time of the last attempt is known, so an earlier one is not plain.
     boolean isPlain =
         write.asked().isEmpty()
-            && write.baseVersion() == version
+            && write.baseVersion() == writtenVersion
             && write.next().version() == sentVersion
             && after.mayBeQuiescentFor(session);
     plainWrites = isPlain ? plainWrites + 1 : 0;
-    version = write.next().version();
+    writtenVersion = write.next().version();
     Optional<QuiescentHint> before = hint;
     accepted(after, advertised);
-    if (!isPlain || hint.isEmpty() || !hint.equals(before)) {
-      isProved = false;
-      hintedStamp = step.stamp();
-    } else if (isProved) {
-      endNanos = sentNanos + COVERED_NANOS;
+    if (!isPlain || !isHinted() || !hint.equals(before)) {
+      hintOutlivedHeartbeat = false;
+      hintedEvent = step.eventNumber();
+    } else if (hintOutlivedHeartbeat) {
+      rewriteDueNanos = sentNanos + COVERED_NANOS;
     } else if (sentAfterHeartbeat) {
-      isProved = true;
+      hintOutlivedHeartbeat = true;
       // The first period is random, which spreads the rewrites of many records.
-      endNanos = sentNanos + step.random().nextLong(COVERED_NANOS);
+      rewriteDueNanos = sentNanos + step.random().nextLong(COVERED_NANOS);
     }
   }
 
@@ -128,10 +162,10 @@ public final class Quiescence {
       return;
     }
     Optional<QuiescentHint> now = ownHint(state);
-    if (hint.isPresent() && !(now.equals(hint) && advertised.equals(lock))) {
+    if (isHinted() && !(now.equals(hint) && advertised.equals(lock))) {
       chain.countWakeUp();
     }
-    isProved &= now.equals(hint);
+    hintOutlivedHeartbeat &= now.equals(hint);
     hint = now;
     lock = advertised;
   }

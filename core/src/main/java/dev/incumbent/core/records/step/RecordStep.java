@@ -20,11 +20,19 @@ public final class RecordStep {
   private static final long MAX_VERSION_STEP = 1L << 30;
 
   private final RandomSource random;
-  private final FutureStamps futureStamps = new FutureStamps();
+  private final FutureTimestamps futureTimestamps = new FutureTimestamps();
   private final StoreCapabilities capabilities;
+
+  /** The clocks at the current event. Time stands still while it is handled. */
   private ClockReading now;
-  private long stamp;
+
+  /** Counts the host's events from 1, so that 0 can mean never. */
+  private long eventNumber;
+
+  /** The last error while the store counts as unreachable; otherwise empty. */
   private Optional<String> unreachable = Optional.empty();
+
+  /** What the current event has caused so far, in order. Empty between events. */
   private List<StoreAction> actions = new ArrayList<>();
 
   /** Whether the store follows {@link WriteHints}. */
@@ -33,7 +41,7 @@ public final class RecordStep {
   /** Whether the host performs {@link StoreAction.Watch}. */
   public boolean usesWatches;
 
-  /** See {@code RecordCoordinator.shareRenewals}. */
+  /** Whether heartbeats may renew the session's idle leaderships. Set before the first event. */
   public boolean sharesRenewals;
 
   public RecordStep(RandomSource random, StoreCapabilities capabilities, ClockReading now) {
@@ -44,7 +52,7 @@ public final class RecordStep {
 
   public void begin(ClockReading reading) {
     now = reading;
-    stamp++;
+    eventNumber++;
   }
 
   public List<StoreAction> take() {
@@ -74,8 +82,8 @@ public final class RecordStep {
   }
 
   /** The number of this event. */
-  public long stamp() {
-    return stamp;
+  public long eventNumber() {
+    return eventNumber;
   }
 
   /** Records why the store is unreachable; empty if it is reachable. */
@@ -109,9 +117,9 @@ public final class RecordStep {
     act(new StoreAction.Log(false, message));
   }
 
-  /** The age of a timestamp in that record ({@link FutureStamps}). */
-  public long ageMillis(ElectionName name, long stampMillis) {
-    return futureStamps.ageMillis(name, stampMillis, wallMillis(), nanos());
+  /** The age of a timestamp in that record ({@link FutureTimestamps}). */
+  public long ageMillis(ElectionName name, long timestampMillis) {
+    return futureTimestamps.ageMillis(name, timestampMillis, wallMillis(), nanos());
   }
 
   /**

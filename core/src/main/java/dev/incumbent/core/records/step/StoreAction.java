@@ -26,7 +26,7 @@ public sealed interface StoreAction {
 
     void probeLocks(ProbeLocks action);
 
-    void requestTurn(RequestTurn action);
+    void requestYield(RequestYield action);
 
     /** Only a host that has called {@code RecordCoordinator.useWatches} needs this. */
     default void watch(Watch action) {}
@@ -109,11 +109,11 @@ public sealed interface StoreAction {
     }
   }
 
-  /** Deliver a {@link StoreEvent.TurnRequested} to all clients, if the store can. */
-  record RequestTurn(long call, String text) implements StoreAction {
+  /** Deliver a {@link StoreEvent.YieldRequested} to all clients, if the store can. */
+  record RequestYield(long call, String text) implements StoreAction {
     @Override
     public void match(Cases cases) {
-      cases.requestTurn(this);
+      cases.requestYield(this);
     }
   }
 

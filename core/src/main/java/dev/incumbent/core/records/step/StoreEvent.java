@@ -35,7 +35,7 @@ public sealed interface StoreEvent {
 
     void resubscribed(Resubscribed event);
 
-    void turnRequested(TurnRequested event);
+    void yieldRequested(YieldRequested event);
 
     void lockChanged(LockChanged event);
 
@@ -173,11 +173,11 @@ public sealed interface StoreEvent {
     }
   }
 
-  /** A client, possibly this one, performed a {@link StoreAction.RequestTurn}. */
-  record TurnRequested(String text) implements StoreEvent {
+  /** A client, possibly this one, performed a {@link StoreAction.RequestYield}. */
+  record YieldRequested(String text) implements StoreEvent {
     @Override
     public void match(Cases cases) {
-      cases.turnRequested(this);
+      cases.yieldRequested(this);
     }
   }
 

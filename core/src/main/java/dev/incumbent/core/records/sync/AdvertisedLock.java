@@ -31,14 +31,33 @@ public final class AdvertisedLock {
   private static final long MAX_BACKOFF_NANOS = 60_000_000_000L;
 
   private final RecordStep step;
+
+  /** The elections whose records may advertise the lock, now or with their next write. */
   private final Set<ElectionName> elections = new TreeSet<>();
+
+  /** Present while this client holds the lock. It is advertised only after the backoff. */
   private OptionalLong key = OptionalLong.empty();
-  private Optional<String> unreported = Optional.empty();
+
+  /** Why the lock can never be acquired, until a write that wants it has logged that. */
+  private Optional<String> unloggedReason = Optional.empty();
+
+  /** Whether the lock is in another database than the records. False until the host says so. */
   private boolean borrowed;
+
+  /** How long the lock must be held before it is advertised. 0 until a borrowed one is lost. */
   private long backoffNanos;
+
+  /** When the lock was last acquired or lost. The backoff counts from here. */
   private long changedNanos;
-  private long offNanos;
-  private String whyOff = "";
+
+  /**
+   * Valid while a borrowed lock is not advertised. Regaining it and losing it again within the
+   * backoff does not move this, so a flapping lock becomes a {@link #problem}.
+   */
+  private long unadvertisedSinceNanos;
+
+  /** The text for {@link #problem}, from the lock's last change. */
+  private String problemCause = "";
 
   public AdvertisedLock(RecordStep step) {
     this.step = step;
@@ -93,8 +112,9 @@ public final class AdvertisedLock {
   /** Returns whether the records that this client leads must be written immediately. */
   public boolean changed(StoreEvent.LockChanged event) {
     boolean wasAdvertised = isAdvertised();
-    offNanos = borrowed && !wasAdvertised ? offNanos : step.nanos();
-    whyOff = event.unavailable().orElse("its database is unusable, or keeps ending the session");
+    unadvertisedSinceNanos = borrowed && !wasAdvertised ? unadvertisedSinceNanos : step.nanos();
+    problemCause =
+        event.unavailable().orElse("its database is unusable, or keeps ending the session");
     borrowed = event.borrowed();
     if (borrowed && wasAdvertised) {
       boolean wasStable = step.nanos() - changedNanos >= backoffNanos + MAX_BACKOFF_NANOS;
@@ -103,7 +123,7 @@ public final class AdvertisedLock {
     }
     changedNanos = step.nanos();
     key = event.key();
-    unreported = event.unavailable();
+    unloggedReason = event.unavailable();
     return !borrowed || wasAdvertised != isAdvertised();
   }
 
@@ -113,8 +133,9 @@ public final class AdvertisedLock {
 
   /** Why a borrowed lock has not been advertised for 20 s, if it has not. */
   public Optional<String> problem() {
-    boolean lasts = borrowed && !isAdvertised() && step.nanos() - offNanos >= PROBLEM_NANOS;
-    return lasts ? Optional.of(whyOff) : Optional.empty();
+    boolean lasts =
+        borrowed && !isAdvertised() && step.nanos() - unadvertisedSinceNanos >= PROBLEM_NANOS;
+    return lasts ? Optional.of(problemCause) : Optional.empty();
   }
 
   /** Wakes even an idle client each second, while time alone can change {@link #problem}. */
@@ -128,13 +149,13 @@ public final class AdvertisedLock {
     if (!isWanted(campaigns)) {
       return Optional.empty();
     }
-    unreported.ifPresent(
+    unloggedReason.ifPresent(
         reason ->
             step.warn(
                 "Fast failover is not available: "
                     + reason
                     + ". If this process crashes, it is replaced when its lease ends."));
-    unreported = Optional.empty();
+    unloggedReason = Optional.empty();
     return key.stream().filter(it -> isAdvertised()).mapToObj(Long::toHexString).findFirst();
   }
 }

@@ -38,10 +38,25 @@ public final class DeadProcessWatch {
 
   private final RecordStep step;
   private final LocalSession session;
+
+  /**
+   * The token that this session has revoked, until a record shows that its leadership has ended.
+   */
   private Optional<FencingToken> revoked = Optional.empty();
+
+  /**
+   * How long the watch continues for a request that was answered {@code WATCHING}, and that the
+   * client should send again. Empty after any other reply.
+   */
   private OptionalLong awaitedUntilNanos = OptionalLong.empty();
+
+  /** The sequence number of the request whose roll call took effect last; 0 if none has. */
   private long calledSequence;
-  private long rollCallNanos;
+
+  /** The time to rejoin that the roll call planned last will give, once it has taken effect. */
+  private long rollCallLengthNanos;
+
+  /** Until when the dropped waiters may rejoin. Valid for the request {@link #calledSequence}. */
   private long rollCallEndNanos;
 
   DeadProcessWatch(RecordStep step, LocalSession session) {
@@ -99,15 +114,15 @@ public final class DeadProcessWatch {
     if (!alone || state.isHeldBy(session.id())) {
       return false;
     }
-    RenewalStamp stamp = new RenewalStamp(step, state, deadlines);
+    RenewalAge age = new RenewalAge(step, state, deadlines);
     if (asked.isRemoval()) {
-      return missedRenewal(state, stamp) || stamp.isLockDelayOverdue();
+      return missedRenewal(state, age) || age.isLockDelayOverdue();
     }
-    return asked.isOnlyIfVacant() && !state.isOpen() && stamp.isStalled();
+    return asked.isOnlyIfVacant() && !state.isOpen() && age.isStalled();
   }
 
-  public static boolean missedRenewal(RecordState state, RenewalStamp stamp) {
-    long ageMillis = stamp.ageMillis().orElse(Long.MAX_VALUE);
+  public static boolean missedRenewal(RecordState state, RenewalAge age) {
+    long ageMillis = age.ageMillis().orElse(Long.MAX_VALUE);
     return state.lease().filter(it -> ageMillis > it.ttlMillis() / RENEWALS_A_LEASE).isPresent();
   }
 
@@ -121,13 +136,13 @@ public final class DeadProcessWatch {
 
   /** Sets how long the waiters have to rejoin after the roll call that is about to be written. */
   void callsRoll(long nanos) {
-    rollCallNanos = nanos;
+    rollCallLengthNanos = nanos;
   }
 
   /** Starts that time, because the roll call for this request has taken effect. */
   void calledRoll(Asked asked) {
     calledSequence = asked.sequence();
-    rollCallEndNanos = step.nanos() + rollCallNanos;
+    rollCallEndNanos = step.nanos() + rollCallLengthNanos;
   }
 
   /** Whether the waiters that were dropped for that request still have time to rejoin. */

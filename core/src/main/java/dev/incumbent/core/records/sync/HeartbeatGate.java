@@ -16,15 +16,14 @@ import java.util.OptionalLong;
  * Blocks the writes of one record while another session's heartbeats may renew it.
  *
  * <pre>
- * state      event                                       next       action
- * open       the record has another session's hint       following  watch that chain
- * following  a write is due                              following  end the chain
- * following  withdrawn, or the heartbeat is missing      following  end the chain
- * following  the chain is over                           following  writes may start
- * following  the record has no such hint any more        open
- * any        rollback of a record that had such a hint   lost       end that chain
- * lost       that chain is over                          by record  grant nothing for one TTL
- * lost       the stored TTL has passed                   by record
+ * state         event                                   next          action
+ * !isShut       the record has another session's hint   isShut        watch that chain
+ * isShut        a write is due                          isWaiting     end the chain
+ * isShut        withdrawn, or the heartbeat is missing  isShut        end the chain
+ * isShut        the chain is over, or the hint is gone  !isShut       writes may start
+ * any           rollback of a record with such a hint   hasLostChain  end that chain
+ * hasLostChain  that chain is over                      by record     grant nothing for one TTL
+ * hasLostChain  the stored TTL has passed               by record
  * </pre>
  *
  * <p>Guarantees (S-2): the holder does not read a quiescent record. It learns of a write because
@@ -43,16 +42,38 @@ final class HeartbeatGate {
   /** The chains that may renew a lease that the record has lost, and when the loss was seen. */
   private final Map<QuiescentHint, Long> lost = new LinkedHashMap<>();
 
+  /**
+   * Follows the first lost chain, or else the chain in the record's hint. Empty if there is
+   * neither, or nothing in this client needs the record.
+   */
   private Optional<HeartbeatWatch> watch = Optional.empty();
+
+  /** The server that the record was read from. Only the same one can show that a chain is over. */
   private Optional<String> server = Optional.empty();
 
-  /** An end of the chain that was seen before this time may have been rolled back. */
-  private OptionalLong fromNanos = OptionalLong.empty();
+  /**
+   * Only a call that was sent at this time or later shows that the chain is over, because an
+   * earlier end may have been rolled back. It is the time of the timeout or the rollback. If empty,
+   * any call does.
+   */
+  private OptionalLong provenFromNanos = OptionalLong.empty();
 
-  /** The timeout that the last write to be offered was based on; empty if there was none. */
+  /**
+   * When the lease or the withdrawal had timed out, at the last {@link #admit}; empty if neither
+   * had. A different value later means that the timer has restarted.
+   */
   private OptionalLong timedOutNanos = OptionalLong.empty();
 
-  private boolean isNeeded;
+  /**
+   * Whether a lost chain or the record's hint concerned the record at the last {@link #follow},
+   * even if nothing watches it.
+   */
+  private boolean hasChain;
+
+  /**
+   * Whether the last {@link #admit} held back a write. The record is then followed until that write
+   * can start, even if nothing else needs it.
+   */
   private boolean wasRefused;
 
   HeartbeatGate(
@@ -91,16 +112,16 @@ final class HeartbeatGate {
     Optional<QuiescentHint> wanted;
     do {
       wanted =
-          lost.isEmpty() ? heartbeats.hintOfAnother(state) : lost.keySet().stream().findFirst();
+          hasLostChain() ? lost.keySet().stream().findFirst() : heartbeats.hintOfAnother(state);
       watch(wanted.filter(it -> isFollowed || wasRefused));
-      fromNanos = wanted.map(lost::get).stream().mapToLong(it -> it).findFirst();
+      provenFromNanos = wanted.map(lost::get).stream().mapToLong(it -> it).findFirst();
     } while (endsLostChain());
-    isNeeded = wanted.isPresent();
+    hasChain = wanted.isPresent();
     // An earlier release withdraws without ending the chain, and the holder may not have noticed.
     if (mayWrite
         && watch.isPresent()
-        && (!lost.isEmpty() || watch.get().isMissing() || state.withdrawn().isPresent())) {
-      watch.get().end(fromNanos);
+        && (hasLostChain() || watch.get().isMissing() || state.withdrawn().isPresent())) {
+      watch.get().end(provenFromNanos);
     }
   }
 
@@ -125,11 +146,16 @@ final class HeartbeatGate {
   }
 
   private boolean isOver() {
-    return watch.filter(it -> it.isOver(server, fromNanos)).isPresent();
+    return watch.filter(it -> it.isOver(server, provenFromNanos)).isPresent();
   }
 
+  private boolean hasLostChain() {
+    return !lost.isEmpty();
+  }
+
+  /** Whether a chain may still renew a lease that a write would replace. */
   private boolean isShut() {
-    return isNeeded && !isOver();
+    return hasChain && !isOver();
   }
 
   /** Whether a write that is due waits for the watch's next result. */
@@ -140,13 +166,13 @@ final class HeartbeatGate {
   /** Returns the write that is due, if it may start. If it may not, starts to end the chain. */
   Optional<PendingWrite> admit(
       Optional<PendingWrite> due, RecordState state, ObservedDeadlines deadlines) {
-    if (isNeeded && lost.isEmpty()) {
+    if (hasChain && !hasLostChain()) {
       timedOutNanos = deadlines.timedOutNanos(state, step.nanos());
-      fromNanos = timedOutNanos;
+      provenFromNanos = timedOutNanos;
     }
     wasRefused = due.isPresent() && isShut();
     if (wasRefused) {
-      watch.ifPresentOrElse(it -> it.end(fromNanos), follower::touched);
+      watch.ifPresentOrElse(it -> it.end(provenFromNanos), follower::touched);
     }
     return due.filter(it -> !wasRefused);
   }
@@ -163,7 +189,7 @@ final class HeartbeatGate {
 
   /** See {@link HeartbeatWatch#replacesPollsOf}. Other timers than the lease's need the polls. */
   boolean replacesPollsOf(KnownRecord known) {
-    return lost.isEmpty()
+    return !hasLostChain()
         && watch.filter(it -> it.replacesPollsOf(known)).isPresent()
         && known.state().withdrawn().isEmpty()
         && known.state().delays().isEmpty();

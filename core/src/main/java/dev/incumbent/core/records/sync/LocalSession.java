@@ -23,13 +23,27 @@ public final class LocalSession {
   private final SessionId id;
   private final long ttlMillis;
   private final String client;
+
+  /**
+   * The replies by sequence number, until the client acknowledges them. A retry gets the same one.
+   */
   private final TreeMap<Long, OperationResult> answers = new TreeMap<>();
 
   /** How often each unacknowledged request has arrived since its last rejection. */
   private final TreeMap<Long, Integer> attempts = new TreeMap<>();
 
+  /**
+   * The connection on which the client last named this session, and which gets all its messages.
+   */
   private long connection;
+
+  /**
+   * The number of events sent so far. A renewal's reply carries it, and the client extends its
+   * lease only once it has processed that many.
+   */
   private long change;
+
+  /** Whether the client has asked to close. The session then wins nothing, and does not rejoin. */
   private boolean closing;
 
   public LocalSession(

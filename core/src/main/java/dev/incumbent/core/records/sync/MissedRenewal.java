@@ -13,9 +13,18 @@ final class MissedRenewal {
   /** No valid configuration renews less often. */
   private static final int RENEWALS_PER_TTL = 3;
 
+  /** The lease in the last read. It differs after each write of the holder. */
   private Optional<RecordState.Lease> lease = Optional.empty();
+
+  /**
+   * When the record's last notification arrived. Empty if none has, or a change came without one.
+   */
   private OptionalLong notifiedNanos = OptionalLong.empty();
+
+  /** When the first read that showed {@link #lease} returned. Valid while that is present. */
   private long firstReadNanos;
+
+  /** When the last read was sent. The holder had not written again by then. */
   private long lastSentNanos;
 
   void notified(long nanos) {

@@ -37,11 +37,23 @@ public final class ObservedDeadlines {
   /** Identifies one period in which the election is vacant and open. */
   private record Vacancy(long lastToken) {}
 
+  /** Since when the holder has not written the record. The lease expires one TTL later. */
   private final UnchangedTimer<LastWrite> lease = new UnchangedTimer<>();
+
+  /** Since when the record has shown the withdrawal with this index. */
   private final UnchangedTimer<Long> withdrawal = new UnchangedTimer<>();
+
+  /** Since when the election could have been granted. The waiters' turns count from there. */
   private final UnchangedTimer<Vacancy> vacancy = new UnchangedTimer<>();
+
+  /** When this process first saw each delay that is running in the record. */
   private final TreeMap<Delay, Long> delays = new TreeMap<>();
+
   private final Heartbeats heartbeats;
+
+  /**
+   * The crash detector's verdict. It ends a leadership only while that advertises the same lock.
+   */
   private Optional<Crash> crash = Optional.empty();
 
   public ObservedDeadlines(Heartbeats heartbeats) {
@@ -180,19 +192,30 @@ public final class ObservedDeadlines {
 
   /** Measures how long a value has been seen unchanged, on this process's clock. */
   private static final class UnchangedTimer<K> {
-    private Optional<K> key = Optional.empty();
+
+    /** What the last record showed; empty if there is nothing to time. */
+    private Optional<K> value = Optional.empty();
+
+    /** When {@link #value} was first seen. Valid while that is present. */
     private long sinceNanos;
-    private boolean seen;
+
+    /** Whether {@link #see} has been called, even with no value. */
+    private boolean hasSeenRecord;
+
+    /**
+     * Whether the value replaced an earlier observation. If not, it may be much older than the
+     * timer.
+     */
     private boolean sawChange;
 
     /** Observes the current value, and restarts the timer if it has changed. */
     void see(Optional<K> now, long nanos) {
-      if (!now.equals(key)) {
-        key = now;
+      if (!now.equals(value)) {
+        value = now;
         sinceNanos = nanos;
-        sawChange = seen;
+        sawChange = hasSeenRecord;
       }
-      seen = true;
+      hasSeenRecord = true;
     }
 
     boolean sawChange() {
@@ -201,7 +224,7 @@ public final class ObservedDeadlines {
 
     /** When the current value was first seen; empty if there is no value. */
     OptionalLong since() {
-      return key.isPresent() ? OptionalLong.of(sinceNanos) : OptionalLong.empty();
+      return value.isPresent() ? OptionalLong.of(sinceNanos) : OptionalLong.empty();
     }
   }
 }

@@ -33,42 +33,61 @@ final class PollSchedule {
   private static final long ECHO_NANOS = 50_000_000;
 
   private final RecordStep step;
-  private long wantedStamp;
-  private long pollNanos;
+
+  /**
+   * The known record is outdated unless its call started at this event number or later; 0 if no
+   * read was ever requested.
+   */
+  private long wantedEvent;
+
+  /** When a followed record is read again, unless polls are suspended. */
+  private long nextPollNanos;
+
+  /** The planned time from the last read to {@link #nextPollNanos}. */
   private long intervalNanos;
-  private boolean notified;
+
+  /**
+   * Whether notifications are arriving, so polls may be slow. A slow poll that falls due ends that.
+   */
+  private boolean trustsNotifications;
+
+  /** Whether heartbeats replace the polls. A notification still causes a read. */
   private boolean isSuspended;
+
+  /** How many of the next notifications are taken for echoes of this client's own writes. */
   private int expectedEchoes;
+
+  /** Until when the read for an echo may be postponed. It has passed once a write has failed. */
   private long echoEndNanos;
 
   /** The event number of the last notification whose read is postponed, or 0. */
-  private long echoStamp;
+  private long echoEvent;
 
   /** The result of the last write, if that was a renewal that replaces a read. */
   private Optional<RecordState> renewed = Optional.empty();
 
   PollSchedule(RecordStep step) {
     this.step = step;
-    pollNanos = step.nanos();
+    nextPollNanos = step.nanos();
     intervalNanos = step.pollNanos();
   }
 
   /** Requests a read that starts at the current event or later. */
   void want() {
-    wantedStamp = step.stamp();
+    wantedEvent = step.eventNumber();
   }
 
   /** Requests a read that starts at the given event or later. */
-  void wantSince(long stamp) {
-    wantedStamp = Math.max(wantedStamp, stamp);
+  void wantSince(long eventNumber) {
+    wantedEvent = Math.max(wantedEvent, eventNumber);
   }
 
   /** Requests a read of a followed record, because the store has pushed a notification. */
   void notified(boolean followed) {
-    notified |= followed;
+    trustsNotifications |= followed;
     if (expectedEchoes > 0) {
       expectedEchoes--;
-      echoStamp = step.stamp();
+      echoEvent = step.eventNumber();
     } else if (followed) {
       want();
     }
@@ -76,7 +95,7 @@ final class PollSchedule {
 
   /** Called before {@link #wasRead} for a notification that replaces the read. */
   void carried() {
-    notified = true;
+    trustsNotifications = true;
   }
 
   /** Called when a write starts, because its echo can arrive before its reply. */
@@ -110,24 +129,24 @@ final class PollSchedule {
    */
   void reviewEchoes(boolean followed, boolean awaitsChange) {
     boolean isOver = echoEndNanos - step.nanos() <= 0;
-    if (!isOver && renewed.isPresent() && expectedEchoes == 0 && echoStamp > 0) {
+    if (!isOver && renewed.isPresent() && expectedEchoes == 0 && echoEvent > 0) {
       // Only the echo delays the poll, so that polling resumes when notifications stop.
       wasRead(renewed.get(), false);
-      echoStamp = 0;
+      echoEvent = 0;
     } else if (isOver || (awaitsChange && renewed.isEmpty())) {
-      wantSince(followed ? echoStamp : 0);
+      wantSince(followed ? echoEvent : 0);
       expectedEchoes = 0;
-      echoStamp = 0;
+      echoEvent = 0;
     } else if (!followed) {
-      echoStamp = 0;
+      echoEvent = 0;
     }
   }
 
   /** Schedules the next poll one interval after this read. No caller waits for a sweep's. */
   void wasRead(RecordState state, boolean isSweep) {
     long slowNanos = state.lease().map(it -> it.ttlMillis() * 1_000_000 / POLLS_A_LEASE).orElse(0L);
-    intervalNanos = Math.max(step.pollNanos(), notified || isSweep ? slowNanos : 0);
-    pollNanos = step.nanos() + intervalNanos;
+    intervalNanos = Math.max(step.pollNanos(), trustsNotifications || isSweep ? slowNanos : 0);
+    nextPollNanos = step.nanos() + intervalNanos;
   }
 
   /**
@@ -136,8 +155,8 @@ final class PollSchedule {
    */
   void reading() {
     boolean wasSlow = intervalNanos > step.pollNanos();
-    if (wasSlow && pollNanos - step.nanos() <= 0) {
-      notified = false;
+    if (wasSlow && nextPollNanos - step.nanos() <= 0) {
+      trustsNotifications = false;
     }
   }
 
@@ -153,25 +172,25 @@ final class PollSchedule {
 
   /** Whether a read must precede any write. */
   boolean isDue(Optional<KnownRecord> known, boolean followed) {
-    boolean stale = known.isEmpty() || known.get().stamp() < wantedStamp;
-    boolean due = followed && !isSuspended && pollNanos - step.nanos() <= 0;
-    return (stale && (followed || wantedStamp > 0)) || due;
+    boolean stale = known.isEmpty() || known.get().eventNumber() < wantedEvent;
+    boolean due = followed && !isSuspended && nextPollNanos - step.nanos() <= 0;
+    return (stale && (followed || wantedEvent > 0)) || due;
   }
 
   /** The event number of the last notification or request that needs a read, or 0. */
-  long wantedStamp() {
-    return Math.max(wantedStamp, echoStamp);
+  long wantedEvent() {
+    return Math.max(wantedEvent, echoEvent);
   }
 
   /** Whether a notification has arrived that has been neither read nor taken for an echo. */
   boolean hasUnreadEcho() {
-    return echoStamp > 0;
+    return echoEvent > 0;
   }
 
   OptionalLong nextPollNanos(boolean followed) {
-    boolean isEchoFirst = echoStamp > 0 && (isSuspended || echoEndNanos - pollNanos < 0);
+    boolean isEchoFirst = echoEvent > 0 && (isSuspended || echoEndNanos - nextPollNanos < 0);
     return followed && (isEchoFirst || !isSuspended)
-        ? OptionalLong.of(isEchoFirst ? echoEndNanos : pollNanos)
+        ? OptionalLong.of(isEchoFirst ? echoEndNanos : nextPollNanos)
         : OptionalLong.empty();
   }
 }

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * @param mark the last of these writes
  * @param ttlMillis the TTL of that record's lease; 0 if it had none
  * @param hints name other sessions' heartbeats that may still renew a lease that a query has shown
- * @param stamp the event number of the reply that showed it. Only a later call proves a rollback
+ * @param eventNumber the event number of the reply that showed it. Only a later call proves a
+ *     rollback
  * @param first the first query's reply, after which every change of server counts
  */
 public record QueriedRecord(
@@ -27,14 +28,14 @@ public record QueriedRecord(
     Optional<RecordState.Mark> mark,
     long ttlMillis,
     List<QuiescentHint> hints,
-    long stamp,
+    long eventNumber,
     Reply first) {
 
   /** A query-only client can stay ahead of a deleted record for months, and see many chains. */
   private static final int MAX_HINTS = 8;
 
   /** A reply's event number, and the server that sent it. */
-  public record Reply(long stamp, Optional<String> server) {}
+  public record Reply(long eventNumber, Optional<String> server) {}
 
   public static QueriedRecord of(RecordState read, Optional<QuiescentHint> hint, Reply reply) {
     long ttlMillis = read.lease().map(RecordState.Lease::ttlMillis).orElse(0L);
@@ -44,7 +45,7 @@ public record QueriedRecord(
         read.lastMark(),
         ttlMillis,
         hint.stream().toList(),
-        reply.stamp(),
+        reply.eventNumber(),
         reply);
   }
 
@@ -68,7 +69,7 @@ public record QueriedRecord(
         newest.mark,
         Math.max(newest.ttlMillis, next.ttlMillis),
         isBehind ? hintsAnd(next.hints) : next.hints,
-        newest.stamp,
+        newest.eventNumber,
         first);
   }
 

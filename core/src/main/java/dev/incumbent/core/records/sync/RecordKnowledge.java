@@ -41,15 +41,32 @@ final class RecordKnowledge {
   private final HeartbeatGate gate;
   private final StaleReadGuard staleReads;
   private final ReadContinuity continuity = new ReadContinuity();
+
+  /**
+   * The timers since the last gap, rollback or change of server, each of which replaces them all.
+   */
   private ObservedDeadlines deadlines;
+
+  /**
+   * The version that the next write replaces; empty before the first read. It is the last accepted
+   * record, except during a doubt: then it is the older one, with what that lacks restored.
+   */
   private Optional<KnownRecord> known = Optional.empty();
-  private Optional<RecordState> doubted = Optional.empty();
+
+  /**
+   * The last accepted record, while a read has shown an older one and no write has proved that
+   * rollback. The client is still told this state.
+   */
+  private Optional<RecordState> newestBeforeDoubt = Optional.empty();
 
   /** What queries have shown, until the known record includes it or a call has proved it lost. */
   private Optional<QueriedRecord> queried = Optional.empty();
 
-  /** The event number of the last read's reply. No change of server precedes the first read. */
-  private long answeredStamp = Long.MAX_VALUE;
+  /**
+   * The event number of the last read's reply. A change of server after it blocks grants. Before
+   * the first read it is {@code Long.MAX_VALUE}, which no change follows.
+   */
+  private long answeredEvent = Long.MAX_VALUE;
 
   /**
    * The last record with operator actions or a completed run that a rollback lost while this client
@@ -101,7 +118,8 @@ final class RecordKnowledge {
     return undone.isEmpty()
         ? known
         : known.map(
-            it -> new KnownRecord(it.version(), healed(it.state(), undone.get()), it.stamp()));
+            it ->
+                new KnownRecord(it.version(), healed(it.state(), undone.get()), it.eventNumber()));
   }
 
   private RecordState healed(RecordState read, RecordState seen) {
@@ -110,12 +128,14 @@ final class RecordKnowledge {
 
   /** The last accepted record. */
   Optional<RecordState> state() {
-    return doubted.isPresent() ? doubted : known.map(KnownRecord::state);
+    return newestBeforeDoubt.isPresent() ? newestBeforeDoubt : known.map(KnownRecord::state);
   }
 
   /** The already decoded state of this version, if available. */
   Optional<RecordState> stateAt(long version) {
-    return known.filter(it -> it.version() == version && doubted.isEmpty()).map(KnownRecord::state);
+    return known
+        .filter(it -> it.version() == version && newestBeforeDoubt.isEmpty())
+        .map(KnownRecord::state);
   }
 
   /** Returns the newer of this read and the known record. */
@@ -134,10 +154,10 @@ final class RecordKnowledge {
    * After a rollback, only the timestamp tells two renewals with one index apart.
    */
   ObservedDeadlines watchesOf(RecordState state) {
-    Optional<String> stamp = state.holderHint(RenewalStamp.HINT);
+    Optional<String> timestamp = state.holderHint(RenewalAge.HINT);
     Optional<RecordState> same =
         known().map(KnownRecord::state).filter(it -> it.lease().equals(state.lease()));
-    return same.filter(it -> it.holderHint(RenewalStamp.HINT).equals(stamp)).isPresent()
+    return same.filter(it -> it.holderHint(RenewalAge.HINT).equals(timestamp)).isPresent()
         ? deadlines
         : new ObservedDeadlines(deadlines.heartbeats());
   }
@@ -177,8 +197,10 @@ final class RecordKnowledge {
    *
    * @param stored what the store contained during a call that started at this event number
    */
-  private void guardQueriedLease(RecordState stored, long stamp) {
-    if (queried.filter(it -> it.isAheadOf(stored) && stamp >= it.stamp()).isEmpty()) {
+  private void guardQueriedLease(RecordState stored, long eventNumber) {
+    boolean isLost =
+        queried.filter(it -> it.isAheadOf(stored) && eventNumber >= it.eventNumber()).isPresent();
+    if (!isLost) {
       return;
     }
     QueriedRecord lost = queried.orElseThrow();
@@ -192,7 +214,7 @@ final class RecordKnowledge {
 
   /** Whether the record seems to have rolled back, and a write has to prove it. */
   boolean mustHeal() {
-    return doubted.isPresent() || undone.isPresent();
+    return newestBeforeDoubt.isPresent() || undone.isPresent();
   }
 
   /** The time until which nothing may be granted. */
@@ -234,21 +256,21 @@ final class RecordKnowledge {
   void answeredBy(
       Optional<String> server, ServerChanges servers, long failedCalls, long patienceNanos) {
     Optional<QueriedRecord.Reply> query =
-        queried.map(QueriedRecord::first).filter(it -> answeredStamp == Long.MAX_VALUE);
+        queried.map(QueriedRecord::first).filter(it -> answeredEvent == Long.MAX_VALUE);
     if (continuity.isAnother(server)
         || query.filter(it -> !it.server().equals(server)).isPresent()) {
       servers.confirm();
     }
-    answeredStamp = query.map(QueriedRecord.Reply::stamp).orElse(answeredStamp);
-    if (answeredStamp == Long.MAX_VALUE && LockNames.isWide(name)) {
+    answeredEvent = query.map(QueriedRecord.Reply::eventNumber).orElse(answeredEvent);
+    if (answeredEvent == Long.MAX_VALUE && LockNames.isWide(name)) {
       // Most reads of a wide group are first reads, so exempting them would void S-2.
       servers.seenNanos().ifPresent(rollbacks::serverChanged);
     }
-    if (servers.changedAfter(answeredStamp)) {
+    if (servers.changedAfter(answeredEvent)) {
       rollbacks.serverChanged(servers.sinceNanos());
       state().ifPresent(this::guard);
     }
-    answeredStamp = step.stamp();
+    answeredEvent = step.eventNumber();
     if (!continuity.seen(server, step.nanos(), failedCalls, patienceNanos)) {
       restartTimers();
     }
@@ -257,19 +279,20 @@ final class RecordKnowledge {
   void wasRead(KnownRecord read) {
     rollbacks.saw(read.state().lastToken());
     if (!step.capabilities().staleReads()) {
-      guardQueriedLease(read.state(), read.stamp());
+      guardQueriedLease(read.state(), read.eventNumber());
     }
     Optional<RecordState> best = state();
     if (best.filter(it -> showsNothing(read.state(), it)).isPresent()) {
-      known = known.map(it -> it.at(read.stamp()));
+      known = known.map(it -> it.at(read.eventNumber()));
       return;
     }
     part.get().ifPresent(it -> it.resolve(read));
-    if (best.filter(it -> rollbacks.isRolledBack(read.state(), it)).isEmpty()) {
-      doubted = Optional.empty();
+    boolean isRolledBack = best.isPresent() && rollbacks.isRolledBack(read.state(), best.get());
+    if (!isRolledBack) {
+      newestBeforeDoubt = Optional.empty();
       accept(read, false);
-    } else if (part.get().filter(Participation::isActive).isEmpty()) {
-      doubted = Optional.empty();
+    } else if (part.get().stream().noneMatch(Participation::isActive)) {
+      newestBeforeDoubt = Optional.empty();
       guard(best.get());
       lostActs = lostActs.map(it -> healed(best.get(), it)).or(() -> best);
       accept(read, false);
@@ -294,13 +317,13 @@ final class RecordKnowledge {
     if (step.capabilities().staleReads()) {
       staleReads.test(known.orElseThrow(), deadlines);
       restartTimers();
-    } else if (doubted.isEmpty()) {
+    } else if (newestBeforeDoubt.isEmpty()) {
       step.warn("record '" + name + "' appears to have been rolled back; rewriting it");
       guard(best);
     }
-    doubted = Optional.of(best);
+    newestBeforeDoubt = Optional.of(best);
     RecordState healed = healed(read.state(), best);
-    known = Optional.of(new KnownRecord(read.version(), healed, read.stamp()));
+    known = Optional.of(new KnownRecord(read.version(), healed, read.eventNumber()));
     undone = lostActs.filter(it -> needsRepair(healed, it));
     deadlines.see(healed, step.nanos());
   }
@@ -311,7 +334,7 @@ final class RecordKnowledge {
   private void guard(RecordState best) {
     best.lease()
         .filter(
-            lease -> part.get().filter(it -> lease.session().equals(it.session().id())).isEmpty())
+            lease -> part.get().stream().noneMatch(it -> lease.session().equals(it.session().id())))
         .ifPresent(lease -> rollbacks.guard(step.nanos() + lease.ttlMillis() * 1_000_000));
     gate.rolledBack(deadlines.heartbeats().hintOfAnother(best));
     // After a rollback, a different write may reuse an index that was already seen.
@@ -352,12 +375,13 @@ final class RecordKnowledge {
   void wasWritten(Participation participation, PendingWrite write) {
     if (staleReads.isTesting()) {
       step.warn("record '" + name + "' was rolled back and has been rewritten");
-      doubted.ifPresent(this::guard);
+      newestBeforeDoubt.ifPresent(this::guard);
     }
-    doubted = Optional.empty();
-    known.ifPresent(base -> guardQueriedLease(base.state(), write.stamp()));
+    newestBeforeDoubt = Optional.empty();
+    known.ifPresent(base -> guardQueriedLease(base.state(), write.eventNumber()));
     participation.confirmed(write);
-    accept(new KnownRecord(write.next().version(), write.write().after(), write.stamp()), true);
+    accept(
+        new KnownRecord(write.next().version(), write.write().after(), write.eventNumber()), true);
   }
 
   /** A rejected or failed write proves no rollback, so restore what was known before the test. */
@@ -366,7 +390,7 @@ final class RecordKnowledge {
         .endTest()
         .ifPresent(
             before -> {
-              doubted = Optional.empty();
+              newestBeforeDoubt = Optional.empty();
               known = Optional.of(before.known());
               deadlines = before.deadlines();
             });

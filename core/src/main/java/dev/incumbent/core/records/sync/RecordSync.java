@@ -31,23 +31,23 @@ import java.util.function.BooleanSupplier;
  * and writes it when the client's participation requires that. It makes one call at a time.
  *
  * <pre>
- * state    event                                        next     action
- * idle     never read, notified, poll due, or in doubt  busy     read
- * idle     notified with a record that replaces a read  idle     accept it ({@code CarriedRecords})
- * idle     a write is due                               busy     compare-and-set
- * idle     the same, but another's heartbeats renew it  idle     end them first ({@link HeartbeatGate})
- * busy     read: the known record, or a successor       idle     accept it
- * busy     read: rolled back                            idle     a write must confirm the rollback
- * busy     written                                      idle     confirm the write, accept the record
- * busy     conflict                                     idle     read
- * busy     read: unchanged after a second conflict      waiting  as for a failure without effect
- * busy     failed without effect                        waiting  reject the requests; back off
- * busy     outcome unknown                              waiting  keep as unconfirmed; read after a backoff
- * waiting  backoff elapsed                              idle
+ * state         event                                        next          action
+ * isReady       never read, notified, poll due, or in doubt  isBusy        read
+ * isReady       notified with a record that replaces a read  isReady       accept it (CarriedRecords)
+ * isReady       a write is due                               isBusy        compare-and-set
+ * isReady       the same, but another's heartbeats renew it  isReady       end them (HeartbeatGate)
+ * isBusy        read: the known record, or a successor       isReady       accept it
+ * isBusy        read: rolled back                            isReady       a write must confirm that
+ * isBusy        written                                      isReady       confirm it, accept the record
+ * isBusy        conflict                                     isReady       read
+ * isBusy        read: unchanged after a second conflict      isBackingOff  reject the requests
+ * isBusy        failed without effect                        isBackingOff  reject the requests
+ * isBusy        outcome unknown                              isBackingOff  keep it as unconfirmed
+ * isBackingOff  backoff elapsed                              isReady       read
  * </pre>
  *
  * <p>{@link PollSchedule} decides when to read, {@link RecordKnowledge} what to accept, and {@link
- * Participation} what to write. A call waits for room in the {@link CallWindow}, unless a leader
+ * WritePlanner} what to write. A call waits for room in the {@link CallWindow}, unless a leader
  * needs it for a renewal or a request, or the record has a pass. While the store asks for a pause,
  * a leader only renews, and its requests are written with the next renewal.
  */
@@ -79,13 +79,38 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private final StaleReadGuard staleReads;
   private final RecordKnowledge knowledge;
   private final MissedRenewal missed = new MissedRenewal();
+
+  /**
+   * The session's part in the election, from its first request until the session ends. It can be
+   * present but inactive.
+   */
   private Optional<Participation> part = Optional.empty();
+
+  /** Whether an observation includes the election, so the record is polled even without a part. */
   private boolean observed;
-  private boolean busy;
-  private boolean queued;
+
+  /** Whether the sync's one read or write is in flight. */
+  private boolean isBusy;
+
+  /** Whether the sync has an entry among the window's waiters. An urgent call can overtake that. */
+  private boolean isQueued;
+
+  /**
+   * Whether the window let this record's calls skip the queue at the last step, because a timer
+   * must run out without a gap in the reads.
+   */
   private boolean hasPass;
+
+  /** Whether the heartbeats of another session replaced this record's polls at the last step. */
   private boolean followsHeartbeats;
-  private WindowBypass turn = WindowBypass.NONE;
+
+  /**
+   * What the next {@link #step()} may start without room in the window. That step uses it up, in
+   * the same event.
+   */
+  private WindowBypass bypass = WindowBypass.NONE;
+
+  /** The room in the window that the call in flight occupies. Present exactly while busy. */
   private Optional<CallWindow.Slot> slot = Optional.empty();
 
   /** The version that the last write failed to replace, until the next read. */
@@ -95,7 +120,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private long falseConflicts;
 
   /** The event number of the last read that failed or returned an unreadable record. */
-  private long failedReadStamp;
+  private long failedReadEvent;
 
   /** The last read, or the renewal that replaced it. If reads can be stale, the last write. */
   private Optional<ConfirmedState> confirmed = Optional.empty();
@@ -139,7 +164,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
    * Returns this session's participation, creating it and replacing another session's if necessary.
    */
   public Participation partOf(LocalSession session) {
-    if (part.filter(it -> it.session() == session).isEmpty()) {
+    if (part.isEmpty() || part.get().session() != session) {
       part = Optional.of(new Participation(step, session, lock, heartbeats.own()));
     }
     return part.orElseThrow();
@@ -182,7 +207,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     return isKnownAs((it, known) -> it.isCovered(known, knowledge.server()))
         && !mustRead()
         && !polls.hasUnreadEcho()
-        && !busy
+        && !isBusy
         && !readRetries.isWaiting();
   }
 
@@ -197,7 +222,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   @Override
   public void failed(Failure rejection) {
-    part.ifPresent(it -> it.unavailable(rejection));
+    part.ifPresent(it -> it.requests().unavailable(rejection));
     touched();
   }
 
@@ -214,9 +239,10 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   /** An election needs the liveness lock from its campaign until its release has been written. */
   public void updateLockNeed() {
+    boolean awaitsRequest = part.filter(Participation::awaitsRequest).isPresent();
     if (part.filter(it -> AdvertisedLock.isWanted(it.campaigns())).isPresent()) {
       lock.neededBy(name);
-    } else if (!binds() && part.filter(Participation::awaitsRequest).isEmpty()) {
+    } else if (!binds() && !awaitsRequest) {
       lock.notNeededBy(name);
     }
   }
@@ -228,11 +254,11 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   /** Returns a test of whether the changes notified so far have been read, or are unreadable. */
   public BooleanSupplier catchUp() {
-    long wanted = polls.wantedStamp();
+    long wanted = polls.wantedEvent();
     return () ->
         !isActive()
-            || failedReadStamp >= wanted
-            || knowledge.known().filter(it -> it.stamp() >= wanted).isPresent();
+            || failedReadEvent >= wanted
+            || knowledge.known().filter(it -> it.eventNumber() >= wanted).isPresent();
   }
 
   /** See {@link ObservedDeadlines#suspect}. */
@@ -245,7 +271,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     if (isActive()) {
       missed.notified(step.nanos());
     }
-    if (carried.filter(this::replacesRead).isEmpty()) {
+    if (carried.isEmpty() || !replacesRead(carried.get())) {
       polls.notified(isActive());
       return;
     }
@@ -253,14 +279,14 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     polls.carried();
     answeredBy(carried.get().server());
     // It keeps the last read's event number, so whatever needs a fresh read still gets one.
-    wasRead(carried.get().stored(), knowledge.known().orElseThrow().stamp());
+    wasRead(carried.get().stored(), knowledge.known().orElseThrow().eventNumber());
     missed.wasRead(state().flatMap(RecordState::lease), step.nanos(), step.nanos());
   }
 
   private boolean replacesRead(Sighting carried) {
     try {
       return calls.carried().admits(name, carried, knowledge.server(), ttlNanos())
-          && isIdle()
+          && hasNothingDue()
           && knowledge.isNext(KnownRecord.decode(name, carried.stored()));
     } catch (CodecException e) {
       return false; // The read reports it.
@@ -268,9 +294,19 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   }
 
   /** Whether no call is running or due. */
-  private boolean isIdle() {
-    boolean waits = queued || readRetries.isWaiting() || writeRetries.isWaiting();
-    return !waits && !mustRead() && wakeAt().orElse(step.nanos()) - step.nanos() > 0;
+  private boolean hasNothingDue() {
+    return isReady()
+        && !isQueued
+        && !mustRead()
+        && wakeAt().orElse(step.nanos()) - step.nanos() > 0;
+  }
+
+  private boolean isReady() {
+    return !isBusy && !isBackingOff();
+  }
+
+  private boolean isBackingOff() {
+    return readRetries.isWaiting() || writeRetries.isWaiting();
   }
 
   /** The watch of a heartbeat record belongs to its {@link HeartbeatWatch}. */
@@ -282,9 +318,12 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   /** A holder does not read its own writes, and must be notified by name of those of others. */
   private boolean followsAnother() {
-    return isActive()
-        && !Heartbeat.isName(name)
-        && part.filter(it -> it.reported().held().isPresent()).isEmpty();
+    return isActive() && !Heartbeat.isName(name) && !leads();
+  }
+
+  /** Whether the client has been told that it holds the election. */
+  private boolean leads() {
+    return part.isPresent() && part.get().reported().held().isPresent();
   }
 
   /** See {@link RecordKnowledge#watchesOf}. */
@@ -322,7 +361,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   /** When {@link #step()} may next have work to do, unless an event comes first. */
   public OptionalLong wakeAt() {
-    if (busy) {
+    if (isBusy) {
       return OptionalLong.empty();
     }
     if (readRetries.isWaiting()) {
@@ -337,7 +376,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     if (awaitsRenewal()) {
       return OptionalLong.of(step.nanos() + calls.pauseLeftNanos());
     }
-    if (queued && !isUrgent()) {
+    if (isQueued && !isUrgent()) {
       return missed.atNanos().stream().filter(it -> it - step.nanos() > 0).findFirst();
     }
     OptionalLong poll = polls.nextPollNanos(isPolled());
@@ -345,21 +384,19 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     if (part.isEmpty() || known.isEmpty() || knowledge.gate().isWaiting()) {
       return poll;
     }
-    return MonotonicTimes.earlier(
-        poll, part.get().wakeAt(known.get(), knowledge.deadlines(), knowledge.guardNanos()));
+    return MonotonicTimes.earlier(poll, planner(known.get()).wakeAt(knowledge.guardNanos()));
   }
 
   /** Starts a call if one is due. */
   public void step() {
-    WindowBypass given = turn;
-    turn = WindowBypass.NONE;
+    WindowBypass given = bypass;
+    bypass = WindowBypass.NONE;
     if (!followsAnother()) {
       stopCarrying();
     }
     knowledge.known().ifPresent(this::followHeartbeats);
-    boolean backsOff = readRetries.isWaiting() || writeRetries.isWaiting();
-    hasPass = calls.window().updatePass(name, !backsOff && awaitsTimer());
-    if (busy || backsOff || staleReads.isWaiting() || awaitsRenewal()) {
+    hasPass = calls.window().updatePass(name, !isBackingOff() && awaitsTimer());
+    if (!isReady() || staleReads.isWaiting() || awaitsRenewal()) {
       return;
     }
     part.flatMap(it -> state().map(it::reportAt)).ifPresent(at -> at.ifPresent(polls::willWrite));
@@ -370,22 +407,21 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     boolean mayWrite =
         given == WindowBypass.RACE || ((admitted || given == WindowBypass.WRITE) && !mustRead());
     if (mayWrite && known.isPresent() && part.isPresent()) {
-      Optional<PendingWrite> due =
-          part.get().next(known.get(), knowledge.deadlines(), writeContext());
+      Optional<PendingWrite> due = planner(known.get()).next(writeContext());
       knowledge
           .gate()
           .admit(due, known.get().state(), knowledge.deadlines())
           .ifPresent(this::write);
     }
-    if (admitted && !busy && mustRead()) {
-      busy = true;
+    if (admitted && !isBusy && mustRead()) {
+      isBusy = true;
       polls.reading();
-      calls.read(name, binds(), new ReadCall(step.stamp(), step.nanos()));
+      calls.read(name, binds(), new ReadCall(step.eventNumber(), step.nanos()));
     }
-    if (busy) {
+    if (isBusy) {
       slot = Optional.of(calls.window().occupy());
-    } else if (!admitted && !queued) {
-      queued = true;
+    } else if (!admitted && !isQueued) {
+      isQueued = true;
       calls.window().await(this::admit);
     }
     if (!knowledge.gate().isWaiting()) {
@@ -415,9 +451,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   /** Whether this client waits for the end of a lease, a withdrawal, a delay or another's turn. */
   private boolean awaitsTimer() {
-    if (state().isEmpty()
-        || followsHeartbeats
-        || part.filter(it -> it.isActive() && it.reported().held().isEmpty()).isEmpty()) {
+    boolean waits = part.filter(Participation::isActive).isPresent() && !leads();
+    if (state().isEmpty() || followsHeartbeats || !waits) {
       return false;
     }
     RecordState state = state().get();
@@ -429,8 +464,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   }
 
   private void admit() {
-    queued = false;
-    turn = WindowBypass.ANY;
+    isQueued = false;
+    bypass = WindowBypass.ANY;
     listener.touched(this);
   }
 
@@ -440,6 +475,10 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   private boolean isPolled() {
     return isActive() || knowledge.gate().isWaiting();
+  }
+
+  private WritePlanner planner(KnownRecord known) {
+    return new WritePlanner(step, part.orElseThrow(), known, knowledge.deadlines());
   }
 
   private WriteContext writeContext() {
@@ -453,20 +492,20 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   /** A read in flight. */
   private final class ReadCall implements StoreCallTable.Reading {
-    private final long stamp;
+    private final long eventNumber;
     private final long sentNanos;
 
-    ReadCall(long stamp, long sentNanos) {
-      this.stamp = stamp;
+    ReadCall(long eventNumber, long sentNanos) {
+      this.eventNumber = eventNumber;
       this.sentNanos = sentNanos;
     }
 
     @Override
     public void read(Sighting sighting) {
       answered(true);
-      turn = WindowBypass.WRITE;
+      bypass = WindowBypass.WRITE;
       answeredBy(sighting.server());
-      wasRead(sighting.stored(), stamp);
+      wasRead(sighting.stored(), eventNumber);
       if (!step.capabilities().staleReads()) {
         // An unreadable or rolled-back record does not confirm the one that is still shown.
         knowledge
@@ -498,10 +537,10 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** Counts the failure if the store has answered since the last one, and so is not down. */
   private void readFailed(Failure failure, String cause) {
     String call = StoreDenials.recordOf(name);
-    if (calls.answeredStamp() > failedReadStamp && !calls.isPaused()) {
+    if (calls.answeredEvent() > failedReadEvent && !calls.isPaused()) {
       calls.denials().failed(call, true, false, Failure.of(failure.code(), cause));
     }
-    failedReadStamp = step.stamp();
+    failedReadEvent = step.eventNumber();
     backOff(
         failure, readRetries, calls.denials().isDenied(call) ? call : StoreDenials.readOf(name));
   }
@@ -518,7 +557,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     return ttlMillis * 1_000_000;
   }
 
-  private void wasRead(Optional<StoredRecord> stored, long stamp) {
+  private void wasRead(Optional<StoredRecord> stored, long eventNumber) {
     long version = stored.map(StoredRecord::version).orElse(0L);
     try {
       RecordState state =
@@ -527,14 +566,15 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       calls.denials().succeeded(StoreDenials.recordOf(name));
       polls.wasRead(state, part.isPresent() && part.get().session().isSweep());
       boolean changed = knowledge.stateAt(version).isEmpty();
-      knowledge.wasRead(new KnownRecord(version, state, stamp));
+      knowledge.wasRead(new KnownRecord(version, state, eventNumber));
       if (changed && knowledge.stateAt(version).isPresent()) {
-        part.ifPresent(it -> it.lostRace(knowledge.known().orElseThrow(), knowledge.deadlines()));
+        KnownRecord known = knowledge.known().orElseThrow();
+        part.ifPresent(it -> it.requests().lostRace(known, knowledge.deadlines(), binds()));
       }
-      var request = part.filter(it -> changed).flatMap(it -> it.overtaken(state));
+      var request = part.filter(it -> changed).flatMap(it -> it.requests().overtaken(state));
       if (request.isPresent()) {
-        step.act(new StoreAction.RequestTurn(calls.nextCall(), request.get().text()));
-        turn = WindowBypass.RACE;
+        step.act(new StoreAction.RequestYield(calls.nextCall(), request.get().text()));
+        bypass = WindowBypass.RACE;
       }
       if (staleReads.mustReadAgain()) {
         polls.want();
@@ -577,7 +617,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   }
 
   private void write(PendingWrite write) {
-    busy = true;
+    isBusy = true;
     Participation participation = part.orElseThrow();
     boolean renews = binds(); // Once it is sent, a campaign binds too.
     participation.sent(write);
@@ -678,9 +718,9 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     Failure rejection =
         denied ? Failure.of(FailureCode.NO_QUORUM, failure.message()) : step.unavailable(failure);
     // Whatever this call's outcome, requests outside the unconfirmed writes were not applied.
-    part.ifPresent(it -> it.unavailable(rejection));
+    part.ifPresent(it -> it.requests().unavailable(rejection));
     // An unconfirmed grant blocks the renewals of all elections, as a leadership does.
-    if (denied && part.filter(it -> it.binds(knowledge.known())).isEmpty()) {
+    if (denied && !binds()) {
       retries.denied();
     } else if (calls.isPaused() && binds()) {
       retries.retryIn(Math.min(calls.pauseLeftNanos(), ttlNanos() / RENEWALS_A_LEASE));
@@ -694,7 +734,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private void answered(boolean succeeded) {
     slot.ifPresent(it -> it.release(succeeded));
     slot = Optional.empty();
-    busy = false;
+    isBusy = false;
     listener.touched(this);
   }
 }

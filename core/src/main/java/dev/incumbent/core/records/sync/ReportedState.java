@@ -25,10 +25,20 @@ import java.util.TreeMap;
  */
 public final class ReportedState {
   private final LocalSession session;
+
+  /**
+   * The campaigns that the client was told have succeeded, the leading one included, with their
+   * latest metadata. A waiter that the record lacks rejoins from here.
+   */
   private final TreeMap<CandidateName, Operation.Campaign> candidacies = new TreeMap<>();
+
+  /** The leadership that the client was told of, until it is told of its end. */
   private Optional<ServerMessage.Held> held = Optional.empty();
 
-  /** Only a grant with a larger token is reported. Any other ends as an orphan. */
+  /**
+   * The largest token that was reported as granted, or that a query has shown with another session.
+   * Only a grant with a larger one is reported. Any other ends as an orphan.
+   */
   private long largestToken;
 
   ReportedState(LocalSession session) {

@@ -15,10 +15,23 @@ import java.util.OptionalLong;
  * granted for one TTL).
  */
 final class RollbackGuard {
+
+  /** The largest token in any read or query, even an ignored one. New tokens are larger (S-1). */
   private long floor;
+
+  /** The largest token in an accepted record. A read with a smaller one is rolled back. */
   private long acceptedToken;
+
+  /**
+   * Until when a lease may run that was seen and then lost. It starts in the past, and only grows.
+   */
   private long guardNanos;
-  private OptionalLong anotherSinceNanos = OptionalLong.empty();
+
+  /**
+   * When the last change of server was seen; empty if none was. The former server may have granted
+   * a lease that this process never saw, so nothing is granted for the session's own TTL.
+   */
+  private OptionalLong serverChangedNanos = OptionalLong.empty();
 
   RollbackGuard(long nowNanos) {
     guardNanos = nowNanos;
@@ -31,10 +44,10 @@ final class RollbackGuard {
 
   /** The time until which nothing may be granted (S-2), for a session with this TTL. */
   long guardNanos(OptionalLong ttlMillis) {
-    if (anotherSinceNanos.isEmpty() || ttlMillis.isEmpty()) {
+    if (serverChangedNanos.isEmpty() || ttlMillis.isEmpty()) {
       return guardNanos;
     }
-    long whole = anotherSinceNanos.getAsLong() + ttlMillis.getAsLong() * 1_000_000;
+    long whole = serverChangedNanos.getAsLong() + ttlMillis.getAsLong() * 1_000_000;
     return whole - guardNanos > 0 ? whole : guardNanos;
   }
 
@@ -57,7 +70,7 @@ final class RollbackGuard {
 
   /** Records the time of the reply, for any record, that showed the latest change of server. */
   void serverChanged(long nanos) {
-    anotherSinceNanos = OptionalLong.of(nanos);
+    serverChangedNanos = OptionalLong.of(nanos);
   }
 
   /** Blocks grants until an observed lease has run out, whatever the record now contains. */

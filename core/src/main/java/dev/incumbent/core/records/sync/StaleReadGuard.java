@@ -30,11 +30,26 @@ final class StaleReadGuard {
 
   private final RecordStep step;
   private final StoreRetryTimer retryTimer;
-  private Optional<Before> before = Optional.empty();
+
+  /** Present while an older record is being tested. It is restored if the test's write fails. */
+  private Optional<Before> beforeTest = Optional.empty();
+
+  /**
+   * Whether a write has conflicted, and no other version has been accepted since. The known record
+   * is then certainly not the current one, whatever the reads show.
+   */
   private boolean refuted;
-  private long readNanos;
+
+  /** The mean pause between the reads that look for the newer version. Valid while refuted. */
+  private long readIntervalNanos;
+
+  /** The earliest start of the next of those reads. Valid while refuted. */
   private long readAtNanos;
+
+  /** The version that was accepted last. Reading it again is no news. */
   private long version;
+
+  /** When a record was last accepted, or this guard created. The patience counts from here. */
   private long acceptedNanos;
 
   StaleReadGuard(RecordStep step) {
@@ -77,24 +92,24 @@ final class StaleReadGuard {
   }
 
   void test(KnownRecord known, ObservedDeadlines deadlines) {
-    before = Optional.of(new Before(known, deadlines));
+    beforeTest = Optional.of(new Before(known, deadlines));
   }
 
   boolean isTesting() {
-    return before.isPresent();
+    return beforeTest.isPresent();
   }
 
   /** Ends the test, if one is running, and returns the state from before it. */
   Optional<Before> endTest() {
-    Optional<Before> ended = before;
-    before = Optional.empty();
+    Optional<Before> ended = beforeTest;
+    beforeTest = Optional.empty();
     return ended;
   }
 
   /** Handles a conflict. A short lease that is at stake must outlast many outdated reads. */
   void refuted(long leaseMillis) {
     if (step.capabilities().staleReads()) {
-      readNanos = Math.min(READ_MILLIS, leaseMillis / READS_A_LEASE) * 1_000_000;
+      readIntervalNanos = Math.min(READ_MILLIS, leaseMillis / READS_A_LEASE) * 1_000_000;
       refuted = true;
       retryTimer.failed();
       readLater();
@@ -102,7 +117,7 @@ final class StaleReadGuard {
   }
 
   private void readLater() {
-    readAtNanos = step.nanos() + readNanos / 2 + step.random().nextLong(readNanos);
+    readAtNanos = step.nanos() + readIntervalNanos / 2 + step.random().nextLong(readIntervalNanos);
   }
 
   /**
@@ -124,7 +139,7 @@ final class StaleReadGuard {
   void accepted(long newVersion, boolean written) {
     acceptedNanos = step.nanos();
     if (written || newVersion != version) {
-      before = Optional.empty();
+      beforeTest = Optional.empty();
       refuted = false;
       retryTimer.succeeded();
     }

@@ -18,6 +18,11 @@ final class SuccessorWindow {
   static final long NANOS = 100_000_000;
 
   private final RecordStep step;
+
+  /**
+   * Until when the session's last release defers its next write; empty before the first. It stays
+   * after that time.
+   */
   private OptionalLong endNanos = OptionalLong.empty();
 
   SuccessorWindow(RecordStep step) {

@@ -25,6 +25,9 @@ import java.util.TreeMap;
 final class UnconfirmedWrites {
   static final int MAX = 16;
 
+  /**
+   * The oldest first, including the write in flight. Beyond {@link #MAX}, the oldest is forgotten.
+   */
   private final List<PendingWrite> attempts = new ArrayList<>();
 
   boolean isEmpty() {

@@ -38,7 +38,7 @@ final class DistantReplicaTest {
       new Mutation() {
         @Override
         public List<StoreAction> privateNodeActions(StoreEvent event, List<StoreAction> actions) {
-          return actions.stream().filter(it -> !(it instanceof StoreAction.RequestTurn)).toList();
+          return actions.stream().filter(it -> !(it instanceof StoreAction.RequestYield)).toList();
         }
       };
 

@@ -309,7 +309,7 @@ class HistoryMutationsTest {
     assertRarelyFound(
         1_006_242_231L,
         "metadata",
-        "records/sync/Participation",
+        "records/sync/WritePlanner",
         "reported.missingIn(remaining)",
         "reported.missingIn(known.state())");
   }
@@ -325,7 +325,7 @@ class HistoryMutationsTest {
   @Test
   void s2_detectsTheExpiryOfALeaseWhoseRenewalWasQueried() throws Exception {
     assertRarelyFound(
-        1_471_843_953L, "I7", "records/sync/Participation", "due.withoutDecisions()", "due");
+        1_471_843_953L, "I7", "records/sync/WritePlanner", "due.withoutDecisions()", "due");
   }
 
   /** Fixed in 0.12.0. */

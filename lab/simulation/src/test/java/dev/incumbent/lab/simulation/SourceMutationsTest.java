@@ -112,7 +112,7 @@ class SourceMutationsTest {
         "L-4: the grant to the next waiter",
         "records/sync/PollSchedule",
         "} else if (followed) {",
-        "} else if (followed && !notified) {");
+        "} else if (followed && !trustsNotifications) {");
   }
 
   @Test
@@ -257,7 +257,7 @@ class SourceMutationsTest {
         new SourceMutation(
             "dev/incumbent/core/records/sync/DeadProcessWatch",
             directory,
-            "stamp.isStalled();",
+            "age.isStalled();",
             "false;"));
   }
 

@@ -63,7 +63,7 @@ class IdleMutationsTest {
   @Test
   void s2_detectsAWriteBeforeTheChainIsOver() throws Exception {
     assertDetected(
-        54, "I7", "records/sync/HeartbeatGate", "return isNeeded && !isOver();", "return false;");
+        54, "I7", "records/sync/HeartbeatGate", "return hasChain && !isOver();", "return false;");
   }
 
   @Test

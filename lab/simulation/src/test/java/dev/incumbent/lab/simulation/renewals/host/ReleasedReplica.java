@@ -302,7 +302,7 @@ public class ReleasedReplica implements Replica {
     node.wakeAtNanos().ifPresent(surroundings::wakeAt);
   }
 
-  /** This store does not deliver requests for a turn, which only locks use. */
+  /** This store does not deliver requests to yield, which only locks use. */
   void perform(StoreAction action) {
     if (action instanceof StoreAction.Send it) {
       if (connections.contains(it.connection())) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a request for a turn defers, and for how long (K-4). */
-final class TurnRequestsTest {
+final class YieldRequestsTest {
   private final StoreWorld world = new StoreWorld();
   private StoreClient near;
   private StoreClient far;
@@ -30,7 +30,7 @@ final class TurnRequestsTest {
 
   private void farRequests() {
     String text = far.session().high() + " " + far.session().low() + " 0 " + StoreWorld.ELECTION;
-    near.on(new StoreEvent.TurnRequested(text));
+    near.on(new StoreEvent.YieldRequested(text));
   }
 
   private void release(StoreClient client) {
@@ -106,7 +106,7 @@ final class TurnRequestsTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "1 2 0", "1 2 0 ", "a b c orders", "1 2 0 another election"})
   void ignoresOtherText(String text) {
-    near.on(new StoreEvent.TurnRequested(text));
+    near.on(new StoreEvent.YieldRequested(text));
 
     nearCycles(1);
 
@@ -126,7 +126,7 @@ final class TurnRequestsTest {
 
     assertThat(far.told).last().isInstanceOf(ServerMessage.SessionGone.class);
     assertThat(world.record().knows(far.session())).isFalse();
-    assertThat(near.wire().turnRequests()).isZero();
+    assertThat(near.wire().yieldRequests()).isZero();
   }
 
   @Test
@@ -137,6 +137,6 @@ final class TurnRequestsTest {
 
     nearCycles(50);
 
-    assertThat(far.wire().turnRequests()).isBetween(5L, 10L);
+    assertThat(far.wire().yieldRequests()).isBetween(5L, 10L);
   }
 }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * Lets a distant client write to a record that changes faster than its round trip (K-4). After
- * losing several races, it requests a turn outside the record. The others then defer their new
+ * losing several races, it asks the others to yield, outside the record. They then defer their new
  * campaigns until it has written. Requests are hints: they may be lost, late or repeated.
  *
  * <p>A write accompanies each request, so the read after its conflict finds the record at rest.
@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * <p>A deferred campaign keeps its place in the request window. With a TTL below 8 s, a full
  * deferral counts as a late reply, which halves that window.
  */
-public final class TurnRequests {
+public final class YieldRequests {
   /** The longest that a request counts, and the longest that a campaign is deferred. */
   static final long NANOS = 500_000_000;
 
@@ -32,17 +32,17 @@ public final class TurnRequests {
   private static final long PATIENCE_NANOS = 100_000_000;
 
   /** It is served once the index of the session's last write is no longer {@code lastWrite}. */
-  public record TurnRequest(SessionId session, long lastWrite, ElectionName election) {
+  public record YieldRequest(SessionId session, long lastWrite, ElectionName election) {
     String text() {
       return session.high() + " " + session.low() + " " + lastWrite + " " + election;
     }
 
-    public static Optional<TurnRequest> parse(String text) {
+    public static Optional<YieldRequest> parse(String text) {
       String[] parts = text.split(" ", 4);
       try {
         SessionId id = new SessionId(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
         ElectionName election = new ElectionName(parts[3]);
-        return Optional.of(new TurnRequest(id, Long.parseLong(parts[2]), election));
+        return Optional.of(new YieldRequest(id, Long.parseLong(parts[2]), election));
       } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
         return Optional.empty();
       }
@@ -53,18 +53,29 @@ public final class TurnRequests {
 
   private final RecordStep step;
   private final SessionId own;
+
+  /** The last request of each other session, until it is found to be served or expired. */
   private final TreeMap<SessionId, Heard> heard = new TreeMap<>();
+
+  /**
+   * The writes of other clients that were read while this one had to write, since it last wrote or
+   * answered a request.
+   */
   private long losses;
+
+  /** The earliest time of this client's next request. Valid while {@link #losses} is positive. */
   private long requestAtNanos;
+
+  /** When a request first fell due during these losses; empty if none has. */
   private OptionalLong firstRequestNanos = OptionalLong.empty();
 
-  TurnRequests(RecordStep step, SessionId own) {
+  YieldRequests(RecordStep step, SessionId own) {
     this.step = step;
     this.own = own;
   }
 
   /** Counts a write by another client while this one had to write. Returns the request to send. */
-  Optional<TurnRequest> lost(RecordState state) {
+  Optional<YieldRequest> lost(RecordState state) {
     boolean due = ++losses >= LOSSES && requestAtNanos - step.nanos() <= 0;
     if (due || losses == 1) {
       requestAtNanos = step.nanos() + PATIENCE_NANOS;
@@ -73,12 +84,12 @@ public final class TurnRequests {
       firstRequestNanos = OptionalLong.of(step.nanos());
     }
     return due && areSupported()
-        ? Optional.of(new TurnRequest(own, state.lastWriteOf(own), state.name()))
+        ? Optional.of(new YieldRequest(own, state.lastWriteOf(own), state.name()))
         : Optional.empty();
   }
 
-  /** Whether this client has yet to request a turn, or its first request still counts. */
-  boolean expectsTurn() {
+  /** Whether this client has yet to send a request, or its first request still counts. */
+  boolean expectsYield() {
     return areSupported() && step.nanos() - firstRequestNanos.orElse(step.nanos()) < NANOS;
   }
 
@@ -96,7 +107,7 @@ public final class TurnRequests {
     losses = 0;
   }
 
-  public void received(TurnRequest request) {
+  public void received(YieldRequest request) {
     heard.values().removeIf(it -> it.endNanos() - step.nanos() <= 0);
     if (!request.session().equals(own)) {
       heard.put(request.session(), new Heard(request.lastWrite(), step.nanos() + NANOS));

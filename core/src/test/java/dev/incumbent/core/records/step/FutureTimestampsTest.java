@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.election.ElectionName;
 import org.junit.jupiter.api.Test;
 
-final class FutureStampsTest {
+final class FutureTimestampsTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
   private static final long HOUR = 3_600_000;
 
-  private final FutureStamps stamps = new FutureStamps();
+  private final FutureTimestamps stamps = new FutureTimestamps();
 
   private long age(long stampMillis, long nowMillis) {
     return stamps.ageMillis(ORDERS, stampMillis, nowMillis, nowMillis * 1_000_000);

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
  * <p>A slow leader clock costs a caller one renewal interval, and a fast one delays the watch. A
  * lock delay is overdue once the end that started it is older than the delay.
  */
-public final class RenewalStamp {
+public final class RenewalAge {
   /** The name of the hint. */
   static final String HINT = "at";
 
@@ -28,14 +28,14 @@ public final class RenewalStamp {
   private final ObservedDeadlines deadlines;
   private final OptionalLong heartbeatAgeMillis;
 
-  public RenewalStamp(RecordStep step, RecordState state, ObservedDeadlines deadlines) {
+  public RenewalAge(RecordStep step, RecordState state, ObservedDeadlines deadlines) {
     this(step, state, deadlines, deadlines.heartbeats().ageMillis(state));
   }
 
   /**
    * @param heartbeatAgeMillis the age of the last heartbeat that renewed a quiescent record
    */
-  public RenewalStamp(
+  public RenewalAge(
       RecordStep step,
       RecordState state,
       ObservedDeadlines deadlines,

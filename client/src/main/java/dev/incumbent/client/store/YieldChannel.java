@@ -4,12 +4,12 @@ import dev.incumbent.election.ElectionName;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.ApiStatus;
 
-/** A store that can pass a request for a turn to all its clients without writing a record (K-4). */
+/** A store that can pass a request to yield to all its clients without writing a record (K-4). */
 @ApiStatus.Internal
-public interface TurnChannel {
+public interface YieldChannel {
   /** Sends the text at most once. Blocks and fails like a read. */
-  void requestTurn(String text);
+  void requestYield(String text);
 
   /** Is called instead of {@code LeaseStore.onChange}, and also delivers the requests. */
-  void onChange(Consumer<ElectionName> changed, Consumer<String> turnRequested);
+  void onChange(Consumer<ElectionName> changed, Consumer<String> yieldRequested);
 }
