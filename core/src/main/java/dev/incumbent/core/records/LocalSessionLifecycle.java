@@ -1,5 +1,7 @@
 package dev.incumbent.core.records;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Command;
@@ -159,5 +161,10 @@ final class LocalSessionLifecycle {
           .forEach(name -> queued.add(new ServerMessage.Queued(sync.name(), name)));
     }
     return new ServerMessage.SessionState(it.id(), it.change(), held, queued);
+  }
+
+  void checkInvariants() {
+    boolean isOpen = session.isPresent() && !session.get().isClosing();
+    check(isOpen == renewing.hasSession(), "a session is renewed until it starts to close");
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
@@ -293,5 +295,12 @@ final class StoreObservers {
   private ElectionEvent.Position next() {
     position++;
     return new ElectionEvent.Position(position, 0);
+  }
+
+  void checkInvariants() {
+    for (Subscription one : subscriptions.values()) {
+      check(!one.live || one.awaited.isEmpty(), "the first resync includes every election");
+      check(!one.ofAll || isListing || listAtNanos.isPresent(), "new elections will be found");
+    }
   }
 }

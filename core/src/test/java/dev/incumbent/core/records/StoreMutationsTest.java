@@ -337,7 +337,7 @@ class StoreMutationsTest {
         arguments(
             "L-1: forgets a lock that it has not yet seen free",
             locks,
-            mutation(locks, "CrashDetector", "!seen.seenHeld", "seen.freeSinceNanos.isEmpty()"),
+            mutation(locks, "CrashDetector", "(!seen.seenHeld", "(seen.freeSinceNanos.isEmpty()"),
             "l1_aSurvivorOfAnySpeedRepairsAnotherElectionWithoutWaitingForTheLease"),
         arguments(
             "L-1: queues the reads of a lease that has missed a renewal",

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.call;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.records.step.RecordStep;
 import dev.incumbent.election.ElectionName;
 import java.util.ArrayDeque;
@@ -133,5 +135,11 @@ public final class CallWindow {
         limit = Math.min(limit + 1, MAX_SIZE);
       }
     }
+  }
+
+  void checkInvariants() {
+    check(limit >= MIN_SIZE && limit <= MAX_SIZE, "the limit stays within its bounds");
+    check(inFlight >= 0, "a slot is released only once");
+    check(waiting.isEmpty() || inFlight >= limit, "no call waits while there is room");
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.call;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.records.step.RecordStep;
 import dev.incumbent.core.records.step.StoreAction;
 import dev.incumbent.election.ElectionName;
@@ -105,5 +107,9 @@ public final class CarriedRecords {
 
   void callFailed() {
     usedNanos = OptionalLong.empty();
+  }
+
+  void checkInvariants() {
+    check(readNanos.keySet().containsAll(elections), "only a watch counts towards the limit");
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.call;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.records.step.RecordStep;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.internal.LockNames;
@@ -148,5 +150,10 @@ public final class ServerChanges {
   /** Stops probing until a read succeeds, because the record may be the one that is denied. */
   void denied() {
     lastRead = Optional.empty();
+  }
+
+  void checkInvariants() {
+    check(confirmedEvent <= sinceEvent, "only a change that was seen is confirmed");
+    check(!mayBeLate || seenNanos.isPresent(), "only a change can be late");
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.call;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.records.step.RecordStep;
 import dev.incumbent.core.records.step.StoreAction;
 import dev.incumbent.core.records.step.StoreEvent;
@@ -309,5 +311,13 @@ public final class StoreCallTable {
       denials.succeeded(taken.what());
     }
     return Optional.of(taken.sink());
+  }
+
+  public void checkInvariants() {
+    check(withheld.isEmpty(), "a withheld call fails in the same event");
+    window.checkInvariants();
+    servers.checkInvariants();
+    carried.checkInvariants();
+    denials.checkInvariants();
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.call;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.records.step.RecordStep;
 import dev.incumbent.core.records.step.StoreAction;
 import dev.incumbent.election.ElectionName;
@@ -35,7 +37,7 @@ public final class StoreDenials {
    */
   private final TreeMap<String, Denial> byCall = new TreeMap<>();
 
-  /** What the client's health was last told; empty if that nothing is denied. */
+  /** The cause that the client's health was last told; empty while it knows of no denial. */
   private Optional<String> reportedCause = Optional.empty();
 
   StoreDenials(RecordStep step) {
@@ -105,5 +107,9 @@ public final class StoreDenials {
         .min(Comparator.comparingLong(end -> end - step.nanos()))
         .map(OptionalLong::of)
         .orElse(OptionalLong.empty());
+  }
+
+  void checkInvariants() {
+    check(reportedCause.equals(cause()), "the client's health has the current denial");
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.heartbeat;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.Heartbeat;
 import dev.incumbent.core.machine.QuiescentHint;
 import dev.incumbent.core.records.call.StoreCallTable;
@@ -273,5 +275,13 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   @Override
   public void failed(Failure failure, boolean writes) {
     stop();
+  }
+
+  void checkInvariants() {
+    check(!isRunning() || last.isPresent(), "a running chain has a heartbeat");
+    check(state != State.STARTING || slot.isBusy(), "a starting chain waits for a call");
+    check(!isRunning() || !owesHeartbeat || slot.isBusy(), "only a call delays a heartbeat");
+    check(state != State.STOPPED || !awaitsEcho, "a stopped chain expects no echo");
+    check(unheardNanos.isEmpty() || awaitsEcho, "only a missing echo is timed");
   }
 }

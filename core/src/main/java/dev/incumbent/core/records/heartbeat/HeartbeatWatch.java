@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.heartbeat;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.Heartbeat;
 import dev.incumbent.core.machine.QuiescentHint;
 import dev.incumbent.core.records.call.KnownRecord;
@@ -389,5 +391,13 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
     Failure rejection =
         isDenied ? Failure.of(FailureCode.NO_QUORUM, failure.message()) : step.unavailable(failure);
     followers.forEach(it -> it.failed(rejection));
+  }
+
+  void checkInvariants() {
+    boolean isLive = last.isPresent() && last.get().epoch() == hint.epoch() && !last.get().ended();
+    check(state != State.RUNNING || isLive, "a chain runs only by its own, unended heartbeat");
+    check(!isAlive || state == State.RUNNING, "only a running chain replaces polls");
+    check(!followers.isEmpty(), "a watch ends with its last follower");
+    check(!isReadDue() || slot.isBusy() || readRetries.isWaiting(), "a due read has started");
   }
 }

@@ -135,4 +135,9 @@ public final class Heartbeats {
     }
     return at;
   }
+
+  public void checkInvariants() {
+    own.checkInvariants();
+    watches.values().forEach(HeartbeatWatch::checkInvariants);
+  }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.heartbeat;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.QuiescentHint;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.records.call.KnownRecord;
@@ -168,5 +170,10 @@ public final class Quiescence {
     hintOutlivedHeartbeat &= now.equals(hint);
     hint = now;
     lock = advertised;
+  }
+
+  public void checkInvariants() {
+    check(!hintOutlivedHeartbeat || isHinted(), "quiescent implies a hint");
+    check(!hintOutlivedHeartbeat || plainWrites > 0, "only a plain write keeps it quiescent");
   }
 }

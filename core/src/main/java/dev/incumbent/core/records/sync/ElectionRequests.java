@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
@@ -152,5 +154,12 @@ final class ElectionRequests {
       window.applied(it.operation().get());
       session.answer(it.sequence(), result);
     }
+  }
+
+  void checkInvariants() {
+    for (Asked one : asked) {
+      check(!session.hasAnswered(one.sequence()), "a request is pending or answered, never both");
+    }
+    yields.checkInvariants();
   }
 }

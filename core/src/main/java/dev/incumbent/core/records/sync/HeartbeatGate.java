@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.QuiescentHint;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.records.call.KnownRecord;
@@ -193,5 +195,9 @@ final class HeartbeatGate {
         && watch.filter(it -> it.replacesPollsOf(known)).isPresent()
         && known.state().withdrawn().isEmpty()
         && known.state().delays().isEmpty();
+  }
+
+  void checkInvariants() {
+    check(watch.isEmpty() || hasChain, "only a chain that concerns the record is watched");
   }
 }

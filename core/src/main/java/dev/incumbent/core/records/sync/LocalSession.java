@@ -97,6 +97,10 @@ public final class LocalSession {
     send(new ServerMessage.Event(id, change, event));
   }
 
+  boolean hasAnswered(long sequence) {
+    return answers.containsKey(sequence);
+  }
+
   public void answer(long sequence, OperationResult result) {
     answers.put(sequence, result);
     send(new ServerMessage.Response(id, sequence, result));

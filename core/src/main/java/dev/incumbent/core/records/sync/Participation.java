@@ -293,4 +293,11 @@ public final class Participation {
     it.operation().ifPresent(operation -> reported.applied(operation, result));
     requests.settle(it, result);
   }
+
+  void checkInvariants(Optional<RecordState> accepted) {
+    reported.checkInvariants(accepted);
+    requests.checkInvariants();
+    unconfirmed.checkInvariants();
+    quiescence.checkInvariants();
+  }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.records.call.KnownRecord;
 import dev.incumbent.core.records.call.PendingWrite;
@@ -394,5 +396,15 @@ final class RecordKnowledge {
               known = Optional.of(before.known());
               deadlines = before.deadlines();
             });
+  }
+
+  void checkInvariants() {
+    check(newestBeforeDoubt.isEmpty() || known.isPresent(), "a doubt has a record to repair");
+    check(undone.isEmpty() || lostActs.isPresent(), "only what was lost is restored");
+    check(!staleReads.isTesting() || newestBeforeDoubt.isPresent(), "only a doubt is tested");
+    check(state().map(RecordState::lastToken).orElse(0L) <= floor(), "no token is above the floor");
+    rollbacks.checkInvariants();
+    staleReads.checkInvariants();
+    gate.checkInvariants();
   }
 }

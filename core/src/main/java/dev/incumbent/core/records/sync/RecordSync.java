@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.codec.CodecException;
 import dev.incumbent.core.machine.Heartbeat;
 import dev.incumbent.core.machine.RecordState;
@@ -736,5 +738,12 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     slot = Optional.empty();
     isBusy = false;
     listener.touched(this);
+  }
+
+  public void checkInvariants() {
+    check(isBusy == slot.isPresent(), "a sync has one call in flight, or none and no slot");
+    check(bypass == WindowBypass.NONE, "a bypass is used in the event that gave it");
+    knowledge.checkInvariants();
+    part.ifPresent(it -> it.checkInvariants(state()));
   }
 }

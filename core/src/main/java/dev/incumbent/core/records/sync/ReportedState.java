@@ -1,5 +1,6 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
 import static java.util.Objects.requireNonNull;
 
 import dev.incumbent.core.machine.RecordState;
@@ -201,5 +202,15 @@ public final class ReportedState {
     }
     EndReason reason = state.endOf(before.token()).orElse(EndReason.RESTORED);
     session.emit(new SessionEvent.Ended(before.election(), before.token(), reason));
+  }
+
+  void checkInvariants(Optional<RecordState> accepted) {
+    if (held.isPresent()) {
+      FencingToken token = held.get().token();
+      check(!isNew(token), "a token is reported only once");
+      check(
+          accepted.isPresent() && isHeld(accepted.get().heldBy(session.id()), token),
+          "the end of a leadership is reported as soon as it is accepted");
+    }
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.RecordState;
 import java.util.OptionalLong;
 
@@ -78,5 +80,9 @@ final class RollbackGuard {
     if (endNanos - guardNanos > 0) {
       guardNanos = endNanos;
     }
+  }
+
+  void checkInvariants() {
+    check(acceptedToken <= floor, "the floor includes every accepted token");
   }
 }

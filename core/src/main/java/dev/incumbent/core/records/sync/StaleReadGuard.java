@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.records.call.KnownRecord;
 import dev.incumbent.core.records.call.StoreRetryTimer;
@@ -144,5 +146,10 @@ final class StaleReadGuard {
       retryTimer.succeeded();
     }
     version = newVersion;
+  }
+
+  void checkInvariants() {
+    boolean isInUse = refuted || isTesting();
+    check(!isInUse || step.capabilities().staleReads(), "exact reads need no test");
   }
 }

@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.records.call.KnownRecord;
 import dev.incumbent.core.records.call.PendingWrite;
@@ -81,5 +83,12 @@ final class UnconfirmedWrites {
       }
     }
     return List.copyOf(settled.values());
+  }
+
+  void checkInvariants() {
+    for (PendingWrite write : attempts) {
+      check(
+          write.baseVersion() == attempts.get(0).baseVersion(), "at most one attempt can succeed");
+    }
   }
 }

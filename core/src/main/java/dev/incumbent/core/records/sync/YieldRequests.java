@@ -1,5 +1,7 @@
 package dev.incumbent.core.records.sync;
 
+import static dev.incumbent.core.protocol.Invariant.check;
+
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.records.call.PendingWrite.Asked;
 import dev.incumbent.core.records.step.RecordStep;
@@ -127,5 +129,9 @@ public final class YieldRequests {
         .filter(end -> end - step.nanos() > 0)
         .map(end -> end - limitNanos < 0 ? end : limitNanos)
         .findFirst();
+  }
+
+  void checkInvariants() {
+    check(firstRequestNanos.isEmpty() || losses >= LOSSES, "only repeated losses cause a request");
   }
 }

@@ -257,7 +257,12 @@ public class ReleasedReplica implements Replica {
   }
 
   final void toNode(StoreEvent event) {
-    run(() -> node.on(event, now()).forEach(this::perform));
+    run(
+        () -> {
+          List<StoreAction> actions = node.on(event, now());
+          node.checkInvariants();
+          actions.forEach(this::perform);
+        });
   }
 
   private void toClient(ClientEvent event) {
