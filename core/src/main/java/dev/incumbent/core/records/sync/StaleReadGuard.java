@@ -93,8 +93,12 @@ final class StaleReadGuard {
     return step.nanos() - acceptedNanos > PATIENCE_NANOS;
   }
 
+  /**
+   * Starts a test. If another older read arrives before its write, {@code known} is already the
+   * older record, so the first one is kept. The timers are not, because that read may follow a gap.
+   */
   void test(KnownRecord known, ObservedDeadlines deadlines) {
-    beforeTest = Optional.of(new Before(known, deadlines));
+    beforeTest = Optional.of(new Before(beforeTest.map(Before::known).orElse(known), deadlines));
   }
 
   boolean isTesting() {
@@ -140,8 +144,8 @@ final class StaleReadGuard {
    */
   void accepted(long newVersion, boolean written) {
     acceptedNanos = step.nanos();
+    beforeTest = Optional.empty(); // Even the same version ends the doubt, so no write tests it.
     if (written || newVersion != version) {
-      beforeTest = Optional.empty();
       refuted = false;
       retryTimer.succeeded();
     }

@@ -338,4 +338,26 @@ class HistoryMutationsTest {
         "operation instanceof Operation.UpdateMetadata",
         "false");
   }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void s2_detectsAKnownRecordThatASecondStaleReadReplaces() throws Exception {
+    assertRarelyFound(
+        490,
+        "no exception",
+        "records/sync/StaleReadGuard",
+        "beforeTest.map(Before::known).orElse(known)",
+        "known");
+  }
+
+  /** Fixed in 0.12.0. */
+  @Test
+  void l1_detectsATestForARollbackThatOutlastsItsDoubt() throws Exception {
+    assertRarelyFound(
+        615,
+        "no exception",
+        "records/sync/StaleReadGuard",
+        "beforeTest = Optional.empty(); // Even",
+        "beforeTest = beforeTest.filter(it -> !written && newVersion == version); //");
+  }
 }
