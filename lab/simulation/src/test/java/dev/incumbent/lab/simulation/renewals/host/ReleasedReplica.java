@@ -30,12 +30,10 @@ import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,12 +50,6 @@ import java.util.function.Consumer;
 public class ReleasedReplica implements Replica {
   private static final String CLUSTER_ID = "00000000000000000000000000000001";
   private static final int MAX_EVENTS_PER_INSTANT = 100_000;
-
-  /** Empty in the releases up to 0.11.0. */
-  private static final Optional<Method> CLIENT_CHECK =
-      Arrays.stream(ClientProtocol.class.getMethods())
-          .filter(it -> it.getName().equals("checkInvariants"))
-          .findAny();
 
   private record Candidacy(String election, Mode mode, boolean once) {}
 
@@ -269,17 +261,9 @@ public class ReleasedReplica implements Replica {
     run(
         () -> {
           List<ClientAction> actions = client.on(event, now());
-          CLIENT_CHECK.ifPresent(this::checkClient);
+          client.checkInvariants();
           actions.forEach(this::perform);
         });
-  }
-
-  private void checkClient(Method check) {
-    try {
-      check.invoke(client);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e.getCause());
-    }
   }
 
   private ClockReading now() {
