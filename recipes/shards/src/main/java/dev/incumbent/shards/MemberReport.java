@@ -60,17 +60,11 @@ record MemberReport(
     boolean isStale =
         token.lookingAt() && !token.group(1).equals(Long.toString(holder.token().value()));
     return parse(holder.candidate().value(), holder.metadata())
-        .map(
-            it ->
-                isStale
-                    ? new MemberReport(
-                        it.member,
-                        it.count,
-                        State.JOINING,
-                        new BitSet(),
-                        Optional.empty(),
-                        it.address)
-                    : it);
+        .map(it -> isStale ? joining(it.member, it.count, it.address) : it);
+  }
+
+  static MemberReport joining(String member, int count, String address) {
+    return new MemberReport(member, count, State.JOINING, new BitSet(), Optional.empty(), address);
   }
 
   /** Empty if the metadata is not a member's. A state of a later version receives no shards. */

@@ -4,7 +4,6 @@ import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.shards.MemberReport.State;
 import dev.incumbent.shards.ShardRoster.Slot;
 import java.lang.System.Logger.Level;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -105,10 +104,9 @@ final class ShardAdmission {
     }
     rest();
     if (slot == null && slots.mayTake(roster) && conflicts.isEmpty()) {
-      roster
-          .findFreeSlot()
-          .ifPresent(
-              it -> slots.take(it, config.report(State.JOINING, new BitSet(), new BitSet())));
+      MemberReport joining =
+          MemberReport.joining(config.member(), config.count(), config.address());
+      roster.findFreeSlot().ifPresent(it -> slots.take(it, joining));
     } else if (slot != null && conflicts.stream().anyMatch(it -> precedes(it, slot))) {
       slots.leave();
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -58,20 +59,13 @@ final class ShardCandidacies {
 
   private record RepeatedError(String text, long atNanos) {}
 
-  /** One leadership of a shard. It is opening until {@code onOpen} has returned. */
-  private static final class Tenure {
-    private final Shard shard;
-    private volatile boolean isOpen;
-
-    /** When it began, and later when it was opened. */
-    private volatile long sinceNanos;
-
-    Tenure(Shard shard, boolean isOpen, long sinceNanos) {
-      this.shard = shard;
-      this.isOpen = isOpen;
-      this.sinceNanos = sinceNanos;
-    }
-  }
+  /**
+   * One leadership of a shard.
+   *
+   * @param isOpen false until {@code onOpen} has returned
+   * @param sinceNanos when it began, and later when it was opened
+   */
+  private record Tenure(Shard shard, AtomicBoolean isOpen, AtomicLong sinceNanos) {}
 
   /**
    * @param isAdmitted whether work may start now; asked on any thread
@@ -97,18 +91,16 @@ final class ShardCandidacies {
   }
 
   Optional<Shard> find(int shard) {
-    return Optional.ofNullable(started.get(shard))
-        .filter(it -> it.isOpen)
-        .map(it -> it.shard)
-        .filter(Shard::isServing);
+    Optional<Tenure> tenure = Optional.ofNullable(started.get(shard));
+    return tenure.filter(it -> it.isOpen.get()).map(Tenure::shard).filter(Shard::isServing);
   }
 
   BitSet serving() {
-    return select(it -> it.isOpen);
+    return select(it -> it.isOpen.get());
   }
 
   BitSet opening() {
-    return select(it -> !it.isOpen);
+    return select(it -> !it.isOpen.get());
   }
 
   private BitSet select(Predicate<Tenure> condition) {
@@ -121,7 +113,8 @@ final class ShardCandidacies {
 
   /** The text is constant, because each change of a published error makes all members read. */
   Optional<String> findSlowOpen() {
-    return select(it -> !it.isOpen && host.nanos() - it.sinceNanos > SLOW_NANOS).stream()
+    return select(it -> !it.isOpen.get() && host.nanos() - it.sinceNanos.get() > SLOW_NANOS)
+        .stream()
         .mapToObj(it -> "onOpen of shard " + it + " has not returned for over a minute.")
         .findFirst();
   }
@@ -183,16 +176,15 @@ final class ShardCandidacies {
   /** A move lasts until its shard is served. One that nobody opens counts for a drain timeout. */
   private int countMoves(List<MemberReport> members, long nowNanos) {
     BitSet moves = new BitSet();
-    entries.values().stream()
-        .filter(it -> it.isMoving(nowNanos))
-        .forEach(it -> moves.set(it.number));
-    for (int shard : List.copyOf(given.keySet())) {
-      boolean isRecent = nowNanos - given.getOrDefault(shard, 0L) < config.drainTimeout().toNanos();
-      if (members.stream().anyMatch(it -> it.isOpening(shard))
-          || (isRecent && members.stream().noneMatch(it -> it.serves(shard)))) {
-        moves.set(shard);
-      }
-    }
+    entries.forEach((shard, entry) -> moves.set(shard, entry.isMoving(nowNanos)));
+    given.forEach(
+        (shard, sinceNanos) -> {
+          boolean isRecent = nowNanos - sinceNanos < config.drainTimeout().toNanos();
+          if (members.stream().anyMatch(it -> it.isOpening(shard))
+              || (isRecent && members.stream().noneMatch(it -> it.serves(shard)))) {
+            moves.set(shard);
+          }
+        });
     given.keySet().removeIf(it -> !moves.get(it));
     return moves.cardinality();
   }
@@ -285,8 +277,9 @@ final class ShardCandidacies {
         return CompletableFuture.completedStage(leadership);
       }
       Shard shard = new Shard(number, leadership);
-      Tenure tenure = new Tenure(shard, config.onOpen().isEmpty(), host.nanos());
-      closer.register(shard, () -> tenure.isOpen);
+      AtomicBoolean isOpen = new AtomicBoolean(config.onOpen().isEmpty());
+      Tenure tenure = new Tenure(shard, isOpen, new AtomicLong(host.nanos()));
+      closer.register(shard, isOpen::get);
       CompletionStage<?> stop = leadership.stopSignal().asStage();
       started.put(number, tenure);
       elected = true;
@@ -304,19 +297,18 @@ final class ShardCandidacies {
                   countFailure();
                   closer.limitAfterFailure(leadership);
                   // However long a failed onOpen took, the shard has not worked.
-                  long workedNanos = tenure.isOpen ? host.nanos() - tenure.sinceNanos : 0;
+                  long workedNanos = isOpen.get() ? host.nanos() - tenure.sinceNanos.get() : 0;
                   host.run(() -> failed(workedNanos, failure));
                 }
               });
     }
 
     /** A shard that was stopped while it opened is only closed. */
-    private CompletionStage<?> serve(Tenure opened) {
-      opened.sinceNanos = host.nanos();
-      opened.isOpen = true;
+    private CompletionStage<?> serve(Tenure it) {
+      it.sinceNanos.set(host.nanos());
+      it.isOpen.set(true);
       host.run(() -> {});
-      return opened.shard.begin(
-          opened.shard.isServing() ? work : CompletableFuture::completedStage);
+      return it.shard.begin(it.shard.isServing() ? work : CompletableFuture::completedStage);
     }
 
     private void failed(long workedNanos, Throwable failure) {

@@ -51,7 +51,9 @@ record ShardConfig(
     return name.matches() ? Integer.parseInt(name.group(1)) != count : !isCleanup(candidate);
   }
 
-  MemberReport report(MemberReport.State state, BitSet shards, BitSet opening) {
+  MemberReport report(MemberReport.State state, BitSet serving, BitSet opening) {
+    BitSet shards = (BitSet) serving.clone();
+    shards.or(opening);
     return new MemberReport(member, count, state, shards, onOpen.map(it -> opening), address);
   }
 

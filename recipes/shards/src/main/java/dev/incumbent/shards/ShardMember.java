@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +57,6 @@ final class ShardMember {
 
   private volatile List<MemberReport> peers = List.of();
 
-  /**
-   * The reports of the first read that have this member's address, until each has changed or was
-   * renewed. Such a member can be a dead process that this one has replaced.
-   */
-  private volatile List<MemberReport> predecessors = List.of();
-
   private volatile ShardStatus status;
   private volatile Optional<String> error = Optional.empty();
   private volatile boolean suspended;
@@ -69,9 +64,15 @@ final class ShardMember {
   private @Nullable ShardRoster roster;
   private long ttlNanos = TimeUnit.SECONDS.toNanos(5);
   private long rosterNanos;
-  private long firstRosterNanos;
   private long askedNanos;
   private long listedNanos;
+  private long firstRosterNanos;
+
+  /**
+   * The reports of the first read that have this member's address, until each has changed or was
+   * renewed. Such a member can be a dead process that this one has replaced, so it is no peer.
+   */
+  private List<MemberReport> predecessors = List.of();
 
   /** Never shrinks, because a slot that a rollback has removed can return. */
   private int usedSlots;
@@ -120,8 +121,23 @@ final class ShardMember {
     return Stream.concat(health.findProblem().stream(), admission.findConflict().stream());
   }
 
-  Phaser steps() {
-    return steps;
+  /** Blocks, so it needs a host with the system's clock. */
+  Optional<ShardOwner> awaitOwner(int shard, Predicate<ShardOwner> isWanted, Duration timeout)
+      throws InterruptedException {
+    long endNanos = host.nanos() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+    // The phase is read first, so that no step is missed.
+    int phase = steps.getPhase();
+    Optional<ShardOwner> owner = findOwner(shard, isWanted);
+    try {
+      while (owner.isEmpty() && phase >= 0) {
+        phase =
+            steps.awaitAdvanceInterruptibly(phase, endNanos - host.nanos(), TimeUnit.NANOSECONDS);
+        owner = findOwner(shard, isWanted);
+      }
+      return owner;
+    } catch (TimeoutException e) {
+      return findOwner(shard, isWanted);
+    }
   }
 
   Optional<ShardOwner> findOwner(int shard, Predicate<ShardOwner> isWanted) {
@@ -134,9 +150,7 @@ final class ShardMember {
 
   /** More than one while a report is out of date. */
   Stream<ShardOwner> otherOwners(int shard) {
-    return peers.stream()
-        .filter(it -> it.serves(shard) && !predecessors.contains(it))
-        .map(MemberReport::asOwner);
+    return peers.stream().filter(it -> it.serves(shard)).map(MemberReport::asOwner);
   }
 
   void join() {
@@ -333,10 +347,8 @@ final class ShardMember {
         .findFirst()
         .ifPresent(it -> fail(it, false));
     State working = failingUntilNanos - nowNanos > 0 ? State.FAILING : State.ACTIVE;
-    BitSet held = (BitSet) serving.clone();
-    held.or(opening);
-    MemberReport own =
-        config.report(wanted && !suspended ? working : State.DRAINING, held, opening);
+    State state = wanted && !suspended ? working : State.DRAINING;
+    MemberReport own = config.report(state, serving, opening);
     MemberSlots.Held slot = admission.slot();
     slots.publish(own, slot, error.or(candidacies::findError).or(candidacies::findSlowOpen));
     List<MemberReport> members = read.members(config, slot.number(), own);
@@ -387,9 +399,9 @@ final class ShardMember {
       return;
     }
     boolean isRecent = failingNanos > 0 && nowNanos - failingUntilNanos < MAX_FAILING_NANOS;
-    long leastNanos = hasStarted && !isRecent ? FIRST_FAILING_NANOS : MIN_FAILING_NANOS;
+    long grownNanos = isRecent ? Math.min(2 * failingNanos, MAX_FAILING_NANOS) : 0;
     failingNanos =
-        Math.max(leastNanos, isRecent ? Math.min(2 * failingNanos, MAX_FAILING_NANOS) : 0);
+        hasStarted && !isRecent ? FIRST_FAILING_NANOS : Math.max(grownNanos, MIN_FAILING_NANOS);
     String why = hasStarted ? "its work keeps failing" : "it cannot start its work";
     failingUntilNanos = nowNanos + failingNanos;
     host.log(
@@ -428,7 +440,7 @@ final class ShardMember {
             : unowned.count() > vacant.count()
                 ? "Some are waiting for onOpen to return on their member."
                 : "Look for failed work or claims in the members' logs, and for paused elections.");
-    peers = others;
+    peers = others.stream().filter(it -> !predecessors.contains(it)).toList();
     status =
         new ShardStatus(
             others.size() + (slots.held().isPresent() ? 1 : 0),

@@ -221,7 +221,8 @@ public final class Shards implements AutoCloseable {
    * @throws IllegalArgumentException if there is no such shard
    */
   public Optional<ShardOwner> awaitOwner(int shard, Duration timeout) throws InterruptedException {
-    return awaitOwner(shard, timeout, it -> true);
+    requireShard(shard);
+    return member.awaitOwner(shard, it -> true, timeout);
   }
 
   /**
@@ -231,28 +232,8 @@ public final class Shards implements AutoCloseable {
    */
   public Optional<ShardOwner> awaitOwner(int shard, ShardOwner refused, Duration timeout)
       throws InterruptedException {
-    Objects.requireNonNull(refused, "refused");
-    return awaitOwner(shard, timeout, it -> !it.equals(refused));
-  }
-
-  private Optional<ShardOwner> awaitOwner(
-      int shard, Duration timeout, Predicate<ShardOwner> isWanted) throws InterruptedException {
     requireShard(shard);
-    long endNanos = host.nanos() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
-    while (true) {
-      int step = member.steps().getPhase();
-      Optional<ShardOwner> owner = member.findOwner(shard, isWanted);
-      if (owner.isPresent() || step < 0) {
-        return owner;
-      }
-      try {
-        member
-            .steps()
-            .awaitAdvanceInterruptibly(step, endNanos - host.nanos(), TimeUnit.NANOSECONDS);
-      } catch (TimeoutException e) {
-        return member.findOwner(shard, isWanted);
-      }
-    }
+    return member.awaitOwner(shard, Predicate.not(refused::equals), timeout);
   }
 
   /** The shards that this member serves at present, in order. Act on them through {@link #call}. */

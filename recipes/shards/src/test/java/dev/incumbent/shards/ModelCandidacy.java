@@ -93,7 +93,17 @@ final class ModelCandidacy implements Candidacy {
   }
 
   private void drain(Lease granted, boolean failed) {
-    var unused = granted.lastAction.get().whenComplete((it, e) -> returned(granted, failed));
+    ModelElections elections = process.elections();
+    CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
+    boolean retries = failed && granted.cause().isEmpty();
+    var unused =
+        (elections.ignoresCalls ? none : granted.calls)
+            .thenCompose(
+                it -> {
+                  CompletionStage<Void> last = granted.lastAction.get().thenRun(() -> {});
+                  return elections.ignoresLastAction ? none : last;
+                })
+            .whenComplete((it, e) -> returned(granted, retries));
   }
 
   private void returned(Lease granted, boolean failed) {
@@ -159,6 +169,7 @@ final class ModelCandidacy implements Candidacy {
 
   @Override
   public CompletionStage<Void> updateMetadata(Bytes metadata) {
+    process.hooks.ifPresent(it -> it.checkPublished(metadata));
     CompletableFuture<Void> done = new CompletableFuture<>();
     process.call(
         () -> {
@@ -203,6 +214,7 @@ final class ModelCandidacy implements Candidacy {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private String successor = "";
     private boolean isOver;
+    private CompletableFuture<Void> calls = CompletableFuture.completedFuture(null);
     Supplier<CompletionStage<?>> lastAction = () -> CompletableFuture.completedStage(null);
 
     Lease(long token) {
@@ -211,6 +223,18 @@ final class ModelCandidacy implements Candidacy {
 
     boolean isValid() {
       return !isOver && process.hasLease();
+    }
+
+    /** Begins a call, which lasts until the result is completed. */
+    CompletableFuture<Void> enter() {
+      CompletableFuture<Void> call = new CompletableFuture<>();
+      calls = CompletableFuture.allOf(calls, call);
+      return call;
+    }
+
+    @Override
+    public void giveUp(String why) {
+      lose();
     }
 
     private void lose() {
@@ -259,7 +283,7 @@ final class ModelCandidacy implements Candidacy {
 
     @Override
     public GrantId grant() {
-      throw new UnsupportedOperationException();
+      return new GrantId(election.name.hashCode(), token);
     }
 
     @Override
@@ -269,7 +293,7 @@ final class ModelCandidacy implements Candidacy {
 
     @Override
     public Duration remaining() {
-      throw new UnsupportedOperationException();
+      return Duration.ofSeconds(isValid() ? 1 : 0);
     }
 
     @Override

@@ -55,6 +55,12 @@ final class ModelElections {
   /** Makes a client forget a lock as soon as it stops probing, unless it has seen it free. */
   boolean forgetsHeldLocks;
 
+  /** Makes a client run its last action without waiting for the calls. */
+  boolean ignoresCalls;
+
+  /** Makes a client release without waiting for its last action. */
+  boolean ignoresLastAction;
+
   ModelElections(VirtualTime time, Kind kind) {
     this.time = time;
     this.kind = kind;

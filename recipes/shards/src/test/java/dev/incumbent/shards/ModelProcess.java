@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,10 @@ final class ModelProcess implements ShardHost {
   final ShardConfig config;
   final long ttl;
   final ShardMember member;
+
+  /** Present if its configuration has them. */
+  final Optional<ModelHooks> hooks;
+
   final List<String> log = new ArrayList<>();
   final List<Shard> working = new ArrayList<>();
   final List<StopSignal.Cause> stops = new ArrayList<>();
@@ -60,6 +65,7 @@ final class ModelProcess implements ShardHost {
   boolean workFails;
   long maxReturnNanos = 20 * MILLI;
   int listings;
+  int shardCampaigns;
   int readsByName;
 
   /** When the coordinator received its last renewal. */
@@ -70,11 +76,13 @@ final class ModelProcess implements ShardHost {
       ModelElections elections,
       ShardConfig config,
       long ttl,
+      Optional<ModelHooks> hooks,
       Consumer<Shard> started) {
     this.time = time;
     this.elections = elections;
     this.config = config;
     this.ttl = ttl;
+    this.hooks = hooks;
     this.started = started;
     clockOffset = time.random.nextLong();
     clockRate = 0.995 + time.random.nextDouble() / 100;
@@ -84,6 +92,7 @@ final class ModelProcess implements ShardHost {
     member = new ShardMember(config, this, this::work);
     member.join();
     renew();
+    hooks.ifPresent(it -> it.attach(this));
   }
 
   void crash() {
@@ -109,6 +118,10 @@ final class ModelProcess implements ShardHost {
     isLeaving = true;
     // Closing the client waits for its releases.
     var unused = member.close().thenRun(() -> call(() -> true, done -> crash()));
+  }
+
+  ModelElections elections() {
+    return elections;
   }
 
   boolean isCut() {
@@ -183,6 +196,7 @@ final class ModelProcess implements ShardHost {
 
   private CompletionStage<?> work(Shard shard) {
     started.accept(shard);
+    hooks.ifPresent(it -> it.requireOpen(shard, "the work"));
     if (workFails) {
       throw new IllegalStateException("planted");
     }
@@ -209,6 +223,7 @@ final class ModelProcess implements ShardHost {
     time.check(
         working.stream().noneMatch(it -> it.leadership().equals(released)),
         "H-1: a shard was released before its work had returned");
+    hooks.ifPresent(it -> it.checkClosed(released));
   }
 
   /** Runs the task unless the process has died by then, and not while it is paused. */
@@ -355,6 +370,7 @@ final class ModelProcess implements ShardHost {
     candidacies.add(candidacy);
     watchedSince.putIfAbsent(election, time.now());
     if (role == Role.SHARD) {
+      shardCampaigns++;
       time.check(!inJeopardy(), "a member with late renewals took on a shard");
       long young =
           candidacies.stream()

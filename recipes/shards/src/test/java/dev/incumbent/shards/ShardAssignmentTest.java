@@ -109,6 +109,28 @@ class ShardAssignmentTest {
   }
 
   @Test
+  void marksOpeningShardsAsFarAsTheMetadataHasRoom() {
+    String address = "http://a/ opening=1:AQ address=" + "ä".repeat(112);
+    Optional<String> error = Optional.of("ä".repeat(1_000));
+    for (int count : new int[] {1, 64, 8_000, Shards.MAX_COUNT}) {
+      BitSet all = new BitSet();
+      all.set(0, count);
+      BitSet opening = (BitSet) all.clone();
+      opening.clear(0, count / 8);
+      var report = new MemberReport("a", count, State.DRAINING, all, Optional.of(opening), address);
+      Bytes metadata = report.metadata(Long.MAX_VALUE, error);
+
+      assertThat(metadata.length()).isLessThanOrEqualTo(CampaignConfig.MAX_METADATA_BYTES);
+      MemberReport read = MemberReport.parse("a", metadata).orElseThrow();
+      assertThat(read.address()).isEqualTo(address);
+      assertThat(read.opening().orElseThrow().nextSetBit(0)).isEqualTo(count / 8);
+      assertThat(read.equals(report)).isEqualTo(count <= 8_000);
+    }
+    assertThat(MemberReport.parse("a", MemberReport.joining("a", 1, address).metadata(7)))
+        .contains(MemberReport.joining("a", 1, address));
+  }
+
+  @Test
   void readsReportsOfLaterVersionsAndIgnoresOtherMetadata() {
     assertThat(MemberReport.parse("a", Bytes.utf8("shards=8 state=new owns=Aw zone=b address=x")))
         .contains(

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 /**
  * Runs production members against {@link ModelElections} in virtual time: first under random
  * faults, deployments and operator actions, then through one calm change of each kind. H-1 and H-3
- * are checked whenever work starts or is released, and H-2 and H-4 in the calm part.
+ * are checked whenever work starts or is released, and H-2 and H-4 in the calm part. {@link
+ * ModelHooks} checks H-6.
  */
 final class ShardSimulation {
   /** Longer than a member stays out after failures. */
@@ -37,7 +38,14 @@ final class ShardSimulation {
   private final long seed;
   private long ttl;
   private int count;
-  private int starts;
+  int starts;
+
+  /** These apply to the members that start from now on. */
+  String address = "";
+
+  Duration rebalanceDelay = Duration.ZERO;
+  BooleanSupplier hasHooks = () -> false;
+  private boolean faultsHooks;
 
   ShardSimulation(long seed) {
     this.seed = seed;
@@ -53,6 +61,18 @@ final class ShardSimulation {
     this.ttl = ttl;
   }
 
+  /** Gives most members hooks, which are slow or fail at times, and half the runs a delay. */
+  ShardSimulation withHooks() {
+    faultsHooks = true;
+    hasHooks = () -> time.random.nextInt(4) > 0;
+    rebalanceDelay = Duration.ofSeconds(time.random.nextBoolean() ? 0 : 8);
+    return this;
+  }
+
+  int lateCloses() {
+    return processes.stream().flatMap(it -> it.hooks.stream()).mapToInt(it -> it.lateCloses).sum();
+  }
+
   void run() {
     try {
       for (int i = time.random.nextInt(3); i >= 0; i--) {
@@ -61,6 +81,9 @@ final class ShardSimulation {
       for (int i = 0; i < 30; i++) {
         time.pass(time.upTo(time.random.nextBoolean() ? ttl : 2 * SECOND));
         injectFault();
+        if (faultsHooks && !live().isEmpty()) {
+          apply("change the hooks of", pick(live()), it -> it.hooks.ifPresent(this::injectFault));
+        }
       }
       heal();
       joinAndDrain();
@@ -82,22 +105,24 @@ final class ShardSimulation {
   }
 
   ModelProcess start() {
+    Optional<ModelHooks> hooks =
+        Optional.of(new ModelHooks(time)).filter(it -> hasHooks.getAsBoolean());
     ShardConfig config =
         new ShardConfig(
             "g",
             count,
             OptionalInt.empty(),
             ShardConfig.memberName("m", processes.size(), count),
-            "",
+            address,
             4,
             Duration.ofSeconds(1),
             Duration.ofSeconds(20),
-            Duration.ZERO,
-            Optional.empty(),
-            Optional.empty(),
+            rebalanceDelay,
+            hooks.map(it -> it::open),
+            hooks.map(it -> it::close),
             () -> false);
     ModelProcess process =
-        new ModelProcess(time, elections, config, ttl, it -> started(config, it));
+        new ModelProcess(time, elections, config, ttl, hooks, it -> started(config, it));
     processes.add(process);
     note("start", process);
     return process;
@@ -147,6 +172,16 @@ final class ShardSimulation {
           start();
         }
       }
+    }
+  }
+
+  private void injectFault(ModelHooks hooks) {
+    switch (time.random.nextInt(6)) {
+      case 0 -> hooks.maxOpenNanos = time.upTo(30 * SECOND);
+      case 1 -> hooks.maxCloseNanos = time.upTo(30 * SECOND);
+      case 2 -> hooks.openFails = true;
+      case 3 -> hooks.closeFails = true;
+      default -> hooks.heal();
     }
   }
 
@@ -233,6 +268,7 @@ final class ShardSimulation {
   private void heal() {
     for (ModelProcess process : live()) {
       process.workFails = false;
+      process.hooks.ifPresent(ModelHooks::heal);
       process.maxReturnNanos = 20 * MILLI;
       if (process.config.count() != count) {
         apply("drain", process, ModelProcess::drainAndExit);
@@ -241,7 +277,7 @@ final class ShardSimulation {
     while (live().size() < 2) {
       start();
     }
-    time.pass(5 * ttl + 40 * SECOND);
+    time.pass(5 * ttl + (faultsHooks ? 80 : 40) * SECOND);
     await("H-2: balance after the faults", SETTLE_NANOS, () -> isBalanced() && allAreActive());
   }
 
@@ -282,14 +318,14 @@ final class ShardSimulation {
           case BILLED_STORE -> 2 * ttl + 3 * SECOND;
         };
     await("the repair of a crash", limitNanos, () -> served(live()) == count);
-    await("H-2: balance after a crash", 2 * ttl, this::isBalanced);
+    await("H-2: balance after a crash", 2 * ttl + rebalanceDelay.toNanos(), this::isBalanced);
   }
 
   private void leaveShardsOfFailingMember() {
     List<ModelProcess> healthy = live();
     ModelProcess failing = start();
     failing.workFails = true;
-    time.pass(30 * SECOND);
+    time.pass(30 * SECOND + rebalanceDelay.toNanos());
     assertThat(served(healthy)).as("H-4: shards that healthy members serve").isEqualTo(count);
     apply("drain", failing, ModelProcess::drainAndExit);
     await("H-2: balance without a failing member", 30 * SECOND, this::isBalanced);
@@ -332,13 +368,13 @@ final class ShardSimulation {
             .allMatch(it -> it.members() == live.size() && it.unowned() == 0);
   }
 
-  private static int served(List<ModelProcess> members) {
+  static int served(List<ModelProcess> members) {
     BitSet shards = new BitSet();
     members.forEach(it -> shards.or(serving(it)));
     return shards.cardinality();
   }
 
-  private static BitSet serving(ModelProcess process) {
+  static BitSet serving(ModelProcess process) {
     return process.member.candidacies().serving();
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.shards.ModelElections.Kind;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +29,52 @@ class ShardSimulationTest {
     long from = Long.getLong("seeds.from", 15);
     LongStream.range(from, from + Long.getLong("seeds.count", 485))
         .forEach(it -> new ShardSimulation(it).run());
+  }
+
+  @Test
+  void h6_holdsInAFewSeeds() {
+    Long seed = Long.getLong("shards.seed");
+    int lateCloses = runWithHooks(seed == null ? LongStream.range(0, 15) : LongStream.of(seed));
+    assertThat(seed != null || lateCloses > 0).as("some leases were lost").isTrue();
+  }
+
+  @Test
+  @Tag("simulation")
+  void h6_holdsInManySeeds() {
+    long from = Long.getLong("seeds.from", 15);
+    runWithHooks(LongStream.range(from, from + Long.getLong("seeds.count", 285)));
+  }
+
+  private static int runWithHooks(LongStream seeds) {
+    int lateCloses = 0;
+    for (long seed : seeds.toArray()) {
+      ShardSimulation simulation = new ShardSimulation(seed).withHooks();
+      simulation.run();
+      lateCloses += simulation.lateCloses();
+    }
+    return lateCloses;
+  }
+
+  @Test
+  void h6_detectsACloseDuringACall() {
+    assertDetects(it -> it.ignoresCalls = true, "H-6: the end of a call");
+  }
+
+  @Test
+  void h6_detectsAReleaseDuringAClose() {
+    assertDetects(it -> it.ignoresLastAction = true, "H-6: a shard was released");
+  }
+
+  private static void assertDetects(Consumer<ModelElections> defect, String message) {
+    assertThatThrownBy(
+            () -> {
+              for (long seed = 0; seed < 50; seed++) {
+                ShardSimulation simulation = new ShardSimulation(seed).withHooks();
+                defect.accept(simulation.elections);
+                simulation.run();
+              }
+            })
+        .hasMessageStartingWith(message);
   }
 
   @Test
@@ -229,7 +276,7 @@ class ShardSimulationTest {
     return member;
   }
 
-  private static List<ModelProcess> settle(ShardSimulation simulation, int members) {
+  static List<ModelProcess> settle(ShardSimulation simulation, int members) {
     List<ModelProcess> started = Stream.generate(simulation::start).limit(members).toList();
     simulation.await("the first assignment", 20 * SECOND, simulation::isBalanced);
     simulation.time.pass(SECOND);
