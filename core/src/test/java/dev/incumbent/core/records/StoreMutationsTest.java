@@ -25,6 +25,7 @@ class StoreMutationsTest {
             ofRecords(),
             ofLengths(),
             ofFailovers(),
+            ofFailedOverWrites(),
             ofServerChanges(),
             ofSlowStandbys(),
             ofSharedRenewals())
@@ -269,7 +270,12 @@ class StoreMutationsTest {
                 "ReadContinuity",
                 "failedCalls == failedCallsAtLastRead",
                 "failedCalls >= failedCallsAtLastRead"),
-            "s2_restartsTheLeaseWaitAfterAnyFailedCallIfTheStoreNamesNoServer"),
+            "s2_restartsTheLeaseWaitAfterAnyFailedCallIfTheStoreNamesNoServer"));
+  }
+
+  private static Stream<Arguments> ofFailedOverWrites() {
+    Class<?> tests = StoreFailoverTest.class;
+    return Stream.of(
         arguments(
             "S-2: writes to whichever server answers",
             tests,

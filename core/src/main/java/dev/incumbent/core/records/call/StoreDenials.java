@@ -110,6 +110,7 @@ public final class StoreDenials {
   }
 
   void checkInvariants() {
-    check(reportedCause.equals(cause()), "the client's health has the current denial");
+    Optional<String> cause = byCall.isEmpty() ? Optional.empty() : cause();
+    check(reportedCause.equals(cause), "the client's health has the current denial");
   }
 }

@@ -78,6 +78,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private final PollSchedule polls;
   private final StoreRetryTimer readRetries;
   private final StoreRetryTimer writeRetries;
+  private final WriteConflicts conflicts;
   private final StaleReadGuard staleReads;
   private final RecordKnowledge knowledge;
   private final MissedRenewal missed = new MissedRenewal();
@@ -115,12 +116,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** The room in the window that the call in flight occupies. Present exactly while busy. */
   private Optional<CallWindow.Slot> slot = Optional.empty();
 
-  /** The version that the last write failed to replace, until the next read. */
-  private OptionalLong conflict = OptionalLong.empty();
-
-  /** The number of consecutive conflicts after which the record was unchanged. */
-  private long falseConflicts;
-
   /** The event number of the last read that failed or returned an unreadable record. */
   private long failedReadEvent;
 
@@ -143,6 +138,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     this.polls = new PollSchedule(step);
     this.readRetries = new StoreRetryTimer(step);
     this.writeRetries = new StoreRetryTimer(step);
+    this.conflicts = new WriteConflicts(step, calls.denials(), name, writeRetries);
     this.staleReads = new StaleReadGuard(step);
     this.knowledge =
         new RecordKnowledge(
@@ -241,10 +237,9 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   /** An election needs the liveness lock from its campaign until its release has been written. */
   public void updateLockNeed() {
-    boolean awaitsRequest = part.filter(Participation::awaitsRequest).isPresent();
     if (part.filter(it -> AdvertisedLock.isWanted(it.campaigns())).isPresent()) {
       lock.neededBy(name);
-    } else if (!binds() && !awaitsRequest) {
+    } else if (!binds() && part.stream().noneMatch(Participation::awaitsRequest)) {
       lock.notNeededBy(name);
     }
   }
@@ -581,41 +576,13 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       if (staleReads.mustReadAgain()) {
         polls.want();
       }
-      judgeConflict(version);
+      conflicts
+          .wasRead(version)
+          .ifPresent(it -> backOff(it, writeRetries, StoreDenials.writeOf(name)));
     } catch (CodecException e) {
       String cause = "record '" + name + "' is unreadable: " + e.getMessage();
       readFailed(Failure.of(FailureCode.UNAVAILABLE, cause), cause);
     }
-  }
-
-  /**
-   * A conflict means that another write succeeded, so the retry does not wait. But if the record is
-   * unchanged, it would repeat forever, so it backs off. One such conflict is normal after a
-   * failover.
-   */
-  private void judgeConflict(long version) {
-    if (conflict.isEmpty()) {
-      return;
-    }
-    // Where reads may be stale, they prove nothing, and StaleReadGuard backs off.
-    if (conflict.getAsLong() != version || step.capabilities().staleReads()) {
-      writeWorks();
-    } else if (++falseConflicts > 1) {
-      String message =
-          "the store rejects conditional writes to record '"
-              + name
-              + "' although it has not changed. Use a server that supports conditional writes";
-      Failure failure = Failure.of(FailureCode.UNAVAILABLE, message);
-      calls.denials().failed(StoreDenials.writeOf(name), true, false, failure);
-      backOff(failure, writeRetries, StoreDenials.writeOf(name));
-    }
-    conflict = OptionalLong.empty();
-  }
-
-  private void writeWorks() {
-    falseConflicts = 0;
-    writeRetries.succeeded();
-    calls.denials().succeeded(StoreDenials.writeOf(name));
   }
 
   private void write(PendingWrite write) {
@@ -657,7 +624,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       answered(true);
       polls.wrote(done);
       if (done) {
-        writeWorks();
+        conflicts.writeWorks();
         if (step.capabilities().staleReads()) {
           confirmed = ConfirmedState.of(sentNanos, write.write().after());
         } else if (replacesRead()) {
@@ -667,7 +634,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
         }
         knowledge.wasWritten(participation, write);
       } else {
-        conflict = OptionalLong.of(write.baseVersion());
+        conflicts.conflicted(write.baseVersion());
         participation.notApplied(write);
         knowledge.wasNotWritten();
         boolean leads = participation.binds(knowledge.known());
@@ -703,11 +670,9 @@ public final class RecordSync implements HeartbeatWatch.Follower {
    * gone or belong to another cluster.
    */
   public void loseIfGone(Failure failure) {
-    Optional<ReportedState> leading =
-        part.map(Participation::reported).filter(reported -> reported.held().isPresent());
-    if (failure.code() == FailureCode.LEADERSHIP_LOST && leading.isPresent()) {
+    if (failure.code() == FailureCode.LEADERSHIP_LOST && leads()) {
       step.warn("the leadership of '" + name + "' is lost: " + failure.message());
-      leading.get().sync(RecordState.none(name), false);
+      part.orElseThrow().reported().sync(RecordState.none(name), false);
     }
   }
 

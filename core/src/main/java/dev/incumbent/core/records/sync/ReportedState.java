@@ -207,9 +207,10 @@ public final class ReportedState {
   void checkInvariants(Optional<RecordState> accepted) {
     if (held.isPresent()) {
       FencingToken token = held.get().token();
+      RecordState.Lease lease = accepted.flatMap(RecordState::lease).orElse(null);
       check(!isNew(token), "a token is reported only once");
       check(
-          accepted.isPresent() && isHeld(accepted.get().heldBy(session.id()), token),
+          lease != null && lease.session().equals(session.id()) && lease.token().equals(token),
           "the end of a leadership is reported as soon as it is accepted");
     }
   }
