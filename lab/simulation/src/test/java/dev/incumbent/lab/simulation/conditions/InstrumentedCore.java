@@ -103,6 +103,9 @@ final class InstrumentedCore {
 
     @Override
     public @Nullable Void visitMethod(MethodTree method, String place) {
+      if (method.getName().toString().startsWith("checkInvariants")) {
+        return null; // Production never runs these conditions.
+      }
       return super.visitMethod(method, type + "." + method.getName());
     }
 
