@@ -53,7 +53,10 @@ public final class Quiescence {
   /** The liveness lock that this record advertises. Only a write of the record can change it. */
   private Optional<String> lock = Optional.empty();
 
-  /** The version of the session's last confirmed write. Any other one is another client's. */
+  /**
+   * The version of the session's last confirmed write; 0 before the first. A record with any other
+   * version was written by another client.
+   */
   private long writtenVersion;
 
   /** How many of the session's last confirmed writes in a row were plain. */

@@ -68,7 +68,10 @@ public final class YieldRequests {
   /** The earliest time of this client's next request. Valid while {@link #losses} is positive. */
   private long requestAtNanos;
 
-  /** When a request first fell due during these losses; empty if none has. */
+  /**
+   * When a request first fell due during these losses; empty if none has. The client's operations
+   * are not rejected as contended until the others have had {@link #NANOS} from then to yield.
+   */
   private OptionalLong firstRequestNanos = OptionalLong.empty();
 
   YieldRequests(RecordStep step, SessionId own) {
