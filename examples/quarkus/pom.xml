@@ -42,11 +42,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-jobs</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-locks</artifactId>
+      <artifactId>incumbent-quarkus</artifactId>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
@@ -59,6 +55,10 @@
     <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-rest</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-scheduler</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -51,6 +51,9 @@ final class ArrowRules {
     arrows.put(
         Module.SPRING,
         EnumSet.of(Module.API, Module.FENCES, Module.RECIPES, Module.MICROMETER, Module.SHARDS));
+    arrows.put(
+        Module.QUARKUS,
+        EnumSet.of(Module.API, Module.FENCES, Module.RECIPES, Module.MICROMETER, Module.JOBS));
     arrows.put(Module.SHARDS, EnumSet.of(Module.API, Module.CLIENT, Module.RECIPES));
     arrows.put(Module.LOCKS, EnumSet.of(Module.API, Module.RECIPES));
     arrows.put(Module.TEST, EnumSet.of(Module.API, Module.CLIENT, Module.KITS, Module.RECIPES));
@@ -59,7 +62,7 @@ final class ArrowRules {
     arrows.put(Module.PERIODIC, EnumSet.of(Module.API));
     arrows.put(Module.THREADS, EnumSet.noneOf(Module.class));
     addTools(arrows);
-    List.of(Module.MICROMETER, Module.SPRING, Module.EXAMPLES)
+    List.of(Module.MICROMETER, Module.SPRING, Module.QUARKUS, Module.EXAMPLES)
         .forEach(user -> arrows.get(user).add(Module.LOCKS));
     arrows.forEach(
         (user, used) -> {
@@ -67,7 +70,7 @@ final class ArrowRules {
             used.add(Module.THREADS);
           }
         });
-    List.of(Module.RECIPES, Module.JOBS, Module.SHARDS, Module.SPRING, Module.CLI)
+    List.of(Module.RECIPES, Module.JOBS, Module.SHARDS, Module.SPRING, Module.QUARKUS, Module.CLI)
         .forEach(user -> arrows.get(user).add(Module.PERIODIC));
     return arrows;
   }

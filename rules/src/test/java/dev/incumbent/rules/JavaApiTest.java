@@ -109,6 +109,7 @@ class JavaApiTest {
           "incumbent-spring-boot3",
           "incumbent-spring-boot4",
           "incumbent-micrometer",
+          "incumbent-quarkus",
           "incumbent-api",
           "incumbent-core",
           "incumbent-client",

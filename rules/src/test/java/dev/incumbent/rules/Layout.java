@@ -37,6 +37,7 @@ record Layout(String base) {
     LOCKS("locks"),
     MICROMETER("micrometer"),
     SPRING("spring"),
+    QUARKUS("quarkus"),
     FENCES("fence"),
     HISTORY("history"),
     KITS("kit"),

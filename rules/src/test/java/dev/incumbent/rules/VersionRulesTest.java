@@ -40,6 +40,7 @@ class VersionRulesTest {
     "examples/external-fence/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/micronaut/pom.xml, <incumbent.version>@</incumbent.version>",
     "examples/quarkus/pom.xml, <incumbent.version>@</incumbent.version>",
+    "testing/frameworks/src/test/quarkus/pom.xml, <incumbent.version>@</incumbent.version>",
     "apps/cli/src/dist/kubernetes/incumbent.yaml, image: localhost/incumbent:@"
   })
   void theClientsAndTheManifestHaveTheVersion(String file, String line) {

@@ -50,6 +50,16 @@ public final class ExampleBuild {
     return copy.resolve("target");
   }
 
+  /** Runs the tests of a copy of a project in {@code src/test}, and returns Maven's log. */
+  static synchronized String test(String project, String option) throws Exception {
+    Path copy = TARGET.resolve(project + "-tests");
+    Path log = TARGET.resolve(project + "-tests.log");
+    run(log, "rm", "-rf", copy, REPOSITORY);
+    run(log, "cp", "-R", TARGET.resolveSibling("src/test").resolve(project), copy);
+    maven(log, copy, option, "test");
+    return Files.readString(log);
+  }
+
   /**
    * Returns the class path of an application with these artifacts of Incumbent.
    *

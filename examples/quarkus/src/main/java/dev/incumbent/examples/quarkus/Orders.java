@@ -1,43 +1,23 @@
 package dev.incumbent.examples.quarkus;
 
-import dev.incumbent.Incumbent;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.fence.jdbc.FencedDataSource;
-import dev.incumbent.locks.Locks;
-import io.quarkus.narayana.jta.QuarkusTransaction;
-import jakarta.transaction.Status;
+import dev.incumbent.quarkus.ClusterLock;
+import dev.incumbent.quarkus.LockKey;
 import jakarta.transaction.Transactional;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Response;
-import java.time.Duration;
 import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
 
 /** Pays an order at most once, whichever replicas get the requests. */
 @Path("/orders")
 public class Orders {
-  private final Locks locks;
-
-  Orders(Incumbent incumbent, FencedDataSource database) {
-    locks =
-        Locks.builder(incumbent, "orders")
-            .wide()
-            .fencedBy(database.fence())
-            // The fence cannot see a JTA transaction that has no connection yet.
-            .transactionCheck(() -> QuarkusTransaction.getStatus() != Status.STATUS_NO_TRANSACTION)
-            .build();
-  }
-
-  /** Not transactional: the transaction must commit while the lock is held. */
   @POST
   @Path("/{id}/payment")
-  public String pay(@PathParam("id") long id) throws InterruptedException {
-    return locks.call(id, Duration.ofSeconds(5), lock -> payOnce(id));
-  }
-
+  @ClusterLock(name = "orders", wide = true, waitFor = "5s")
   @Transactional
-  String payOnce(long id) {
+  public String pay(@LockKey @PathParam("id") long id) {
     if (Payment.count("orderId", id) > 0) {
       return "already paid";
     }

@@ -36,7 +36,6 @@ public class DevModeTest {
       quarkus.http.port=%d
       quarkus.datasource.db-kind=h2
       quarkus.datasource.jdbc.url=jdbc:h2:mem:dev;DB_CLOSE_DELAY=-1
-      quarkus.hibernate-orm.multitenant=DATABASE
       quarkus.hibernate-orm.schema-management.strategy=update
       quarkus.devservices.enabled=false
       example.start=first
@@ -47,7 +46,7 @@ public class DevModeTest {
       new QuarkusDevModeTest()
           .withApplicationRoot(
               root ->
-                  root.addClasses(IncumbentBeans.class, FencedConnections.class, Start.class)
+                  root.addClasses(Start.class)
                       .addClasses(HeartbeatService.class, InvoiceJob.class, Orders.class)
                       .addClasses(Heartbeat.class, Invoice.class, Payment.class)
                       .addAsResource(
@@ -62,6 +61,7 @@ public class DevModeTest {
 
     assertThat(reload("failing")).isEqualTo(500);
     assertEnded(threads());
+    assertThat(reload("third")).isEqualTo(200);
   }
 
   /** Returns the status of the payment request that makes dev mode notice the change. */

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
@@ -26,7 +25,6 @@ class FencingTest {
   @Inject FencedDataSource database;
   @Inject TestCoordinator coordinator;
   @Inject Jobs jobs;
-  @Inject HeartbeatService service;
   @Inject Orders orders;
   @Inject Accounts accounts;
 
@@ -48,7 +46,7 @@ class FencingTest {
   @Test
   void auditReportsAWriteOutsideTheLock() {
     try (FenceAudit audit = FenceAudit.of(database)) {
-      orders.payOnce(2);
+      QuarkusTransaction.requiringNew().run(() -> new Payment().persist());
 
       assertThatThrownBy(audit::assertAllWritesFenced)
           .hasMessageContainingAll("insert into Payment", "was not fenced");
@@ -59,7 +57,9 @@ class FencingTest {
   @Test
   void rejectsAPausedLeadersWriteThatIsFlushedAtTheCommit() {
     Leadership paused = coordinator.awaitLeadership("heartbeat");
-    Callable<Object> write = Executors.callable(() -> service.beat(-1));
+    Heartbeat late = new Heartbeat();
+    Callable<Object> write =
+        Executors.callable(() -> QuarkusTransaction.requiringNew().run(late::persist));
     Runnable wake = coordinator.pause("heartbeat");
     try {
       assertThatThrownBy(() -> CurrentLeadership.call(paused, write))
@@ -67,14 +67,14 @@ class FencingTest {
     } finally {
       wake.run();
     }
-    assertThat(Heartbeat.count("token", -1L)).isZero();
+    assertThat(Heartbeat.count("id", late.id)).isZero();
   }
 
   @Test
   void readsUnderTheLockWhatWasCommittedSinceTheRequestsFirstRead() throws Exception {
     QuarkusTransaction.requiringNew().run(() -> new Account().persist());
     assertThat(balance()).isZero();
-    accounts.save(0, 10);
+    accounts.add(0, 10);
     assertThat(balance()).as("in the request's session").isZero();
     assertThat(QuarkusTransaction.requiringNew().call(FencingTest::balance)).isEqualTo(10);
 
@@ -88,14 +88,6 @@ class FencingTest {
   @Test
   void reservesTheClaimConnectionsAtStartup() {
     assertThatThrownBy(database::reserveClaimConnections).isInstanceOf(IllegalStateException.class);
-  }
-
-  @Test
-  void hibernateFailsWithoutARequestContext() {
-    FutureTask<String> task = new FutureTask<>(() -> orders.pay(4));
-    new Thread(task).start();
-
-    assertThatThrownBy(task::get).hasStackTraceContaining("no tenant identifier specified");
   }
 
   @Test

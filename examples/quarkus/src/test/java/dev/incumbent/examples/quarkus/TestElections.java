@@ -2,7 +2,6 @@ package dev.incumbent.examples.quarkus;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.test.TestCoordinator;
-import io.quarkus.test.Mock;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
@@ -18,7 +17,6 @@ final class TestElections {
 
   @Produces
   @Singleton
-  @Mock
   Incumbent incumbent(TestCoordinator coordinator) {
     return coordinator.connect();
   }

@@ -1,4 +1,4 @@
-package dev.incumbent.examples.quarkus;
+package shop;
 
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import io.quarkus.hibernate.orm.PersistenceUnitExtension;

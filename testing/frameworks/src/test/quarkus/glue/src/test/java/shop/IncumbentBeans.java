@@ -1,4 +1,4 @@
-package dev.incumbent.examples.quarkus;
+package shop;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.ClaimReservation;

@@ -1,0 +1,59 @@
+package dev.incumbent.quarkus;
+
+import jakarta.enterprise.util.Nonbinding;
+import jakarta.interceptor.InterceptorBinding;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a bean method on only one replica: the leader of the named election. It stays the leader
+ * between calls, and another takes over if it stops. For a cron job, prefer {@link ClusterJob}.
+ *
+ * <pre>
+ * &#64;Scheduled(every = "10s")
+ * &#64;LeaderOnly("outbox")
+ * &#64;Transactional
+ * void relay() { outbox.sendPending(); }
+ * </pre>
+ *
+ * <p><b>On a replica that is not the leader</b>, calls to a {@code void} or {@code @Scheduled}
+ * method are skipped. Any other method throws {@link dev.incumbent.error.RejectedException},
+ * because its caller expects a result. So does every call from a job, or from inside a transaction
+ * that began without this leadership.
+ *
+ * <p><b>At startup</b>, a call waits until the replica is elected, or sees the leader renew its
+ * lease, for up to {@code incumbent.startup-wait}. <b>At shutdown</b>, a running call gets the stop
+ * signal, and has the rest of the lease to finish.
+ *
+ * <p>The check runs inside Quarkus' security checks and outside {@code @Transactional}. The method
+ * must not be private or static, and must finish its work before it returns: it cannot return a
+ * future or a reactive type.
+ *
+ * <p>Guarantees: the leadership is not released while the method is running, unless its lease
+ * expires (<a href="{@docRoot}/guarantees.html#S-5">S-5</a>). The database rejects a former
+ * leader's transactions on the fenced data source (<a
+ * href="{@docRoot}/guarantees.html#S-3">S-3</a>).
+ *
+ * <p>Not guaranteed: fencing of any other effect, such as an HTTP call, or of work on other
+ * threads. Unlike in Spring, a new leader does not make up for skipped calls, and a leader whose
+ * method keeps failing does not hand over.
+ */
+@Documented
+@InterceptorBinding
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+public @interface LeaderOnly {
+  /** The name of the election. */
+  @Nonbinding
+  String value();
+
+  /**
+   * The {@code @Named} {@link dev.incumbent.fencing.Fence} beans that each new leader claims (S-4),
+   * besides the data source's fence. All methods of an election must name the same ones.
+   */
+  @Nonbinding
+  String[] fences() default {};
+}

@@ -1,0 +1,207 @@
+package dev.incumbent.quarkus.internal;
+
+import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.internal.PreferenceWait;
+import dev.incumbent.jobs.Jobs;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
+import dev.incumbent.spi.ThisHost;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.ConfigProvider;
+
+/** The properties under {@code incumbent}, with the Spring Boot starter's names. Thread-safe. */
+@Singleton
+final class QuarkusSettings {
+  /** Quarkus' name for the data source that has none. */
+  static final String DEFAULT_DATA_SOURCE = "<default>";
+
+  private static final String IN_DATA_SOURCE = "datasource";
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$?\\{([^{}:]+)(?::([^{}]*))?}");
+
+  private final Config config = ConfigProvider.getConfig();
+
+  /** Whether the application has an optional class. */
+  static boolean isPresent(String type) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return loader.getResource(type.replace('.', '/') + ".class") != null;
+  }
+
+  /** Applies a property if it is set, and names it in what {@code use} rejects. */
+  <T> void apply(String name, Class<T> type, Consumer<T> use) {
+    try {
+      config.getOptionalValue("incumbent." + name, type).ifPresent(use);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalStateException("incumbent." + name + ": " + e.getMessage());
+    }
+  }
+
+  <T> Optional<T> find(String name, Class<T> type) {
+    List<T> found = new ArrayList<>();
+    apply(name, type, found::add);
+    return found.stream().findAny();
+  }
+
+  /** MicroProfile Config would read a misspelled "true" as false, and so turn the fence off. */
+  boolean flag(String name, boolean otherwise) {
+    String text = find(name, String.class).orElse(String.valueOf(otherwise)).strip();
+    if (!text.matches("(?i)true|false")) {
+      throw new IllegalStateException(
+          "incumbent.%s is '%s'. Use true or false.".formatted(name, text));
+    }
+    return Boolean.parseBoolean(text);
+  }
+
+  boolean isFenced() {
+    return flag("fenced", true);
+  }
+
+  boolean campaigns() {
+    return flag("campaign", true);
+  }
+
+  String dataSource() {
+    return find("data-source", String.class).orElse(DEFAULT_DATA_SOURCE);
+  }
+
+  String coordinator() {
+    String value = find("coordinator", String.class).orElse(IN_DATA_SOURCE);
+    if (!value.equals(IN_DATA_SOURCE) && !value.contains(":")) {
+      throw new IllegalStateException(
+          "incumbent.coordinator is '%s'. Use datasource, or a URI such as etcd://HOST:PORT/PREFIX."
+              .formatted(value));
+    }
+    return value;
+  }
+
+  boolean isInDataSource() {
+    return coordinator().equals(IN_DATA_SOURCE);
+  }
+
+  /** Whether the data source must detect crashes: it is asked to, and the coordinator cannot. */
+  boolean detectsCrashes() {
+    return flag("detect-crashes", false)
+        && !coordinator()
+            .matches("datasource|(mem|incumbent[^:]*|(jdbc:)?(postgres(ql)?|mysql|mariadb)):.*");
+  }
+
+  boolean isAfterLease() {
+    return find("revocation", Revocation.class).equals(Optional.of(Revocation.AFTER_LEASE));
+  }
+
+  /** Jobs and locks get a longer lease, unless the TTL is set. */
+  ClientConfig client() {
+    List<ClientConfig> steps = new ArrayList<>(List.of(ClientConfig.ofThisProcess()));
+    apply(
+        "candidate",
+        String.class,
+        it -> steps.set(0, ClientConfig.of(new CandidateName(it).value())));
+    if (!isInDataSource()) {
+      steps.set(0, steps.get(0).withDefaultTtl(Coordinators.defaultTtl(coordinator())));
+    }
+    apply("ttl", Duration.class, it -> steps.set(0, steps.get(0).withTtl(it)));
+    return flag("shared-renewals", false) ? steps.get(0).withSharedRenewals() : steps.get(0);
+  }
+
+  String candidate() {
+    return find("candidate", String.class).orElseGet(ThisHost::process);
+  }
+
+  /** The default outlasts the lease of a predecessor that has crashed. */
+  Duration startupWait() {
+    Duration wait =
+        find("startup-wait", Duration.class)
+            .orElseGet(() -> client().timings().ttl().plusSeconds(10));
+    if (wait.isNegative() || wait.compareTo(Duration.ofHours(2)) > 0) {
+      throw new IllegalStateException("incumbent.startup-wait is " + wait + ". Use 0s to 2h.");
+    }
+    return wait;
+  }
+
+  LeadOptions leadOptions(List<Fence> fences) {
+    boolean isFast = flag("fast-failover", false);
+    if (isFast && (isAfterLease() || fences.isEmpty())) {
+      throw new IllegalStateException(
+          "incumbent.fast-failover needs a fenced data source, and contradicts incumbent.revocation=after-lease. Remove it.");
+    }
+    Optional<Duration> after = find("prefer-after", Duration.class);
+    Duration interval =
+        find("prefer-interval", Duration.class).orElse(PreferenceWait.DEFAULT_INTERVAL);
+    LeadOptions options =
+        LeadOptions.defaults()
+            .candidate(candidate())
+            .priority(find("priority", Integer.class).orElse(0))
+            .campaign(it -> after.isPresent() ? it.preferred(after.get(), interval) : it);
+    options = fences.isEmpty() ? options : options.fencedBy(fences.toArray(Fence[]::new));
+    options =
+        isAfterLease() ? options.campaign(it -> it.revocation(Revocation.AFTER_LEASE)) : options;
+    return isFast ? options.fastFailover() : options;
+  }
+
+  Jobs.Builder configure(Jobs.Builder jobs) {
+    config.getOptionalValue("quarkus.application.name", String.class).ifPresent(jobs::application);
+    apply("jobs.application", String.class, jobs::application);
+    apply("jobs.poll-interval", Duration.class, jobs::pollInterval);
+    apply("jobs.max-concurrent-runs", Integer.class, jobs::maxConcurrentRuns);
+    apply("jobs.max-elected-ahead", Integer.class, jobs::maxElectedAhead);
+    apply("jobs.history-size", Integer.class, jobs::historySize);
+    apply("jobs.shutdown-timeout", Duration.class, jobs::shutdownTimeout);
+    return jobs.candidate(candidate())
+        .createTables(flag("create-tables", true))
+        .cronEnabled(flag("jobs.cron-enabled", true))
+        .secondary(flag("jobs.secondary", false));
+  }
+
+  /** The names of the properties that match. */
+  Stream<String> names(String pattern) {
+    return StreamSupport.stream(config.getPropertyNames().spliterator(), false)
+        .filter(it -> it.matches(pattern));
+  }
+
+  boolean hasSchemaTenants() {
+    return names("quarkus\\.hibernate[-.]orm\\.(.*\\.)?multitenant")
+        .anyMatch(it -> "schema".equalsIgnoreCase(config.getConfigValue(it).getValue()));
+  }
+
+  /** Replaces the placeholders in an annotation's attribute. */
+  String resolve(String text) {
+    return PLACEHOLDER
+        .matcher(text)
+        .replaceAll(
+            it ->
+                Matcher.quoteReplacement(
+                    config
+                        .getOptionalValue(it.group(1), String.class)
+                        .or(() -> Optional.ofNullable(it.group(2)))
+                        .orElseThrow(
+                            () ->
+                                new IllegalArgumentException(
+                                    "The property "
+                                        + it.group(1)
+                                        + " is not set. Set it, or give a default."))))
+        .strip();
+  }
+
+  List<String> resolve(String[] texts) {
+    return Stream.of(texts).map(this::resolve).distinct().sorted().toList();
+  }
+
+  /** The duration in an annotation's attribute, unless that is empty. */
+  Optional<Duration> duration(String text) {
+    return Optional.of(resolve(text))
+        .filter(it -> !it.isEmpty())
+        .map(config.getConverter(Duration.class).orElseThrow()::convert);
+  }
+}

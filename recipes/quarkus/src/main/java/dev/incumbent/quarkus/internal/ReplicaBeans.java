@@ -1,0 +1,62 @@
+package dev.incumbent.quarkus.internal;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.jobs.Jobs;
+import io.quarkus.arc.DefaultBean;
+import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.Typed;
+import jakarta.inject.Singleton;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
+
+/**
+ * The beans that an application can inject. Only {@code Incumbent} gives way to the application's
+ * own. A second fence is an ambiguity that fails the build, instead of a fence that nothing claims.
+ */
+@Singleton
+final class ReplicaBeans {
+  @Produces
+  @Singleton
+  @DefaultBean
+  Incumbent incumbent(QuarkusSettings settings, QuarkusDatabase database) throws SQLException {
+    if (!settings.isInDataSource()) {
+      return Incumbent.connect(settings.coordinator(), settings.client());
+    }
+    DataSource pool = database.pool();
+    return database.schema().isPresent() && isPostgres(pool)
+        ? Incumbent.connect(pool, settings.client(), database.schema().get())
+        : Incumbent.connect(pool, settings.client());
+  }
+
+  /** Elsewhere the election tables are in the database that the URL names. */
+  private static boolean isPostgres(DataSource pool) throws SQLException {
+    try (Connection connection = pool.getConnection()) {
+      return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
+    }
+  }
+
+  @Produces
+  @Singleton
+  @Typed(FencedDataSource.class) // Otherwise it would compete with the pool as a DataSource.
+  FencedDataSource fenced(QuarkusDatabase database) {
+    return database.fenced();
+  }
+
+  @Produces
+  @Singleton
+  LeadOptions leadOptions(QuarkusSettings settings, QuarkusDatabase database) {
+    return settings.leadOptions(database.fences(List.of()));
+  }
+
+  @Produces
+  @Singleton
+  Jobs jobs(Incumbent incumbent, QuarkusSettings settings, QuarkusDatabase database) {
+    return settings
+        .configure(Jobs.builder(incumbent, database.fenced()).maxConcurrentRuns(database.budget()))
+        .build();
+  }
+}
