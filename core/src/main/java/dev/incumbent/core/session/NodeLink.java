@@ -36,7 +36,10 @@ final class NodeLink {
   private final Backoff backoff;
   private State state = State.WAITING;
 
-  /** The number of the current connection. In {@code WAITING} it is that of the lost one. */
+  /**
+   * The number of the current connection. In {@code WAITING} it is that of the lost one. The host
+   * puts it on each message, so a late one from an earlier connection finds no link.
+   */
   private long connection;
 
   /**

@@ -104,7 +104,8 @@ public final class StoreCallTable {
 
   /**
    * The latest event number at which a call was started that has succeeded, so the store was
-   * reachable then or later. A conflict counts as a success.
+   * reachable then or later. A conflict counts as a success. A renewal is acknowledged only once
+   * this has reached its arrival, so a late reply to an older call renews nothing.
    */
   private long answeredEvent;
 

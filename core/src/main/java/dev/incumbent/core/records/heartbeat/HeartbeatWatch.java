@@ -93,7 +93,8 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
 
   /**
    * Whether the last count was seen to rise from an earlier one, without a gap. Its age is then
-   * measured on this process's clock, and its timestamp is ignored.
+   * measured on this process's clock, and its timestamp is ignored. Only such a chain is worth
+   * asking the store to carry its heartbeats in notifications.
    */
   private boolean sawChange;
 

@@ -32,7 +32,10 @@ public final class AdvertisedLock {
 
   private final RecordStep step;
 
-  /** The elections whose records may advertise the lock, now or with their next write. */
+  /**
+   * The elections whose records may advertise the lock, each from its campaign until its release is
+   * written. The host keeps the lock while there is one, or standbys would see a crash.
+   */
   private final Set<ElectionName> elections = new TreeSet<>();
 
   /** Present while this client holds the lock. It is advertised only after the backoff. */
