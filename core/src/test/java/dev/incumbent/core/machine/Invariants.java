@@ -74,13 +74,13 @@ final class Invariants {
 
   void check(CoordinatorState before, ApplyResult applied, CoordinatorState after) {
     applied.electionEvents().forEach(this::observe);
-    after.checkInvariants();
     checkChanges(applied, after);
     checkElections(applied, after);
     checkSessions(after);
     checkCommand(before, applied, after);
     checkFloor(before, applied, after);
     assertThat(applied.results()).hasSameSizeAs(applied.entry().commands());
+    after.checkInvariants();
   }
 
   private void observe(ElectionEvent event) {

@@ -206,7 +206,7 @@ class StoreMutationsTest {
         arguments(
             "S-1: forgets the largest token that it saw",
             tests,
-            mutation(tests, "RollbackGuard", "floor = Math.max(floor, token);", "floor = 0;"),
+            mutation(tests, "RollbackGuard", "floor = Math.max(floor, token);", "floor = token;"),
             "s1_grantsAboveATokenThatOnlyAQueryHasSeen"),
         arguments(
             "S-2: grants while a lease that it saw may run",
