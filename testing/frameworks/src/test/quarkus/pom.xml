@@ -12,6 +12,7 @@
   <modules>
     <module>database</module>
     <module>no-database</module>
+    <module>hibernate</module>
     <module>glue</module>
   </modules>
 

@@ -1,5 +1,10 @@
 package dev.incumbent.quarkus.internal;
 
+import static dev.incumbent.error.FailureCode.REJECTED;
+import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
+
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
@@ -12,6 +17,9 @@ import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.build.compatible.spi.Parameters;
 import jakarta.enterprise.inject.build.compatible.spi.SyntheticBeanCreator;
 import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanManager;
+import jakarta.transaction.Status;
+import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -25,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -37,11 +44,8 @@ public final class AnnotatedMethods {
       List.of(LeaderOnly.class, ClusterJob.class, ClusterLock.class, LockKey.class);
 
   /** By name, because an application has only some of them. */
-  private static final Pattern ASYNCHRONOUS =
-      Pattern.compile(
-          "java\\.util\\.concurrent\\.(Future|CompletionStage|Flow\\$Publisher)|io\\.smallrye\\.mutiny\\.Uni"
-              + "|org\\.reactivestreams\\.Publisher|io\\.vertx\\.core\\.Future"
-              + "|kotlin\\.coroutines\\.Continuation|kotlinx\\.coroutines\\.(Job|flow\\.Flow)");
+  private static final String ASYNCHRONOUS =
+      ".*\\.(concurrent\\.(Future|CompletionStage|Flow.Publisher)|mutiny\\.Uni|reactivestreams\\.Publisher|vertx\\.core\\.Future|coroutines\\.(Job|flow\\.Flow))";
 
   record BeanMethod(Bean<?> bean, Method method) {}
 
@@ -54,19 +58,17 @@ public final class AnnotatedMethods {
       AnnotatedMethods found = new AnnotatedMethods();
       List<String> classes = List.of(parameters.get("classes", String[].class));
       Set<String> removed = new TreeSet<>(List.of(parameters.get("jobs", String[].class)));
-      for (Bean<?> bean :
-          Arc.container().beanManager().getBeans(Object.class, Any.Literal.INSTANCE)) {
+      BeanManager beans = Arc.container().beanManager();
+      for (Bean<?> bean : beans.getBeans(Object.class, Any.Literal.INSTANCE)) {
         if (((InjectableBean<?>) bean).getKind() == InjectableBean.Kind.CLASS
             && classes.contains(bean.getBeanClass().getName())) {
           removed.remove(bean.getBeanClass().getName());
           find(bean.getBeanClass()).forEach(it -> found.methods.add(new BeanMethod(bean, it)));
         }
       }
-      if (!removed.isEmpty()) {
-        throw new IllegalStateException(
-            "The jobs of %s would never run, because Quarkus has removed the bean as unused. Add @Unremovable to its class."
-                .formatted(String.join(", ", removed)));
-      }
+      require(
+          removed.isEmpty(),
+          "Quarkus has removed the jobs of " + removed + " as unused. Add @Unremovable there.");
       return found;
     }
   }
@@ -76,13 +78,18 @@ public final class AnnotatedMethods {
    */
   void forEach(Class<? extends Annotation> annotation, Consumer<BeanMethod> use) {
     for (BeanMethod it : methods) {
-      try {
-        if (it.method().isAnnotationPresent(annotation)) {
-          use.accept(it);
-        }
-      } catch (IllegalArgumentException | DateTimeException | RejectedException e) {
-        throw invalid(annotation, it.method(), String.valueOf(e.getMessage()));
+      if (it.method().isAnnotationPresent(annotation)) {
+        explain(annotation, it.method(), () -> use.accept(it));
       }
+    }
+  }
+
+  private static void explain(Class<?> annotation, Method method, Runnable check) {
+    try {
+      check.run();
+    } catch (IllegalArgumentException | DateTimeException | RejectedException e) {
+      String where = "@" + annotation.getSimpleName() + " on " + name(method);
+      throw new IllegalStateException(where + ": " + e.getMessage());
     }
   }
 
@@ -93,53 +100,34 @@ public final class AnnotatedMethods {
       for (Method method : owner.getDeclaredMethods()) {
         List<?> signature = List.of(method.getName(), List.of(method.getParameterTypes()));
         Method called = effective.computeIfAbsent(signature, any -> method);
-        for (Class<? extends Annotation> annotation : ANNOTATIONS) {
-          Optional<String> problem =
-              has(method, annotation)
-                  ? findProblem(type, method, called, annotation)
-                  : Optional.empty();
-          if (problem.isPresent()) {
-            throw invalid(annotation, method, problem.get());
-          }
-        }
+        ANNOTATIONS.stream()
+            .filter(it -> has(method, it))
+            .forEach(it -> explain(it, method, () -> check(type, method, called, it)));
       }
     }
     return effective.values().stream()
-        .filter(
-            it -> ANNOTATIONS.stream().anyMatch(it::isAnnotationPresent) && !isGenericBridge(it))
+        .filter(it -> ANNOTATIONS.stream().anyMatch(it::isAnnotationPresent))
+        .filter(it -> !isGenericBridge(it))
         .toList();
   }
 
-  private static Optional<String> findProblem(
+  private static void check(
       Class<?> type, Method method, Method called, Class<? extends Annotation> annotation) {
-    int modifiers = method.getModifiers();
-    boolean isVisible =
-        Modifier.isPublic(modifiers)
-            || Modifier.isProtected(modifiers)
-            || method.getDeclaringClass().getPackageName().equals(type.getPackageName());
-    String problem = null;
-    if (!isVisible) {
-      problem = "The bean's class is in another package, and cannot override it. Make it public.";
-    } else if (!has(called, annotation)) {
-      problem =
-          "%s overrides it, and does not inherit the annotation. Repeat it there."
-              .formatted(name(called));
-    } else if (annotation == LockKey.class && !called.isAnnotationPresent(ClusterLock.class)) {
-      problem = "The method takes no lock. Add @ClusterLock.";
-    } else if (isAsynchronous(method)) {
-      problem =
-          "Its work can continue after it returns, unfenced. Make the method blocking, with a plain result.";
-    }
-    return Optional.ofNullable(problem);
-  }
-
-  private static boolean isAsynchronous(Method method) {
-    return Stream.concat(
-                supertypes(method.getReturnType()),
-                Stream.of(method.getParameterTypes())
-                    .filter(it -> it.getName().endsWith("Continuation")))
-            .anyMatch(it -> ASYNCHRONOUS.matcher(it.getName()).matches())
-        || has(method, "NonBlocking");
+    boolean isVisible = (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0;
+    require(
+        isVisible || method.getDeclaringClass().getPackageName().equals(type.getPackageName()),
+        "The bean's class is in another package, and cannot override it. Make it public.");
+    require(
+        has(called, annotation),
+        name(called) + " overrides it, and does not inherit the annotation. Repeat it there.");
+    boolean isLocked = called.isAnnotationPresent(ClusterLock.class);
+    require(isLocked || annotation != LockKey.class, "The method takes no lock. Add @ClusterLock.");
+    boolean isAsynchronous =
+        supertypes(method.getReturnType()).anyMatch(it -> it.getName().matches(ASYNCHRONOUS))
+            || method.toString().contains("kotlin.coroutines.Continuation");
+    require(
+        !isAsynchronous && !has(method, "NonBlocking"),
+        "Its work can continue after it returns, unfenced. Make the method blocking, with a plain result.");
   }
 
   private static boolean has(Method method, Class<? extends Annotation> annotation) {
@@ -153,38 +141,39 @@ public final class AnnotatedMethods {
         .anyMatch(it -> it.annotationType().getSimpleName().matches(simpleName));
   }
 
-  static boolean isScheduled(Method method) {
-    return has(method, "Scheduled|Schedules");
-  }
-
   /** Other bridges only make an inherited method public, and stand for it. */
   private static boolean isGenericBridge(Method method) {
     return method.isBridge()
         && Stream.of(method.getDeclaringClass().getDeclaredMethods())
-            .anyMatch(
-                it ->
-                    !it.isBridge()
-                        && it.getName().equals(method.getName())
-                        && it.getParameterCount() == method.getParameterCount());
+            .filter(it -> !it.isBridge() && it.getName().equals(method.getName()))
+            .anyMatch(it -> it.getParameterCount() == method.getParameterCount());
   }
 
   /** The type, its superclasses, and then their interfaces. */
   private static Stream<Class<?>> supertypes(Class<?> type) {
     List<Class<?>> classes =
         Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass).toList();
-    return Stream.concat(
-        classes.stream(),
-        classes.stream()
-            .flatMap(it -> Stream.of(it.getInterfaces()))
-            .flatMap(AnnotatedMethods::supertypes));
+    Stream<Class<?>> interfaces = classes.stream().flatMap(it -> Stream.of(it.getInterfaces()));
+    return Stream.concat(classes.stream(), interfaces.flatMap(AnnotatedMethods::supertypes));
   }
 
   static String name(Method method) {
     return method.getDeclaringClass().getSimpleName() + "." + method.getName() + "()";
   }
 
-  private static IllegalStateException invalid(Class<?> annotation, Method method, String problem) {
-    return new IllegalStateException(
-        "@%s on %s: %s".formatted(annotation.getSimpleName(), name(method), problem));
+  static RuntimeException notRun(FailureCode code, Method method, String why) {
+    return Failure.of(code, name(method) + " did not run, because " + why).toException();
+  }
+
+  /** What the start has prepared for a method. */
+  static <T> T prepared(Map<Method, T> all, Method method) {
+    String why = "the application has not started. Call it from an observer of StartupEvent.";
+    return Optional.ofNullable(all.get(method)).orElseThrow(() -> notRun(REJECTED, method, why));
+  }
+
+  /** Also after the transaction's end, while a {@code Transactional} method would still join it. */
+  static boolean isInTransaction(Instance<TransactionSynchronizationRegistry> transactions) {
+    return transactions.isResolvable()
+        && transactions.get().getTransactionStatus() != Status.STATUS_NO_TRANSACTION;
   }
 }

@@ -3,6 +3,9 @@ package dev.incumbent.quarkus.internal;
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
+import dev.incumbent.quarkus.internal.JobMethods.JobInterceptor;
+import dev.incumbent.quarkus.internal.LeaderMethods.LeaderInterceptor;
+import dev.incumbent.quarkus.internal.LockMethods.LockInterceptor;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.build.compatible.spi.BeanInfo;
 import jakarta.enterprise.inject.build.compatible.spi.BuildCompatibleExtension;
@@ -46,9 +49,9 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
 
   private static final Map<String, Class<? extends Annotation>> INTERCEPTORS =
       Map.of(
-          LeaderMethods.LeaderInterceptor.class.getName(), LeaderOnly.class,
-          JobMethods.JobInterceptor.class.getName(), ClusterJob.class,
-          LockMethods.LockInterceptor.class.getName(), ClusterLock.class);
+          LeaderInterceptor.class.getName(), LeaderOnly.class,
+          JobInterceptor.class.getName(), ClusterJob.class,
+          LockInterceptor.class.getName(), ClusterLock.class);
 
   /** A class with one of these is a bean, unless the application has turned it off. */
   private static final Pattern BEAN_ANNOTATION =
@@ -68,14 +71,9 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
   @Discovery
   public void addBeans(ScannedClasses classes) {
     AnnotatedMethods.ANNOTATIONS.forEach(it -> classes.add(it.getName()));
-    Stream.of(
-            QuarkusSettings.class,
-            QuarkusDatabase.class,
-            ReplicaBeans.class,
-            ReplicaLifecycle.class,
-            LeaderMethods.class,
-            JobMethods.class,
-            LockMethods.class)
+    Stream.of(QuarkusSettings.class, QuarkusDatabase.class, ReplicaBeans.class)
+        .forEach(it -> classes.add(it.getName()));
+    Stream.of(ReplicaLifecycle.class, LeaderMethods.class, JobMethods.class, LockMethods.class)
         .forEach(it -> classes.add(it.getName()));
     INTERCEPTORS.keySet().forEach(classes::add);
     if (QuarkusSettings.isPresent(QUALIFIER) && new QuarkusSettings().isFenced()) {
@@ -93,12 +91,7 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
    * In the source, the bindings would have to be legal on classes, where they cannot work. They are
    * copied from this method, because {@code AnnotationBuilder} finds no implementation in Quarkus.
    */
-  @Enhancement(
-      types = {
-        LeaderMethods.LeaderInterceptor.class,
-        JobMethods.JobInterceptor.class,
-        LockMethods.LockInterceptor.class
-      })
+  @Enhancement(types = {LeaderInterceptor.class, JobInterceptor.class, LockInterceptor.class})
   @LeaderOnly("")
   @ClusterJob(name = "", cron = "")
   @ClusterLock(name = "")

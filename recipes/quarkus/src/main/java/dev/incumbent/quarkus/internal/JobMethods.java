@@ -1,11 +1,16 @@
 package dev.incumbent.quarkus.internal;
 
+import static dev.incumbent.error.FailureCode.REJECTED;
+import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
+import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
+
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.quarkus.ClusterJob;
+import dev.incumbent.quarkus.internal.AnnotatedMethods.BeanMethod;
 import io.quarkus.arc.Arc;
 import io.quarkus.arc.ClientProxy;
 import io.quarkus.arc.InjectableBean;
@@ -15,7 +20,7 @@ import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Instance;
-import jakarta.enterprise.inject.spi.Bean;
+import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import jakarta.interceptor.AroundInvoke;
@@ -24,14 +29,19 @@ import jakarta.interceptor.InvocationContext;
 import jakarta.transaction.Status;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import jakarta.transaction.Transactional;
+import jakarta.transaction.Transactional.TxType;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -40,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /** Schedules {@link ClusterJob} methods, and runs their attempts. Thread-safe. */
 @Singleton
 final class JobMethods {
-  private record JobCall(Method method, JobRun run, DataSource database, boolean isTransactional) {}
+  private record JobCall(JobRun run, DataSource database, boolean isTransactional) {}
 
   /** Set from the start of an attempt until its call reaches the interceptor. */
   private static final ThreadLocal<@Nullable JobCall> PENDING = new ThreadLocal<>();
@@ -60,18 +70,11 @@ final class JobMethods {
           Method method = it.method();
           boolean isTransactional = isTransactional(it.bean().getBeanClass(), method);
           JobDefinition job = define(method, settings, database);
-          if (!names.add(job.name())) {
-            throw new IllegalArgumentException(
-                "Another job is also named '" + job.name() + "'. Give each its own name.");
-          }
+          require(names.add(job.name()), "Another job has the same name. Give each its own.");
           method.setAccessible(true);
           Jobs jobs = jobBeans.get();
-          JobTask task =
-              run ->
-                  attempt(
-                      it.bean(),
-                      new JobCall(method, run, jobs.dataSource(), isTransactional),
-                      loader);
+          DataSource source = jobs.dataSource();
+          JobTask task = run -> attempt(it, new JobCall(run, source, isTransactional), loader);
           checked.add(
               isTransactional
                   ? () -> jobs.scheduleWithOwnTransaction(job, task)
@@ -84,14 +87,13 @@ final class JobMethods {
 
   static JobDefinition define(Method method, QuarkusSettings settings, QuarkusDatabase database) {
     List<Class<?>> parameters = List.of(method.getParameterTypes());
-    if (method.getReturnType() != void.class
-        || !(parameters.isEmpty() || parameters.equals(List.of(JobRun.class)))) {
-      throw new IllegalArgumentException(
-          "The method must return void, and take a JobRun or no parameter.");
-    } else if (AnnotatedMethods.has(method, "Scheduled|Schedules|LeaderOnly|SchedulerLock")) {
-      throw new IllegalArgumentException(
-          "A job has its own schedule and election. Remove @Scheduled, @LeaderOnly and @SchedulerLock.");
-    }
+    boolean takesRun = parameters.isEmpty() || parameters.equals(List.of(JobRun.class));
+    require(
+        takesRun && method.getReturnType() == void.class,
+        "The method must return void, and take a JobRun or no parameter.");
+    require(
+        !AnnotatedMethods.has(method, "Schedule[ds]|LeaderOnly|SchedulerLock"),
+        "A job has its own schedule and election. Remove @Scheduled, @LeaderOnly and @SchedulerLock.");
     ClusterJob declared = method.getAnnotation(ClusterJob.class);
     String name = settings.resolve(declared.name());
     String cron = settings.resolve(declared.cron());
@@ -108,44 +110,37 @@ final class JobMethods {
     job = settings.duration(declared.timeout()).map(job::timeout).orElse(job);
     job = declared.maxAttempts() == 0 ? job : job.maxAttempts(declared.maxAttempts());
     job = declared.fastFailover() && !settings.isAfterLease() ? job : job.withoutFastFailover();
-    return job.alsoFencedBy(
-        settings.resolve(declared.fences()).stream()
-            .map(database::fenceBean)
-            .toArray(Fence[]::new));
+    Stream<Fence> fences = settings.resolve(declared.fences()).stream().map(database::fenceBean);
+    return job.alsoFencedBy(fences.toArray(Fence[]::new));
   }
 
   /** Looks at the method, then at the class, and in each also at stereotypes. */
   static boolean isTransactional(Class<?> type, Method method) {
-    Transactional.TxType kind =
-        Stream.of(method.getAnnotations(), type.getAnnotations())
-            .flatMap(
-                own ->
-                    Stream.concat(
-                        Stream.of(own),
-                        Stream.of(own)
-                            .flatMap(it -> Stream.of(it.annotationType().getAnnotations()))))
-            .flatMap(
-                it -> it instanceof Transactional found ? Stream.of(found.value()) : Stream.empty())
-            .findFirst()
-            .orElse(Transactional.TxType.NEVER);
-    if (kind == Transactional.TxType.MANDATORY) {
-      throw new IllegalArgumentException(
-          "A job starts without a transaction. Replace MANDATORY with REQUIRED.");
-    }
-    return kind == Transactional.TxType.REQUIRED || kind == Transactional.TxType.REQUIRES_NEW;
+    TxType kind = findType(method).or(() -> findType(type)).orElse(TxType.NEVER);
+    require(kind != TxType.MANDATORY, "A job starts without a transaction. Remove MANDATORY.");
+    return kind == TxType.REQUIRED || kind == TxType.REQUIRES_NEW;
+  }
+
+  private static Optional<TxType> findType(AnnotatedElement element) {
+    var stereotypes = Stream.of(element.getAnnotations()).map(Annotation::annotationType);
+    return Stream.concat(Stream.of(element), stereotypes)
+        .flatMap(it -> Stream.ofNullable(it.getAnnotation(Transactional.class)))
+        .map(Transactional::value)
+        .findFirst();
   }
 
   /** Quarkus finds its configuration through the thread's class loader, which dev mode replaces. */
-  private static void attempt(Bean<?> bean, JobCall call, ClassLoader loader) throws Exception {
+  private static void attempt(BeanMethod job, JobCall call, ClassLoader loader) throws Exception {
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(loader);
     ManagedContext request = Arc.container().requestContext();
     request.activate();
-    PENDING.set(call);
-    try (InstanceHandle<?> handle = Arc.container().instance((InjectableBean<?>) bean)) {
+    try (InstanceHandle<?> handle = Arc.container().instance((InjectableBean<?>) job.bean())) {
+      Object bean = ClientProxy.unwrap(handle.get());
+      PENDING.set(call);
       Object[] arguments =
-          call.method().getParameterCount() == 0 ? new Object[0] : new Object[] {call.run()};
-      call.method().invoke(ClientProxy.unwrap(handle.get()), arguments);
+          Arrays.copyOf(new Object[] {call.run()}, job.method().getParameterCount());
+      job.method().invoke(bean, arguments);
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof Error error) {
         throw error;
@@ -165,38 +160,31 @@ final class JobMethods {
   @Interceptor
   @Priority(Interceptor.Priority.PLATFORM_BEFORE + 201)
   static final class JobInterceptor {
-    private final Instance<TransactionSynchronizationRegistry> transactions;
-
-    JobInterceptor(Instance<TransactionSynchronizationRegistry> transactions) {
-      this.transactions = transactions;
-    }
+    @Inject Instance<TransactionSynchronizationRegistry> transactions;
 
     @AroundInvoke
     @Nullable Object call(InvocationContext call) throws Exception {
       JobCall job = PENDING.get();
-      if (job == null || !job.method().getName().equals(call.getMethod().getName())) {
-        return call.proceed();
-      }
       PENDING.remove(); // If the job calls a job method itself, that is an ordinary call.
-      if (job.isTransactional() != LeaderMethods.isInTransaction(transactions)) {
-        throw LeaderMethods.rejected(
-            job.method(),
-            "its transaction is not the one that it declares. Put @Transactional on the method itself.");
-      } else if (!job.isTransactional()) {
+      if (job != null && job.isTransactional() != AnnotatedMethods.isInTransaction(transactions)) {
+        String why = "its transaction is not the declared one. Put @Transactional on the method.";
+        throw notRun(REJECTED, call.getMethod(), why);
+      } else if (job == null || !job.isTransactional()) {
         return call.proceed();
       }
+      TransactionSynchronizationRegistry transaction = transactions.get();
       boolean isComplete = false;
       try {
         call.proceed();
-        if (transactions.get().getTransactionStatus() == Status.STATUS_ACTIVE) {
+        if (transaction.getTransactionStatus() == Status.STATUS_ACTIVE) {
           complete(job);
           isComplete = true;
         }
         return null;
       } finally {
         // Quarkus commits after a checked exception, and the retry would then repeat the writes.
-        if (!isComplete && transactions.get().getTransactionStatus() == Status.STATUS_ACTIVE) {
-          transactions.get().setRollbackOnly();
+        if (!isComplete && transaction.getTransactionStatus() == Status.STATUS_ACTIVE) {
+          transaction.setRollbackOnly();
         }
       }
     }
@@ -205,10 +193,8 @@ final class JobMethods {
       try (Connection connection = job.database().getConnection()) {
         job.run().complete(connection);
       } catch (SQLException e) {
-        throw new IllegalStateException(
-            "The job returned, but its transaction could not record the completion on the fenced data source: "
-                + e.getMessage(),
-            e);
+        String why = "The job returned, but its transaction could not record the completion: ";
+        throw new IllegalStateException(why + e.getMessage(), e);
       }
     }
   }

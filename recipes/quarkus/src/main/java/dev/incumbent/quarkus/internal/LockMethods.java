@@ -1,61 +1,49 @@
 package dev.incumbent.quarkus.internal;
 
+import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
+import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
+
 import dev.incumbent.Incumbent;
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
-import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.locks.LockBody;
 import dev.incumbent.locks.LockListener;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.locks.NamedLock;
 import dev.incumbent.quarkus.ClusterLock;
-import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.LockKey;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Instance;
+import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import jakarta.interceptor.AroundInvoke;
 import jakarta.interceptor.Interceptor;
 import jakarta.interceptor.InvocationContext;
 import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
-import java.lang.reflect.Parameter;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the locks of {@link ClusterLock} methods, and runs their calls. Thread-safe. */
 @Singleton
 final class LockMethods {
-  private static final List<Class<?>> KEY_TYPES =
-      List.of(
-          String.class,
-          Long.class,
-          Integer.class,
-          Short.class,
-          Byte.class,
-          BigInteger.class,
-          UUID.class,
-          long.class,
-          int.class,
-          short.class,
-          byte.class,
-          Enum.class,
-          Collection.class);
+  private static final String KEY_TYPES =
+      "(?i)byte|short|int|(big)?integer|long|string|uuid|object";
+  private static final String ON_EVERY_REPLICA =
+      "%s runs on every replica, one after another. To run it once per schedule, replace @Scheduled and @ClusterLock with @ClusterJob.";
 
   private interface MethodLock {
     @Nullable Object call(Object[] arguments, LockBody<@Nullable Object, Exception> body)
@@ -81,69 +69,55 @@ final class LockMethods {
           List<String> fences = settings.resolve(declared.fences());
           int key = keyIndex(it.method());
           // A named lock does not exclude the keys of the same name.
-          List<?> shape =
-              List.of(key < 0, fences, settings.duration(declared.lease()), declared.wide());
-          if (!shape.equals(shapes.computeIfAbsent(name, any -> shape))) {
-            throw new IllegalArgumentException(
-                "Another method also locks '"
-                    + name
-                    + "', but differs in its fences, lease or width, or in having a key. Declare both alike, or use another name.");
-          }
+          Optional<Duration> lease = settings.duration(declared.lease());
+          List<?> shape = List.of(key < 0, fences, lease, declared.wide());
+          require(
+              shape.equals(shapes.computeIfAbsent(name, any -> shape)),
+              "Another method has a lock of this name, but differs in its fences, lease or width, or in having a key. Declare both alike, or use another name.");
           Locks.Builder builder =
               Locks.builder(incumbent, name)
                   .fencedBy(database.fences(fences).toArray(Fence[]::new))
                   .candidate(settings.candidate())
                   .sweep(settings.flag("locks.sweep", true))
-                  .transactionCheck(() -> LeaderMethods.isInTransaction(transactions));
+                  .transactionCheck(() -> AnnotatedMethods.isInTransaction(transactions));
           listeners.forEach(builder::listener);
-          settings.duration(declared.lease()).ifPresent(builder::lease);
+          lease.ifPresent(builder::lease);
           settings.duration(declared.maxHold()).ifPresent(builder::maxHold);
-          Duration wait =
-              settings
-                  .duration(declared.waitFor())
-                  .filter(time -> !time.isNegative())
-                  .orElseThrow(
-                      () ->
-                          new IllegalArgumentException(
-                              "waitFor is empty or negative. Use a duration such as 2s."));
+          Duration wait = settings.duration(declared.waitFor()).orElse(Duration.ofSeconds(-1));
+          require(!wait.isNegative(), "waitFor is empty or negative. Use a duration such as 2s.");
           locks.put(it.method(), lock(declared.wide() ? builder.wide() : builder, key, wait));
           warnIfScheduled(it.method());
         });
   }
 
   private static void warnIfScheduled(Method method) {
-    if (AnnotatedMethods.isScheduled(method) && !method.isAnnotationPresent(LeaderOnly.class)) {
-      System.getLogger(ClusterLock.class.getName())
-          .log(
-              Level.WARNING,
-              AnnotatedMethods.name(method)
-                  + " runs on every replica, one after another. To run it once per schedule, replace @Scheduled and @ClusterLock with @ClusterJob.");
+    if (AnnotatedMethods.has(method, "Schedule[ds]")
+        && !AnnotatedMethods.has(method, "LeaderOnly")) {
+      Logger log = System.getLogger(ClusterLock.class.getName());
+      log.log(Level.WARNING, ON_EVERY_REPLICA.formatted(AnnotatedMethods.name(method)));
     }
   }
 
   /** Returns the position of the {@link LockKey} parameter, or -1. */
   static int keyIndex(Method method) {
-    Parameter[] parameters = method.getParameters();
-    int[] marked =
-        IntStream.range(0, parameters.length)
-            .filter(i -> parameters[i].isAnnotationPresent(LockKey.class))
-            .toArray();
-    if (marked.length == 0) {
-      return -1;
+    int index = -1;
+    for (int i = 0; i < method.getParameterCount(); i++) {
+      if (method.getParameters()[i].isAnnotationPresent(LockKey.class)) {
+        require(
+            index < 0,
+            "It has several @LockKey parameters. Pass one string for a composite key, or one collection to lock each key.");
+        Class<?> type = method.getParameterTypes()[i];
+        Class<?> key = type.isArray() && type != byte[].class ? type.getComponentType() : type;
+        // Only the value shows whether an interface, such as a collection, holds keys.
+        boolean isOpen = key.isInterface() || Collection.class.isAssignableFrom(key);
+        require(
+            isOpen || Enum.class.isAssignableFrom(key) || key.getSimpleName().matches(KEY_TYPES),
+            type.getSimpleName()
+                + " cannot be a key. Use a string, an integer, a UUID or an enum.");
+        index = i;
+      }
     }
-    Class<?> type = parameters[marked[0]].getType();
-    Class<?> key = type.isArray() && type != byte[].class ? type.getComponentType() : type;
-    if (marked.length > 1) {
-      throw new IllegalArgumentException(
-          "It has several @LockKey parameters. Pass one string for a composite key, or one collection to lock each key.");
-    } else if (KEY_TYPES.stream()
-        .noneMatch(it -> it.isAssignableFrom(key) || key.isAssignableFrom(it))) {
-      throw new IllegalArgumentException(
-          "A "
-              + type.getSimpleName()
-              + " cannot be a key. Use a string, an integer, a UUID or an enum.");
-    }
-    return marked[0];
+    return index;
   }
 
   private static MethodLock lock(Locks.Builder builder, int key, Duration wait) {
@@ -166,38 +140,21 @@ final class LockMethods {
   @Interceptor
   @Priority(Interceptor.Priority.PLATFORM_BEFORE + 180)
   static final class LockInterceptor {
-    private final LockMethods methods;
-
-    LockInterceptor(LockMethods methods) {
-      this.methods = methods;
-    }
+    @Inject LockMethods methods;
 
     @AroundInvoke
+    @SuppressWarnings("NullAway") // It ignores that the body's type argument is nullable.
     @Nullable Object call(InvocationContext call) throws Exception {
-      MethodLock lock = methods.locks.get(call.getMethod());
-      if (lock == null) {
-        throw LeaderMethods.rejected(
-            call.getMethod(),
-            "the application has not started. Call it from an observer of StartupEvent.");
-      }
-      AtomicBoolean hasBegun = new AtomicBoolean();
+      MethodLock lock = AnnotatedMethods.prepared(methods.locks, call.getMethod());
+      InterceptedBody body = new InterceptedBody(call);
       try {
-        return lock.call(
-            call.getParameters(),
-            held -> {
-              hasBegun.set(true);
-              return FencedDataSource.withFence(call::proceed);
-            });
+        return lock.call(call.getParameters(), held -> body.run());
       } catch (InterruptedException e) {
-        if (hasBegun.get()) {
+        if (body.hasBegun) {
           throw e;
         }
         Thread.currentThread().interrupt();
-        String name = AnnotatedMethods.name(call.getMethod());
-        throw Failure.of(
-                FailureCode.UNAVAILABLE,
-                name + " did not run, because the wait for its lock was interrupted.")
-            .toException();
+        throw notRun(FailureCode.UNAVAILABLE, call.getMethod(), "its wait was interrupted.");
       }
     }
   }

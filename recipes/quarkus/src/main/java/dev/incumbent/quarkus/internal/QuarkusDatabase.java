@@ -1,8 +1,11 @@
 package dev.incumbent.quarkus.internal;
 
+import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
+
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.spi.Counters;
+import io.quarkus.arc.Arc;
 import io.quarkus.arc.ClientProxy;
 import io.quarkus.arc.InjectableBean;
 import jakarta.enterprise.inject.Any;
@@ -15,7 +18,6 @@ import jakarta.inject.Named;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.lang.annotation.Annotation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -37,14 +39,12 @@ import javax.sql.DataSource;
 @Singleton
 final class QuarkusDatabase {
   private static final Logger LOG = System.getLogger("dev.incumbent.quarkus");
-  private static final String FENCED_POOL = "dev.incumbent.quarkus.internal.FencedPool";
+  private static final String AGROAL = "io.agroal.api.AgroalDataSource";
 
   private final BeanManager beans;
   private final QuarkusSettings settings;
 
-  /**
-   * Quarkus' own beans. Listing beans resolves no alternatives, so the replaced one is here too.
-   */
+  /** All but ours. Listing beans resolves no alternatives, so the replaced one is here too. */
   private final Map<String, Bean<?>> pools = new TreeMap<>();
 
   private final Optional<String> schema;
@@ -55,20 +55,21 @@ final class QuarkusDatabase {
     this.beans = beans;
     this.settings = settings;
     for (Bean<?> bean : beans.getBeans(DataSource.class, Any.Literal.INSTANCE)) {
-      if (!bean.isAlternative()) {
+      if (!isOurs(bean)) {
         pools.merge(name(bean), bean, (one, other) -> isSynthetic(one) ? one : other);
       }
     }
-    boolean isFenced =
-        settings.isFenced()
-            && (!pools.isEmpty() || settings.find("data-source", String.class).isPresent());
-    schema =
-        settings.find("schema", String.class).isEmpty()
-                && (isFenced || settings.isInDataSource())
-                && settings.hasSchemaTenants()
-            ? Optional.of(currentSchema())
-            : settings.find("schema", String.class);
+    boolean hasPool = !pools.isEmpty() || settings.text("data-source").isPresent();
+    boolean isFenced = settings.isFenced() && hasPool;
+    Optional<String> set = settings.text("schema");
+    boolean changes = (isFenced || settings.isInDataSource()) && settings.hasSchemaTenants();
+    schema = set.isEmpty() && changes ? Optional.of(currentSchema()) : set;
     fenced = isFenced ? Optional.of(fence(counters)) : Optional.empty();
+  }
+
+  /** By name, because that class needs Agroal. */
+  private static boolean isOurs(Bean<?> bean) {
+    return bean.getBeanClass().getName().equals("dev.incumbent.quarkus.internal.FencedPool");
   }
 
   private static boolean isSynthetic(Bean<?> bean) {
@@ -87,11 +88,11 @@ final class QuarkusDatabase {
   /** A connection keeps its last tenant's schema, where Incumbent's tables would be missing. */
   private String currentSchema() throws SQLException {
     try (Connection connection = pool().getConnection()) {
-      return Optional.ofNullable(connection.getSchema())
-          .orElseThrow(
-              () ->
-                  new IllegalStateException(
-                      "Tenants change the schema of the connections, which have no default one. Set incumbent.schema to a schema for Incumbent's tables."));
+      String current = connection.getSchema();
+      require(
+          current != null,
+          "Tenants change the schema of the connections, which have no default one. Set incumbent.schema to a schema for Incumbent's tables.");
+      return current;
     }
   }
 
@@ -99,7 +100,7 @@ final class QuarkusDatabase {
     FencedDataSource.Builder builder = FencedDataSource.builder(pool());
     schema.ifPresent(builder::schema);
     settings
-        .find("claims-data-source", String.class)
+        .text("claims-data-source")
         .ifPresent(it -> builder.claimsThrough(pool("claims-data-source", it)));
     counters.forEach(builder::counters);
     return builder.keepIdleTimeout(settings.flag("keep-idle-timeout", false)).build();
@@ -110,17 +111,13 @@ final class QuarkusDatabase {
   }
 
   private DataSource pool(String property, String name) {
-    Bean<?> bean = pools.get(name);
-    if (bean == null) {
-      throw new IllegalStateException(
-          pools.isEmpty()
-              ? "The application has no data source. Add a JDBC driver's extension, or set incumbent.coordinator to a URI."
-              : "There is no data source '%s'. Set incumbent.%s to one of %s."
-                  .formatted(name, property, pools.keySet()));
-    }
-    return (DataSource)
-        ClientProxy.unwrap(
-            beans.getReference(bean, DataSource.class, beans.createCreationalContext(bean)));
+    require(
+        !pools.isEmpty(),
+        "The application has no data source. Add a JDBC driver's extension, or set incumbent.coordinator to a URI.");
+    String unknown = "There is no data source '%s'. Set incumbent.%s to one of %s.";
+    require(pools.containsKey(name), unknown.formatted(name, property, pools.keySet()));
+    InjectableBean<?> bean = (InjectableBean<?>) pools.get(name);
+    return (DataSource) ClientProxy.unwrap(Arc.container().instance(bean).get());
   }
 
   Optional<String> schema() {
@@ -132,10 +129,10 @@ final class QuarkusDatabase {
   }
 
   FencedDataSource fenced() {
-    return fenced.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "Jobs and FencedDataSource need a fenced data source. Add a data source, and leave incumbent.fenced on."));
+    require(
+        fenced.isPresent(),
+        "Jobs and FencedDataSource need a fenced data source. Add a data source, and leave incumbent.fenced on.");
+    return fenced.orElseThrow();
   }
 
   /** The data source's fence, if there is one, and the fence beans of these names. */
@@ -147,10 +144,7 @@ final class QuarkusDatabase {
 
   Fence fenceBean(String name) {
     Instance<Fence> bean = beans.createInstance().select(Fence.class, NamedLiteral.of(name));
-    if (!bean.isResolvable()) {
-      throw new IllegalArgumentException(
-          "There is no Fence bean '%s'. Produce one with @Named(\"%s\").".formatted(name, name));
-    }
+    require(bean.isResolvable(), "No Fence bean is named '" + name + "'. Add @Named to one.");
     return bean.get();
   }
 
@@ -160,76 +154,50 @@ final class QuarkusDatabase {
   void requireFenceWon() {
     Set<String> unfenced = new TreeSet<>(pools.keySet());
     if (fenced.isPresent()) {
-      Bean<?> pool = Objects.requireNonNull(pools.get(settings.dataSource()));
-      for (Annotation qualifier : pool.getQualifiers()) {
-        if (!(qualifier instanceof Any)) {
-          requireOurs(beans.resolve(beans.getBeans(DataSource.class, qualifier)));
-        }
-      }
-      unfenced.remove(settings.dataSource());
-      LOG.log(Level.INFO, "Data source '" + settings.dataSource() + "' is fenced.");
+      String name = settings.dataSource();
+      Objects.requireNonNull(pools.get(name)).getQualifiers().stream()
+          .filter(it -> !(it instanceof Any))
+          .forEach(it -> requireOurs(name, beans.resolve(beans.getBeans(DataSource.class, it))));
+      unfenced.remove(name);
+      LOG.log(Level.INFO, "Data source '" + name + "' is fenced.");
     }
     if (!unfenced.isEmpty()) {
-      LOG.log(
-          Level.INFO,
-          "These data sources are not fenced, so a former leader can still write to them: "
-              + unfenced);
+      LOG.log(Level.INFO, "These data sources are not fenced: " + unfenced);
     }
     if (QuarkusSettings.isPresent("org.hibernate.reactive.mutiny.Mutiny")) {
-      LOG.log(
-          Level.WARNING,
-          "Hibernate Reactive is never fenced, so a former leader can still write through it. Use Hibernate ORM or JDBC in leaders, jobs and locks.");
+      String why = "Hibernate Reactive is never fenced, so a former leader can still write. ";
+      LOG.log(Level.WARNING, why + "Use Hibernate ORM or JDBC in leaders, jobs and locks.");
     }
   }
 
-  private void requireOurs(Bean<?> winner) {
-    if (!winner.getBeanClass().getName().equals(FENCED_POOL)) {
-      throw new IllegalStateException(
-          "Data source '%s' is not fenced, because %s."
-              .formatted(
-                  settings.dataSource(),
-                  isSynthetic(winner)
-                      ? "the application was built without its fence. Set incumbent.data-source and incumbent.fenced at build time, and do not exclude Incumbent's beans"
-                      : "a bean of %s replaces the fence. Remove that bean, or set incumbent.fenced=false"
-                          .formatted(winner.getBeanClass().getName())));
-    }
+  private static void requireOurs(String name, Bean<?> winner) {
+    String why =
+        isSynthetic(winner)
+            ? "the application was built without its fence. Set incumbent.data-source and incumbent.fenced at build time, and do not exclude Incumbent's beans."
+            : "a bean of %s replaces the fence. Remove that bean, or set incumbent.fenced=false."
+                .formatted(winner.getBeanClass().getName());
+    require(isOurs(winner), "Data source '" + name + "' is not fenced, because " + why);
   }
 
   /**
    * Returns how many jobs may run at a time by default. That is half of what the application has,
    * so that requests and inner transactions get connections too.
    *
-   * @throws IllegalStateException if Incumbent or the jobs could take the whole pool
+   * @throws IllegalArgumentException if Incumbent or the jobs could take the whole pool
    */
   int budget() {
-    boolean reserves =
-        fenced.isPresent() && settings.find("claims-data-source", String.class).isEmpty();
-    int kept =
-        (settings.isInDataSource() ? 3 : 0)
-            + (settings.detectsCrashes() ? 2 : 0)
-            + (reserves ? FencedDataSource.CLAIM_CONNECTIONS : 0);
-    if (kept == 0 && fenced.isEmpty()) {
-      return 1;
-    }
-    DataSource pool = pool();
-    int size =
-        QuarkusSettings.isPresent("io.agroal.api.AgroalDataSource")
-            ? FencedPool.maxSize(pool)
-            : Integer.MAX_VALUE;
-    int runs =
-        settings
-            .find("jobs.max-concurrent-runs", Integer.class)
-            .orElse(Math.max(1, Math.min(10, (size - kept) / 2)));
-    if (size <= kept + runs) {
-      String name =
-          settings.dataSource().equals(QuarkusSettings.DEFAULT_DATA_SOURCE)
-              ? ""
-              : settings.dataSource() + ".";
-      throw new IllegalStateException(
-          ("A pool of %s connections leaves none for requests: Incumbent keeps %s, and jobs can take %s"
-                  + " (incumbent.jobs.max-concurrent-runs). Set quarkus.datasource.%sjdbc.max-size to at least %s.")
-              .formatted(size, kept, runs, name, kept + runs + 1));
-    }
+    boolean reserves = fenced.isPresent() && settings.text("claims-data-source").isEmpty();
+    int elections = (settings.isInDataSource() ? 3 : 0) + (settings.detectsCrashes() ? 2 : 0);
+    int kept = elections + (reserves ? FencedDataSource.CLAIM_CONNECTIONS : 0);
+    boolean isAgroal = (kept > 0 || fenced.isPresent()) && QuarkusSettings.isPresent(AGROAL);
+    int size = isAgroal ? FencedPool.maxSize(pool()) : Integer.MAX_VALUE;
+    int half = Math.max(1, Math.min(10, (size - kept) / 2));
+    int runs = settings.find("jobs.max-concurrent-runs", Integer.class).orElse(half);
+    String name = (settings.dataSource() + ".").replace("<default>.", "");
+    require(
+        size > kept + runs,
+        "A pool of %s connections leaves none for requests: Incumbent keeps %s, and jobs can take %s (incumbent.jobs.max-concurrent-runs). Set quarkus.datasource.%sjdbc.max-size to at least %s."
+            .formatted(size, kept, runs, name, kept + runs + 1));
     return runs;
   }
 }

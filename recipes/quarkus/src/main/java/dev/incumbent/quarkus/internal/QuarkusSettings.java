@@ -1,7 +1,6 @@
 package dev.incumbent.quarkus.internal;
 
 import dev.incumbent.LeadOptions;
-import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.internal.PreferenceWait;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,6 +29,8 @@ final class QuarkusSettings {
   static final String DEFAULT_DATA_SOURCE = "<default>";
 
   private static final String IN_DATA_SOURCE = "datasource";
+  private static final String DETECT_CRASHES_THEMSELVES =
+      "datasource|(mem|incumbent[^:]*|(jdbc:)?(postgres(ql)?|mysql|mariadb)):.*";
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$?\\{([^{}:]+)(?::([^{}]*))?}");
 
   private final Config config = ConfigProvider.getConfig();
@@ -37,6 +39,12 @@ final class QuarkusSettings {
   static boolean isPresent(String type) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return loader.getResource(type.replace('.', '/') + ".class") != null;
+  }
+
+  static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw new IllegalArgumentException(problem);
+    }
   }
 
   /** Applies a property if it is set, and names it in what {@code use} rejects. */
@@ -48,6 +56,10 @@ final class QuarkusSettings {
     }
   }
 
+  Optional<String> text(String name) {
+    return find(name, String.class);
+  }
+
   <T> Optional<T> find(String name, Class<T> type) {
     List<T> found = new ArrayList<>();
     apply(name, type, found::add);
@@ -57,10 +69,7 @@ final class QuarkusSettings {
   /** MicroProfile Config would read a misspelled "true" as false, and so turn the fence off. */
   boolean flag(String name, boolean otherwise) {
     String text = find(name, String.class).orElse(String.valueOf(otherwise)).strip();
-    if (!text.matches("(?i)true|false")) {
-      throw new IllegalStateException(
-          "incumbent.%s is '%s'. Use true or false.".formatted(name, text));
-    }
+    require(text.matches("(?i)true|false"), "incumbent." + name + " must be true or false.");
     return Boolean.parseBoolean(text);
   }
 
@@ -73,16 +82,14 @@ final class QuarkusSettings {
   }
 
   String dataSource() {
-    return find("data-source", String.class).orElse(DEFAULT_DATA_SOURCE);
+    return text("data-source").orElse(DEFAULT_DATA_SOURCE);
   }
 
   String coordinator() {
-    String value = find("coordinator", String.class).orElse(IN_DATA_SOURCE);
-    if (!value.equals(IN_DATA_SOURCE) && !value.contains(":")) {
-      throw new IllegalStateException(
-          "incumbent.coordinator is '%s'. Use datasource, or a URI such as etcd://HOST:PORT/PREFIX."
-              .formatted(value));
-    }
+    String value = text("coordinator").orElse(IN_DATA_SOURCE);
+    require(
+        value.equals(IN_DATA_SOURCE) || value.contains(":"),
+        "incumbent.coordinator must be datasource, or a URI such as etcd://HOST:PORT/PREFIX.");
     return value;
   }
 
@@ -92,9 +99,7 @@ final class QuarkusSettings {
 
   /** Whether the data source must detect crashes: it is asked to, and the coordinator cannot. */
   boolean detectsCrashes() {
-    return flag("detect-crashes", false)
-        && !coordinator()
-            .matches("datasource|(mem|incumbent[^:]*|(jdbc:)?(postgres(ql)?|mysql|mariadb)):.*");
+    return flag("detect-crashes", false) && !coordinator().matches(DETECT_CRASHES_THEMSELVES);
   }
 
   boolean isAfterLease() {
@@ -103,39 +108,34 @@ final class QuarkusSettings {
 
   /** Jobs and locks get a longer lease, unless the TTL is set. */
   ClientConfig client() {
-    List<ClientConfig> steps = new ArrayList<>(List.of(ClientConfig.ofThisProcess()));
-    apply(
-        "candidate",
-        String.class,
-        it -> steps.set(0, ClientConfig.of(new CandidateName(it).value())));
-    if (!isInDataSource()) {
-      steps.set(0, steps.get(0).withDefaultTtl(Coordinators.defaultTtl(coordinator())));
-    }
-    apply("ttl", Duration.class, it -> steps.set(0, steps.get(0).withTtl(it)));
-    return flag("shared-renewals", false) ? steps.get(0).withSharedRenewals() : steps.get(0);
+    apply("ttl", Duration.class, ClientConfig.ofThisProcess()::withTtl);
+    ClientConfig client =
+        text("candidate").map(ClientConfig::of).orElseGet(ClientConfig::ofThisProcess);
+    client =
+        isInDataSource() ? client : client.withDefaultTtl(Coordinators.defaultTtl(coordinator()));
+    client = find("ttl", Duration.class).map(client::withTtl).orElse(client);
+    return flag("shared-renewals", false) ? client.withSharedRenewals() : client;
   }
 
   String candidate() {
-    return find("candidate", String.class).orElseGet(ThisHost::process);
+    return text("candidate").orElseGet(ThisHost::process);
   }
 
   /** The default outlasts the lease of a predecessor that has crashed. */
   Duration startupWait() {
-    Duration wait =
-        find("startup-wait", Duration.class)
-            .orElseGet(() -> client().timings().ttl().plusSeconds(10));
-    if (wait.isNegative() || wait.compareTo(Duration.ofHours(2)) > 0) {
-      throw new IllegalStateException("incumbent.startup-wait is " + wait + ". Use 0s to 2h.");
-    }
+    Duration ttl = client().timings().ttl();
+    Duration wait = find("startup-wait", Duration.class).orElse(ttl.plusSeconds(10));
+    require(
+        !wait.isNegative() && wait.toSeconds() <= 7_200,
+        "incumbent.startup-wait must be 0s to 2h.");
     return wait;
   }
 
   LeadOptions leadOptions(List<Fence> fences) {
     boolean isFast = flag("fast-failover", false);
-    if (isFast && (isAfterLease() || fences.isEmpty())) {
-      throw new IllegalStateException(
-          "incumbent.fast-failover needs a fenced data source, and contradicts incumbent.revocation=after-lease. Remove it.");
-    }
+    require(
+        !isFast || !isAfterLease(),
+        "incumbent.fast-failover contradicts incumbent.revocation=after-lease. Remove one.");
     Optional<Duration> after = find("prefer-after", Duration.class);
     Duration interval =
         find("prefer-interval", Duration.class).orElse(PreferenceWait.DEFAULT_INTERVAL);
@@ -177,21 +177,14 @@ final class QuarkusSettings {
 
   /** Replaces the placeholders in an annotation's attribute. */
   String resolve(String text) {
-    return PLACEHOLDER
-        .matcher(text)
-        .replaceAll(
-            it ->
-                Matcher.quoteReplacement(
-                    config
-                        .getOptionalValue(it.group(1), String.class)
-                        .or(() -> Optional.ofNullable(it.group(2)))
-                        .orElseThrow(
-                            () ->
-                                new IllegalArgumentException(
-                                    "The property "
-                                        + it.group(1)
-                                        + " is not set. Set it, or give a default."))))
-        .strip();
+    return PLACEHOLDER.matcher(text).replaceAll(this::valueOf).strip();
+  }
+
+  private String valueOf(MatchResult placeholder) {
+    String name = placeholder.group(1);
+    String value = config.getOptionalValue(name, String.class).orElse(placeholder.group(2));
+    require(value != null, "The property " + name + " is not set. Set it, or give a default.");
+    return Matcher.quoteReplacement(value);
   }
 
   List<String> resolve(String[] texts) {

@@ -4,6 +4,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.internal.LockNames;
+import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import java.util.Locale;
@@ -19,15 +20,9 @@ import org.eclipse.microprofile.health.Readiness;
 @Singleton
 @Readiness
 final class ReplicaReadiness implements HealthCheck {
-  private final Provider<Incumbent> incumbent;
-  private final QuarkusSettings settings;
-  private final LeaderMethods leaders;
-
-  ReplicaReadiness(Provider<Incumbent> incumbent, QuarkusSettings settings, LeaderMethods leaders) {
-    this.incumbent = incumbent;
-    this.settings = settings;
-    this.leaders = leaders;
-  }
+  @Inject Provider<Incumbent> incumbent;
+  @Inject QuarkusSettings settings;
+  @Inject LeaderMethods leaders;
 
   @Override
   public HealthCheckResponse call() {
@@ -42,7 +37,10 @@ final class ReplicaReadiness implements HealthCheck {
     if (!health.why().isEmpty()) {
       response.withData("why", health.why());
     }
-    leaders.candidates().forEach(it -> response.withData("election " + it.election(), it.role()));
+    leaders
+        .candidates
+        .values()
+        .forEach(it -> response.withData("election " + it.election, it.role()));
     LockNames.fold(coordinator.problems())
         .forEach(it -> response.withData(it.kind().label() + " " + it.name(), it.cause()));
     return response.build();

@@ -42,7 +42,7 @@ final class StandingCandidate implements AsyncLeaderTask {
   private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Incumbent incumbent;
-  private final String election;
+  final ElectionName election;
   private final LeadOptions options;
 
   /** Opens when this replica first knows whether it leads, or has waited long enough. */
@@ -53,19 +53,15 @@ final class StandingCandidate implements AsyncLeaderTask {
   /** The methods whose skipped call was logged, since one was last skipped routinely. */
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-  StandingCandidate(Incumbent incumbent, String election, LeadOptions options) {
+  StandingCandidate(Incumbent incumbent, ElectionName election, LeadOptions options) {
     this.incumbent = incumbent;
     this.election = election;
     this.options = options;
   }
 
-  String election() {
-    return election;
-  }
-
   void campaign(String candidate, Duration startupWait) {
     answered = new CountDownLatch(1);
-    candidacy = Optional.of(incumbent.leadAsync(election, options, this));
+    candidacy = Optional.of(incumbent.leadAsync(election.value(), options, this));
     var unused = candidacy.get().finished().whenComplete((end, failure) -> answered.countDown());
     long deadlineNanos = System.nanoTime() + startupWait.toNanos();
     Daemon.start("incumbent-startup-wait", () -> awaitAnswer(candidate, deadlineNanos));
@@ -84,34 +80,27 @@ final class StandingCandidate implements AsyncLeaderTask {
    * predecessor.
    */
   private void awaitAnswer(String candidate, long deadlineNanos) {
-    Map<FencingToken, Long> latestEndNanos = new HashMap<>();
+    Map<FencingToken, Long> ends = new HashMap<>();
     try {
       while (deadlineNanos - System.nanoTime() > 0
           && !answered.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         long askedNanos = System.nanoTime();
-        Optional<Listed> read =
-            read(deadlineNanos - askedNanos).filter(it -> it.leaseLeftMillis() > 0);
-        Optional<ElectionView.Holder> other =
-            read.flatMap(it -> it.view().holder())
-                .filter(it -> !it.candidate().value().equals(candidate));
-        if (other.isPresent()) {
-          long leftNanos = TimeUnit.MILLISECONDS.toNanos(read.orElseThrow().leaseLeftMillis());
+        Optional<Listed> read = read(deadlineNanos - askedNanos);
+        ElectionView.Holder holder = read.flatMap(it -> it.view().holder()).orElse(null);
+        long leftNanos =
+            TimeUnit.MILLISECONDS.toNanos(read.map(Listed::leaseLeftMillis).orElse(0L));
+        if (holder != null && leftNanos > 0 && !holder.candidate().value().equals(candidate)) {
           long endNanos =
-              latestEndNanos.computeIfAbsent(
-                  other.get().token(), any -> System.nanoTime() + leftNanos);
-          if (other.get().promoted()
-              && other.get().withdrawn().isEmpty()
-              && askedNanos + leftNanos - endNanos > SLACK_NANOS) {
+              ends.computeIfAbsent(holder.token(), any -> System.nanoTime() + leftNanos);
+          boolean isWorking = holder.promoted() && holder.withdrawn().isEmpty();
+          if (isWorking && askedNanos + leftNanos - endNanos > SLACK_NANOS) {
             return;
           }
         }
       }
       if (answered.getCount() > 0) {
-        LOG.log(
-            Level.WARNING,
-            "Election '"
-                + election
-                + "' had no working leader within incumbent.startup-wait. Its calls may not have run in any replica.");
+        String why = "Election '%s' had no working leader within incumbent.startup-wait. ";
+        LOG.log(Level.WARNING, why.formatted(election) + "Its calls may not have run anywhere.");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -123,12 +112,8 @@ final class StandingCandidate implements AsyncLeaderTask {
   /** A read that fails is empty; the client logs the outage. */
   private Optional<Listed> read(long waitNanos) throws InterruptedException {
     try {
-      return incumbent
-          .coordinator()
-          .elections()
-          .find(new ElectionName(election), Freshness.LINEARIZABLE)
-          .get(waitNanos, TimeUnit.NANOSECONDS)
-          .value();
+      var read = incumbent.coordinator().elections().find(election, Freshness.LINEARIZABLE);
+      return read.get(waitNanos, TimeUnit.NANOSECONDS).value();
     } catch (ExecutionException | TimeoutException e) {
       return Optional.empty();
     }
@@ -146,11 +131,8 @@ final class StandingCandidate implements AsyncLeaderTask {
   }
 
   String role() {
-    boolean leads =
-        candidacy
-            .flatMap(Candidacy::findLeadership)
-            .filter(it -> !it.remaining().isZero())
-            .isPresent();
+    Optional<Leadership> held = candidacy.flatMap(Candidacy::findLeadership);
+    boolean leads = held.isPresent() && !held.get().remaining().isZero();
     return leads ? "leading" : candidacy.isPresent() ? "standby" : "not campaigning";
   }
 

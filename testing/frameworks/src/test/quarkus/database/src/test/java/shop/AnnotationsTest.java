@@ -77,7 +77,7 @@ public class AnnotationsTest {
               Note.class,
               Trail.class),
           "Data source '<default>' is fenced",
-          "can still write to them: [archive]",
+          "are not fenced: [archive]",
           "incumbent.max-failures has no effect");
 
   @Inject Work work;

@@ -48,7 +48,7 @@ public class NamedDataSourceTest {
                   """,
                   Note.class),
               "Data source 'orders' is fenced",
-              "can still write to them: [<default>]")
+              "are not fenced: [<default>]")
           .withAdditionalDependency(
               jar ->
                   jar.addAsResource(

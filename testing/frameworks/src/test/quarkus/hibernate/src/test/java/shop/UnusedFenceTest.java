@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.quarkus.ClusterLock;
+import io.quarkus.hibernate.orm.panache.PanacheEntityBase;
 import io.quarkus.test.QuarkusUnitTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
 import jakarta.transaction.Transactional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,9 +20,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 public class UnusedFenceTest {
   @RegisterExtension
   static final QuarkusUnitTest APPLICATION =
-      Applications.of(
-          "quarkus.hibernate-orm.schema-management.strategy=update\nquarkus.datasource.health.enabled=false",
-          Note.class);
+      new QuarkusUnitTest()
+          .withEmptyApplication()
+          .overrideConfigKey("quarkus.datasource.db-kind", "h2")
+          .overrideConfigKey("quarkus.datasource.jdbc.url", "jdbc:h2:mem:unused;DB_CLOSE_DELAY=-1")
+          .overrideConfigKey("quarkus.hibernate-orm.schema-management.strategy", "update");
 
   @Inject Notes notes;
 
@@ -29,6 +35,11 @@ public class UnusedFenceTest {
 
     assertThatThrownBy(() -> CurrentLeadership.call(former, notes::save))
         .hasStackTraceContaining("LeadershipLostException");
+  }
+
+  @Entity(name = "Note")
+  public static class Note extends PanacheEntityBase {
+    @Id public UUID id = UUID.randomUUID();
   }
 
   @ApplicationScoped
