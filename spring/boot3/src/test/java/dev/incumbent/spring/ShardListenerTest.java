@@ -13,10 +13,15 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Handler;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -70,6 +75,28 @@ class ShardListenerTest {
 
       Await.until(() -> tally.dropped() == 1);
       assertThat(stored(a)).isZero();
+    }
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void logsAFailedOnCloseAfterTheJvmHasRemovedItsLogHandlers(CapturedOutput output) {
+    try (Replica a = start(List.of(Unstored.class), "a")) {
+      Shards shards = a.bean(Shards.class);
+      Await.until(() -> shards.owned().size() == 4);
+      Logger root = Logger.getLogger("");
+      List<Handler> handlers = List.of(root.getHandlers());
+      handlers.forEach(root::removeHandler); // as at SIGTERM
+      try {
+        a.stop();
+      } finally {
+        handlers.forEach(root::addHandler);
+      }
+
+      assertThat(output.getAll())
+          .containsOnlyOnce("onClose of shard 3 of 'tenants' failed")
+          .contains("the disk is full");
+      assertThat(shards.status().failures()).isEqualTo(4);
     }
   }
 
@@ -177,6 +204,13 @@ class ShardListenerTest {
 
     @Override
     public void onClose(Shard shard) {}
+  }
+
+  static class Unstored extends Idle {
+    @Override
+    public void onClose(Shard shard) {
+      throw new IllegalStateException("the disk is full");
+    }
   }
 
   static class Misspelled extends Idle {

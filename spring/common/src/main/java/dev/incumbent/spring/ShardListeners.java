@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.logging.Logger;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.core.log.LogAccessor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -34,7 +36,7 @@ final class ShardListeners implements SmartInitializingSingleton {
 
   void applyTo(Shards.Builder builder, String group) {
     if (isDeclared) {
-      builder.onOpen(hook(group, it -> it::onOpen)).onClose(hook(group, it -> it::onClose));
+      builder.onOpen(hook(group, it -> it::onOpen)).onClose(hook(group, it -> s -> close(it, s)));
     }
   }
 
@@ -45,6 +47,22 @@ final class ShardListeners implements SmartInitializingSingleton {
         method.apply(listener).run(shard);
       }
     };
+  }
+
+  /**
+   * The group logs a failure through {@code java.util.logging}, whose handlers the JVM removes at
+   * SIGTERM. That is when most shards close, so Spring's own log then reports the loss.
+   */
+  private static void close(ShardListener listener, Shard shard) throws Exception {
+    try {
+      listener.onClose(shard);
+    } catch (Exception | Error e) {
+      if (Logger.getLogger("").getHandlers().length == 0) {
+        String lost = "onClose of shard %s of '%s' failed. What it has not stored is lost.";
+        new LogAccessor(Shards.class).error(e, lost.formatted(shard.number(), listener.group()));
+      }
+      throw e;
+    }
   }
 
   @Override
