@@ -121,8 +121,17 @@ class SourceMutationsTest {
         9,
         "close: the end of a closed candidacy",
         "session/CandidacyProtocol",
-        "case WAITING -> leaveQueue();\n      case LEADING, FINISHED",
-        "case WAITING -> context.step().after(timer(), 100_000_000, this::leaveQueue);\n      case LEADING, FINISHED");
+        "void leave() {",
+        """
+        void leave() {
+          if (state == CandidacyState.WAITING) {
+            context.step().after(timer(), 100_000_000, this::leaveNow);
+          } else {
+            leaveNow();
+          }
+        }
+
+        private void leaveNow() {""");
   }
 
   @Test
