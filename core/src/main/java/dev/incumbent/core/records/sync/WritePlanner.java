@@ -6,6 +6,7 @@ import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
+import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.records.call.KnownRecord;
 import dev.incumbent.core.records.call.PendingWrite;
 import dev.incumbent.core.records.call.PendingWrite.Asked;
@@ -27,7 +28,8 @@ import java.util.OptionalLong;
  * <p>A write carries whatever is due: the oldest request, the end of what has timed out ({@link
  * ObservedDeadlines}), and the candidates that must rejoin. Any write also renews the session's
  * lease. It is first applied to the known record locally. So a request that would fail is usually
- * rejected without a write, once a read that started after the request has confirmed the record.
+ * rejected without a write, once a read that started after the request has confirmed the record. A
+ * preference that changes nothing is answered in the same way.
  *
  * <p>For example, B waits behind the holder A, and has no request. Nothing is due until A's lease
  * has been seen to expire and B's turn has come. Then one write ends A's session, and the state
@@ -104,16 +106,39 @@ final class WritePlanner {
         RecordWrite others = known.state().apply(entry.withoutAsked());
         return Optional.of(space.attempt(others, List.of()));
       }
-      boolean isShown = tooLong.isPresent() || isShownByReads(now);
-      if (failed.isEmpty() || isDueAnyway || !isShown) {
+      boolean isRejected = failed.isPresent() && (tooLong.isPresent() || isShownByReads(now));
+      boolean isQuery =
+          first.filter(it -> changesNothing(it, write)).isPresent()
+              && !isDue(takeoverOrder, now, due.withoutAsked());
+      if (isDueAnyway || !(isRejected || isQuery)) {
         return Optional.of(space.attempt(write, fitted, first.map(List::of).orElse(List.of())));
       }
       if (known.eventNumber() < first.orElseThrow().eventNumber()) {
         now.readFirst().accept(first.get().eventNumber());
         return Optional.empty();
       }
-      requests.settle(first.get(), new OperationResult.Failed(failed.get()));
+      requests.settle(
+          first.get(),
+          failed.isEmpty() ? write.results().get(0) : new OperationResult.Failed(failed.get()));
     }
+  }
+
+  /**
+   * Whether the request is a preference that asks for no hand-over, and a read can show that. A
+   * standby sends one at each interval, and a write would end the holder's quiescence each time.
+   * Other requests are always written: a repeated pause, for example, must outrank a resumption
+   * that a rollback has hidden. An attempt with a lost reply may still land, but it replaces the
+   * same version, and so changes nothing either.
+   */
+  private boolean changesNothing(Asked request, RecordWrite write) {
+    return request.is(Operation.Prefer.class)
+        && !step.capabilities().staleReads()
+        && leadership(write.after()).equals(leadership(known.state()));
+  }
+
+  /** The current leadership, including any request for a hand-over. */
+  private static Optional<ServerMessage.Held> leadership(RecordState state) {
+    return state.lease().flatMap(it -> state.heldBy(it.session()));
   }
 
   /** The time at which {@link #next} may have something more to write. */

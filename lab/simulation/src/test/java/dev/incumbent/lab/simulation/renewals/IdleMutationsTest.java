@@ -60,6 +60,17 @@ class IdleMutationsTest {
         "writer.ttlMillis()");
   }
 
+  /** Fixed in 0.12.0. */
+  @Test
+  void detectsAPreferenceThatWritesAlthoughItChangesNothing() throws Exception {
+    assertDetected(
+        29,
+        "idle writes",
+        "records/sync/WritePlanner",
+        "return request.is(Operation.Prefer.class)",
+        "return false");
+  }
+
   @Test
   void s2_detectsAWriteBeforeTheChainIsOver() throws Exception {
     assertDetected(

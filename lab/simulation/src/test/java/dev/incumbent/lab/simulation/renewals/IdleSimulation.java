@@ -157,7 +157,8 @@ final class IdleSimulation {
 
   /**
    * Whatever has happened, an idle record becomes quiescent again unless it may not. Then it costs
-   * at most one periodic rewrite in that time, which each candidate of this version reads.
+   * at most one periodic rewrite in that time, which each candidate of this version reads. A
+   * standby with a preference also reads it once per interval.
    */
   private void checkIdleCost(long millis) {
     long idleSinceNanos = world.scheduler.now() - 3 * longestTtlMillis() * Scheduler.MILLI;
@@ -175,13 +176,20 @@ final class IdleSimulation {
         before.put(record.name, callsFor(record.name));
       }
     }
+    long startNanos = world.scheduler.now();
+    long preferences = plan.prefers() ? millis / (2 * plan.ttlMillis()) + 1 : 0;
     world.runFor(millis);
     before.forEach(
         (name, earlier) -> {
           world.journal.reached.add(Reached.IDLE_COST_MEASURED);
           long calls = callsFor(name) - earlier;
-          if (calls >= world.running().size()) {
-            world.journal.violate("idle cost", calls + " calls for " + world.store.get(name));
+          Version record = world.store.get(name);
+          if (calls >= world.running().size() + preferences * record.waiters().size()) {
+            world.journal.violate("idle cost", calls + " calls for " + record);
+          }
+          long writes = record.index() - world.store.at(name, startNanos).index();
+          if (writes > 1) {
+            world.journal.violate("idle writes", writes + " writes of " + record);
           }
         });
   }

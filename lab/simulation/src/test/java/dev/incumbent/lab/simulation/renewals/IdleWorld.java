@@ -107,6 +107,9 @@ final class IdleWorld {
     store.subscribe(process.subscription);
     process.subscription.restart(random.between(1, 20));
     process.replica.start();
+    if (plan.prefers() && !isReleased) {
+      process.replica.prefer(2 * process.ttlNanos);
+    }
     if (plan.elections().stream().anyMatch(it -> it.mode() == Mode.FAST_FAILOVER)) {
       process.acquireLock();
     }

@@ -246,6 +246,14 @@ record Plan(
     return members.stream().anyMatch(Member::earlier);
   }
 
+  /**
+   * Whether the candidates of this version have a preference, with an interval of two of their
+   * TTLs. All priorities are equal, so they never have anything to ask for.
+   */
+  boolean prefers() {
+    return seed % 3 == 2;
+  }
+
   boolean watches() {
     return store == Store.WATCHES;
   }

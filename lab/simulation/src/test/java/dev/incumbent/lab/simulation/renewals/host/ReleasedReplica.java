@@ -63,6 +63,7 @@ public class ReleasedReplica implements Replica {
   private final TreeMap<Long, Candidacy> candidacies = new TreeMap<>();
   private final TreeMap<Long, Consumer<Optional<Result>>> queries = new TreeMap<>();
   private Consumer<String> observer = name -> {};
+  private Optional<CandidacySettings.PreferenceSettings> preference = Optional.empty();
   private long lastNumber;
   private long lastEventNanos;
   private int eventsThisInstant;
@@ -100,6 +101,11 @@ public class ReleasedReplica implements Replica {
   }
 
   @Override
+  public void prefer(long intervalNanos) {
+    preference = Optional.of(new CandidacySettings.PreferenceSettings(0, intervalNanos));
+  }
+
+  @Override
   public void campaign(String election, Mode mode, boolean onlyIfVacant) {
     if (closing || candidacies.values().stream().anyMatch(it -> it.election().equals(election))) {
       return;
@@ -127,7 +133,7 @@ public class ReleasedReplica implements Replica {
             lastNumber,
             campaign,
             new CandidacySettings(
-                none, !onlyIfVacant, 0, none, Optional.empty(), Optional.empty(), outages)));
+                none, !onlyIfVacant, 0, none, Optional.empty(), preference, outages)));
   }
 
   @Override

@@ -44,6 +44,9 @@ public interface Replica {
 
   void start();
 
+  /** Gives its later candidacies a preference with that interval. */
+  void prefer(long intervalNanos);
+
   /** Campaigns until {@link #close}, or once if {@code onlyIfVacant}. */
   void campaign(String election, Mode mode, boolean onlyIfVacant);
 
