@@ -50,7 +50,7 @@ public interface StopSignal {
    *
    * <p>If a leader's work returns or throws without a stop signal, or a shard's work throws, the
    * stage completes with {@link Cause#LOST} before the release, which waits up to 1 s for the
-   * dependent actions.
+   * dependent actions. A shard with {@code onClose} gets {@link Cause#CLOSING} before that hook.
    *
    * <p>An action on an object that outlives the leadership can therefore stop the next one. For
    * example, {@code consumer::wakeup} after failed work makes that Kafka consumer's next poll

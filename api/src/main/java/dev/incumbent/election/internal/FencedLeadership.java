@@ -17,7 +17,8 @@ public interface FencedLeadership {
   /**
    * Sets what runs after the work and the last {@code Leadership.call} have returned, on the
    * candidacy's own thread. It counts as a part of the work: the release waits for it within the
-   * drain bound, and the candidacy neither finishes nor leads again before it returns.
+   * drain bound, and the candidacy neither finishes nor leads again before it returns. The stop
+   * signal is set first, as {@code CLOSING} if the work has ended by itself.
    *
    * @param action may block, and must not throw
    */

@@ -7,6 +7,7 @@ import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionObserver;
@@ -127,14 +128,17 @@ final class LiveShardHost implements ShardHost {
   /** The application's hooks block, so the action's stage is complete when it returns. */
   @Override
   public void afterLastCall(Leadership leadership, Supplier<CompletionStage<?>> action) {
-    if (!(leadership instanceof FencedLeadership held)) {
+    // A decorator can wrap the leadership, but the client has put its own on this thread.
+    Leadership granted =
+        CurrentLeadership.find()
+            .filter(it -> it.grant().equals(leadership.grant()))
+            .orElse(leadership);
+    if (!(granted instanceof FencedLeadership held)) {
       throw new IllegalStateException(
           "This coordinator's client cannot run onClose after the last call. Use a built-in one.");
     }
     held.afterLastCall(
         () -> {
-          // An interrupt was meant for the work, which has returned.
-          Thread.interrupted();
           LeadershipFrame.set(new LeadershipFrame(leadership, false, null));
           var unused = action.get();
           LeadershipFrame.set(null);

@@ -4,6 +4,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.internal.ServiceErrors;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.Locale;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
  * metadata is full, which takes more than 8,000 shards. A shard beyond it seems to be served, as
  * all do to 0.11.0, and its calls are refused.
  *
+ * <p>A member with a rebalance delay adds {@code delay=15000}, in milliseconds, after that.
+ *
  * @param member its candidate name, which the slot carries beside the metadata
  * @param shards those that it serves or is opening; never modified
  * @param opening those whose {@code onOpen} is running; empty if it has no such hook
@@ -31,9 +34,11 @@ record MemberReport(
     State state,
     BitSet shards,
     Optional<BitSet> opening,
+    Duration delay,
     String address) {
   private static final Pattern FORMAT =
-      Pattern.compile("shards=([0-9]{1,9}) state=(\\S+) owns=(\\S*) .*?address=(.*)");
+      Pattern.compile(
+          "shards=([0-9]{1,9}) state=(\\S+) owns=(\\S*) .*?(?:\\bdelay=([0-9]{1,9}) .*?)?address=(.*)");
   private static final Pattern TOKEN = Pattern.compile("\\S+ \\S+ \\S+ token=([0-9]+) ");
   private static final Pattern OPENING =
       Pattern.compile("\\S+ \\S+ \\S+ token=\\S+(?: error=\\S*)? opening=([0-9]{1,5}):(\\S*) ");
@@ -64,7 +69,8 @@ record MemberReport(
   }
 
   static MemberReport joining(String member, int count, String address) {
-    return new MemberReport(member, count, State.JOINING, new BitSet(), Optional.empty(), address);
+    return new MemberReport(
+        member, count, State.JOINING, new BitSet(), Optional.empty(), Duration.ZERO, address);
   }
 
   /** Empty if the metadata is not a member's. A state of a later version receives no shards. */
@@ -84,9 +90,10 @@ record MemberReport(
           Optional.of(OPENING.matcher(fields.group()))
               .filter(Matcher::lookingAt)
               .map(it -> decode(it.group(2), Integer.parseInt(it.group(1))));
+      int count = Integer.parseInt(fields.group(1));
+      var delay = Duration.ofMillis(fields.group(4) == null ? 0 : Long.parseLong(fields.group(4)));
       return Optional.of(
-          new MemberReport(
-              member, Integer.parseInt(fields.group(1)), state, shards, opening, fields.group(4)));
+          new MemberReport(member, count, state, shards, opening, delay, fields.group(5)));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -114,7 +121,7 @@ record MemberReport(
   Bytes metadata(long token, Optional<String> error) {
     String fields = "shards=" + count + " state=" + state.word() + " owns=" + encode(shards);
     fields += " token=" + token + ServiceErrors.field(error);
-    String last = " address=" + address;
+    String last = (delay.isZero() ? "" : " delay=" + delay.toMillis()) + " address=" + address;
     if (opening.isPresent()) {
       int first = Math.max(0, opening.get().nextSetBit(0));
       fields += " opening=" + first + ":";
@@ -136,7 +143,7 @@ record MemberReport(
   MemberReport without(BitSet others) {
     BitSet rest = (BitSet) shards.clone();
     rest.andNot(others);
-    return new MemberReport(member, count, state, rest, opening, address);
+    return new MemberReport(member, count, state, rest, opening, delay, address);
   }
 
   ShardOwner asOwner() {

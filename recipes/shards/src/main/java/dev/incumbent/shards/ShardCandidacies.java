@@ -46,7 +46,7 @@ final class ShardCandidacies {
   private final IntConsumer keepsFailing;
   private final TreeMap<Integer, Entry> entries = new TreeMap<>();
   private final ShardCloser closer;
-  private final RebalanceDelay delay;
+  private final RebalanceDelay delay = new RebalanceDelay();
 
   /** A shard has at most one: an entry is replaced only after its work and hooks have returned. */
   private final Map<Integer, Tenure> started = new ConcurrentHashMap<>();
@@ -83,7 +83,6 @@ final class ShardCandidacies {
     this.isAdmitted = isAdmitted;
     this.keepsFailing = keepsFailing;
     closer = new ShardCloser(config, host, this::countFailure);
-    delay = new RebalanceDelay(config.rebalanceDelay());
   }
 
   ShardCloser closer() {
@@ -295,7 +294,6 @@ final class ShardCandidacies {
                 started.remove(number, tenure);
                 if (failure != null && shard.isServing()) {
                   countFailure();
-                  closer.limitAfterFailure(leadership);
                   // However long a failed onOpen took, the shard has not worked.
                   long workedNanos = isOpen.get() ? host.nanos() - tenure.sinceNanos.get() : 0;
                   host.run(() -> failed(workedNanos, failure));

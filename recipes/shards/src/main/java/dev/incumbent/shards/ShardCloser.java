@@ -1,6 +1,5 @@
 package dev.incumbent.shards;
 
-import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.GrantId;
 import java.lang.System.Logger.Level;
 import java.util.Map;
@@ -74,14 +73,6 @@ final class ShardCloser {
             host.log(Level.ERROR, hook + " failed. What it has not stored is lost.", failure);
           }
         });
-  }
-
-  /** A failure sets no stop signal, so no drain bound would end a close that hangs. */
-  void limitAfterFailure(Leadership leadership) {
-    if (config.onClose().isPresent()) {
-      String why = "its work failed, and the shard was not closed within the drain timeout";
-      host.later(config.drainTimeout().toNanos(), () -> leadership.giveUp(why));
-    }
   }
 
   /** Runs a late call. Once {@code onClose} has begun, only its own thread may make one. */

@@ -54,7 +54,8 @@ record ShardConfig(
   MemberReport report(MemberReport.State state, BitSet serving, BitSet opening) {
     BitSet shards = (BitSet) serving.clone();
     shards.or(opening);
-    return new MemberReport(member, count, state, shards, onOpen.map(it -> opening), address);
+    return new MemberReport(
+        member, count, state, shards, onOpen.map(it -> opening), rebalanceDelay, address);
   }
 
   String shardPrefix() {

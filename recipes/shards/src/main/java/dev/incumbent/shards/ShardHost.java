@@ -79,9 +79,10 @@ interface ShardHost {
   CompletionStage<Void> close(Candidacy candidacy);
 
   /**
-   * Runs the action under the leadership, after its work and its last call. It may block. Its stage
-   * counts as a part of the work: the release waits for it within the drain timeout, and the
-   * candidacy neither finishes nor leads again before it has completed.
+   * Runs the action under the leadership, after its work, its stop signal and its last call. Failed
+   * work gets that signal too. The action may block. Its stage counts as a part of the work: the
+   * release waits for it within the drain timeout, and the candidacy neither finishes nor leads
+   * again before it has completed.
    */
   void afterLastCall(Leadership leadership, Supplier<CompletionStage<?>> action);
 

@@ -464,8 +464,7 @@ public final class Shards implements AutoCloseable {
     /**
      * Sets how long this member must have seen another before it hands shards to it for balance
      * (H-2). Choose more than the time for which a deployment runs an old and a new replica
-     * together, so that each shard moves about once. Use the same on all members: a new member with
-     * a shorter delay campaigns for held-back shards in vain, which slows its other campaigns.
+     * together, so that each shard moves about once.
      *
      * <p>The shards of a draining, failing or dead member do not wait. The delay also applies when
      * you add a replica, and after a member was cut off. 0 to 1 day. Default: none.
@@ -494,13 +493,12 @@ public final class Shards implements AutoCloseable {
     /**
      * Sets the hook that stores and drops a shard's state (H-6). It runs once for each {@link
      * #onOpen} that returned, or without that hook for each start of the work: after the stop
-     * signal or the work's failure, the work's stage, and the last call. This member does not open
-     * the shard again before it has returned.
+     * signal, the work's stage, and the last call. This member does not open the shard again before
+     * it has returned.
      *
      * <p>The release waits for it within the drain timeout, which it shares with the work and the
-     * calls. A failure sets no stop signal: there, the lease is given up at the drain timeout, and
-     * the hook is abandoned after another. If it throws under a valid lease, that is logged as an
-     * error and counted in {@link ShardStatus#failures}, and the shard is released.
+     * calls. Failed work gets a stop signal too. If the hook throws under a valid lease, that is
+     * logged as an error and counted in {@link ShardStatus#failures}, and the shard is released.
      *
      * <p>After a lost lease or an abandonment it runs late, when another member may own the shard,
      * and must only drop the state. So check {@link Leadership#remaining}, store through a fence as

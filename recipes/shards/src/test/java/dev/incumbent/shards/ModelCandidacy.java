@@ -96,6 +96,9 @@ final class ModelCandidacy implements Candidacy {
     ModelElections elections = process.elections();
     CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
     boolean retries = failed && granted.cause().isEmpty();
+    if (process.hooks.isPresent() && role == ShardHost.Role.SHARD) {
+      granted.stop(StopSignal.Cause.CLOSING);
+    }
     var unused =
         (elections.ignoresCalls ? none : granted.calls)
             .thenCompose(
@@ -119,7 +122,7 @@ final class ModelCandidacy implements Candidacy {
             : handsOver ? EndReason.HANDED_OVER : EndReason.RESIGNED;
     process.send(() -> election.release(granted.token, reason, granted.successor));
     granted.released.complete(null);
-    if (!closing && (handsOver || (failed && cause == null))) {
+    if (!closing && (handsOver || failed)) {
       process.inProcess(handsOver ? 0 : SECOND, this::campaign);
     } else {
       finish();
@@ -230,11 +233,6 @@ final class ModelCandidacy implements Candidacy {
       CompletableFuture<Void> call = new CompletableFuture<>();
       calls = CompletableFuture.allOf(calls, call);
       return call;
-    }
-
-    @Override
-    public void giveUp(String why) {
-      lose();
     }
 
     private void lose() {

@@ -74,6 +74,7 @@ final class ModelHooks {
     time.check(
         process.member.candidacies().find(shard.number()).isEmpty(),
         "H-6: onClose ran for a shard that is served");
+    time.check(shard.stopSignal().isSet(), "H-6: onClose ran before the stop signal");
     enter(shard, Phase.CLOSING);
     CompletableFuture<Void> done = new CompletableFuture<>();
     process.inProcess(

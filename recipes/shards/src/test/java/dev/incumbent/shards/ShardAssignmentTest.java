@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.shards.MemberReport.State;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -93,7 +94,13 @@ class ShardAssignmentTest {
   void assignsNothingWhenAllDrain() {
     MemberReport last =
         new MemberReport(
-            "a", 2, State.DRAINING, BitSet.valueOf(new long[] {3}), Optional.empty(), "");
+            "a",
+            2,
+            State.DRAINING,
+            BitSet.valueOf(new long[] {3}),
+            Optional.empty(),
+            Duration.ZERO,
+            "");
     assertThat(ShardAssignment.assign(2, List.of(last))).containsOnly(ShardAssignment.NOBODY);
   }
 
@@ -101,9 +108,10 @@ class ShardAssignmentTest {
   void theLargestReportFitsIntoMetadata() {
     BitSet all = new BitSet();
     all.set(0, Shards.MAX_COUNT);
-    String address = "http://a/ address=" + "x".repeat(237);
+    String address = "http://a/ delay=1 address=" + "x".repeat(229);
     MemberReport report =
-        new MemberReport("a", Shards.MAX_COUNT, State.DRAINING, all, Optional.empty(), address);
+        new MemberReport(
+            "a", Shards.MAX_COUNT, State.DRAINING, all, Optional.empty(), Duration.ZERO, address);
     assertThat(report.metadata(7).length()).isLessThan(CampaignConfig.MAX_METADATA_BYTES);
     assertThat(MemberReport.parse("a", report.metadata(7))).contains(report);
   }
@@ -117,7 +125,9 @@ class ShardAssignmentTest {
       all.set(0, count);
       BitSet opening = (BitSet) all.clone();
       opening.clear(0, count / 8);
-      var report = new MemberReport("a", count, State.DRAINING, all, Optional.of(opening), address);
+      var report =
+          new MemberReport(
+              "a", count, State.DRAINING, all, Optional.of(opening), Duration.ofDays(1), address);
       Bytes metadata = report.metadata(Long.MAX_VALUE, error);
 
       assertThat(metadata.length()).isLessThanOrEqualTo(CampaignConfig.MAX_METADATA_BYTES);
@@ -135,7 +145,13 @@ class ShardAssignmentTest {
     assertThat(MemberReport.parse("a", Bytes.utf8("shards=8 state=new owns=Aw zone=b address=x")))
         .contains(
             new MemberReport(
-                "a", 8, State.FAILING, BitSet.valueOf(new long[] {3}), Optional.empty(), "x"));
+                "a",
+                8,
+                State.FAILING,
+                BitSet.valueOf(new long[] {3}),
+                Optional.empty(),
+                Duration.ZERO,
+                "x"));
     assertThat(MemberReport.parse("a", Bytes.EMPTY)).isEmpty();
     assertThat(MemberReport.parse("a", Bytes.utf8("shards=8 state=active owns=? address=")))
         .isEmpty();
@@ -166,7 +182,9 @@ class ShardAssignmentTest {
       int size = 1 + random.nextInt(9);
       for (int i = 0; i < size; i++) {
         State state = states[random.nextInt(states.length)];
-        members.add(new MemberReport("m" + i, count, state, new BitSet(), Optional.empty(), ""));
+        members.add(
+            new MemberReport(
+                "m" + i, count, state, new BitSet(), Optional.empty(), Duration.ZERO, ""));
       }
       int lowest = random.nextInt(size);
       int range = 1 + random.nextInt(size + 1);

@@ -75,18 +75,21 @@ class ShardDeploymentTest {
   void h2_heldBackShardsDoNotDelayThoseOfADrainingOrDeadMember() {
     for (Consumer<ModelProcess> end :
         List.<Consumer<ModelProcess>>of(ModelProcess::drainAndExit, ModelProcess::crash)) {
-      assertThat(nanosToReplace(end, 3)).isLessThan(nanosToReplace(end, 0) + SECOND);
+      long limitNanos = nanosToReplace(end, 0, Duration.ZERO) + SECOND;
+      assertThat(nanosToReplace(end, 3, Duration.ofHours(1))).isLessThan(limitNanos);
+      assertThat(nanosToReplace(end, 3, Duration.ZERO)).as("no delay").isLessThan(limitNanos);
     }
   }
 
   /** The member with the highest shards ends, so the held-back ones would be first in line. */
-  private static long nanosToReplace(Consumer<ModelProcess> end, int newMembers) {
+  private static long nanosToReplace(Consumer<ModelProcess> end, int newMembers, Duration theirs) {
     ShardSimulation simulation = new ShardSimulation(Kind.STORE, 1_024, TTL);
     simulation.rebalanceDelay = Duration.ofSeconds(newMembers == 0 ? 0 : 3_600);
     List<ModelProcess> members = new ArrayList<>(settle(simulation, 3));
     members.sort(Comparator.comparingInt(it -> serving(it).length()));
     ModelProcess last = members.remove(2);
     List<ModelProcess> staying = List.copyOf(members);
+    simulation.rebalanceDelay = theirs;
     Stream.generate(simulation::start).limit(newMembers).forEach(members::add);
     simulation.time.pass(2 * SECOND);
 
@@ -96,6 +99,22 @@ class ShardDeploymentTest {
 
     assertThat(staying).allMatch(it -> it.stops.isEmpty());
     return simulation.time.now() - startNanos;
+  }
+
+  @Test
+  void h2_theDelayOfTheGiverApplies() {
+    ShardSimulation simulation = new ShardSimulation(Kind.STORE, 8, TTL);
+    settle(simulation, 1);
+    simulation.rebalanceDelay = Duration.ofHours(1);
+    ModelProcess delaying = simulation.start();
+    simulation.await("the balance", 2 * TTL, simulation::isBalanced);
+
+    simulation.rebalanceDelay = Duration.ZERO;
+    ModelProcess last = simulation.start();
+    simulation.time.pass(MINUTE);
+
+    assertThat(delaying.working).hasSize(4);
+    assertThat(last.shardCampaigns).isEqualTo(last.working.size()).isOne();
   }
 
   @Test

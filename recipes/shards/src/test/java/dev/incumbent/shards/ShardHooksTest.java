@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.election.AsyncLeaderTask;
+import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.spi.ClientConfig;
@@ -11,6 +13,8 @@ import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import dev.incumbent.threads.internal.Daemon;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -299,23 +302,69 @@ class ShardHooksTest {
   }
 
   @Test
-  void h6_aCloseThatHangsAfterAFailureLosesItsLease() throws Exception {
-    AtomicBoolean fails = new AtomicBoolean(true);
-    shortLived("a")
+  void h6_aCloseThatHangsAfterAFailureIsAbandonedAtTheDrainTimeout() throws Exception {
+    Duration drainTimeout = Duration.ofSeconds(8);
+    member("a", Duration.ofSeconds(3))
+        .drainTimeout(drainTimeout)
         .onClose(it -> block("close"))
-        .start(
-            shard -> {
-              if (fails.getAndSet(false)) {
-                throw new IOException("planted");
-              }
-            });
+        .startAsync(it -> CompletableFuture.failedStage(new IOException("planted")));
     awaitEvent("close");
+    long startNanos = System.nanoTime();
 
-    Leadership leadership = first.get();
-    Await.until(() -> leadership.remaining().isZero());
+    clients.add(coordinator.connect());
+    clients.get(1).lead("g/shard/0", it -> events.add("successor"));
+    awaitEvent("successor");
 
-    Shards b = shortLived("b").start();
-    Await.until(() -> b.owned().size() == 1);
+    assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+        .isBetween(drainTimeout.minus(SECOND), drainTimeout.multipliedBy(2).minus(SECOND));
+  }
+
+  @Test
+  void h6_theStopCallbackOfFailedWorkDoesNotInterruptItsClose() throws Exception {
+    Shards a =
+        member("a")
+            .onClose(it -> block("close " + isValid(it)))
+            .start(
+                shard -> {
+                  shard.stopSignal().asStage().thenRun(Thread.currentThread()::interrupt);
+                  throw new IOException("planted");
+                });
+    awaitEvent("close true");
+
+    var drained = a.drain();
+    first.get().stopSignal().await();
+    assertStays("a open", "close true");
+    gate.countDown();
+
+    Await.answer(drained);
+    assertThat(events).containsExactly("a open", "close true", "close true returned");
+  }
+
+  /** As a tracing decorator does. */
+  @Test
+  void h6_closesOnACoordinatorThatWrapsItsLeaderships() throws Exception {
+    Coordinator wrapping = decorate(Coordinator.class, coordinator.connect().coordinator());
+    clients.add(Incumbent.with(wrapping));
+    Shards a = Shards.of(clients.get(0), "g").count(1).onClose(it -> events.add("close")).start();
+    assertThat(a.awaitOwner(0, Duration.ofSeconds(20))).isPresent();
+
+    a.close();
+
+    assertThat(events).containsExactly("close");
+  }
+
+  private static <T> T decorate(Class<T> type, T target) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("equals")) {
+            return proxy == arguments[0];
+          }
+          if (method.getName().equals("campaign") && arguments[1] instanceof AsyncLeaderTask task) {
+            arguments[1] = (AsyncLeaderTask) it -> task.begin(decorate(Leadership.class, it));
+          }
+          return method.invoke(target, arguments);
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test
