@@ -209,8 +209,13 @@ public final class ReportedState {
       FencingToken token = held.get().token();
       RecordState.Lease lease = accepted.flatMap(RecordState::lease).orElse(null);
       check(!isNew(token), "a token is reported only once");
+      // A read can confirm a granting write, and still be doubted as a rollback.
+      boolean isNewer = accepted.filter(it -> it.lastToken() < token.value()).isPresent();
       check(
-          lease != null && lease.session().equals(session.id()) && lease.token().equals(token),
+          isNewer
+              || (lease != null
+                  && lease.session().equals(session.id())
+                  && lease.token().equals(token)),
           "the end of a leadership is reported as soon as it is accepted");
     }
   }
