@@ -33,7 +33,8 @@ import java.util.OptionalLong;
  * record has been written ({@code RenewalRounds}).
  *
  * <p>Earlier releases write a quiescent record without ending the chain, and only a notification
- * reveals that. A chain therefore runs only while notifications arrive.
+ * reveals that. A chain therefore runs only while notifications arrive, unless the holder
+ * {@linkplain RecordStep#pollsQuiescentRecords reads its records} instead. It then ignores them.
  */
 public final class HeartbeatChain implements HeartbeatSlot.Listener {
   /** A mistake about this age only wakes the other session's records. */
@@ -110,11 +111,14 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
 
   /**
    * Whether this chain has had an echo, which shows that notifications reach this client. No record
-   * gets the hint before.
+   * gets the hint before, unless the holder polls.
    */
   private boolean wasHeard;
 
-  /** How many chains in a row were stopped without ever having had an echo. */
+  /**
+   * How many chains were stopped without ever having had an echo, since the slot's last
+   * notification. One that is too late for its chain also resets this: it is not absent.
+   */
   private long unheardChains;
 
   /** When the oldest heartbeat succeeded whose notification has not arrived. */
@@ -127,9 +131,11 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
     earliestStartNanos = step.nanos();
   }
 
-  /** The hint for an idle record; empty unless the chain is running and has been notified. */
+  /**
+   * The hint for an idle record; empty unless the chain is running, and was notified if it must be.
+   */
   public Optional<QuiescentHint> hint() {
-    return last.filter(it -> isRunning() && wasHeard)
+    return last.filter(it -> isRunning() && (wasHeard || step.pollsQuiescentRecords))
         .map(it -> new QuiescentHint(slot.number(), it.epoch(), ttlMillis));
   }
 
@@ -162,7 +168,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   public void renew(long sessionTtlMillis, boolean hasIdleLeadership) {
     ttlMillis = sessionTtlMillis;
     long waitedNanos = step.nanos() - unheardNanos.orElse(step.nanos());
-    if (waitedNanos > ttlMillis * 1_000_000 / ECHOES_A_LEASE) {
+    if (waitedNanos > ttlMillis * 1_000_000 / ECHOES_A_LEASE && !step.pollsQuiescentRecords) {
       missedEcho();
     } else if (!hasIdleLeadership) {
       stop();
@@ -199,9 +205,9 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
 
   /** Handles a notification by name. */
   void notified(ElectionName name) {
-    if (awaitsEcho && name.equals(slot.name())) {
+    if (name.equals(slot.name())) {
+      wasHeard |= awaitsEcho;
       awaitsEcho = false;
-      wasHeard = true;
       unheardNanos = OptionalLong.empty();
       unheardChains = 0;
     }

@@ -24,7 +24,7 @@ import java.util.OptionalLong;
  * <p>A leader still reads its renewal if reads can be stale, or if a call has failed since the last
  * read.
  *
- * <p>A quiescent record is not polled while its heartbeats arrive.
+ * <p>A quiescent record is not polled while its heartbeats and their notifications arrive.
  */
 final class PollSchedule {
   private static final int POLLS_A_LEASE = 4;

@@ -119,6 +119,12 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** The event number of the last read that failed or returned an unreadable record. */
   private long failedReadEvent;
 
+  /**
+   * The event number of the last renewal that needs a read of this quiescent record, because no
+   * notification would report a change; 0 if none has. Only a call sent then or later counts.
+   */
+  private long verifiedRenewal;
+
   /** The last read, or the renewal that replaced it. If reads can be stale, the last write. */
   private Optional<ConfirmedState> confirmed = Optional.empty();
 
@@ -200,13 +206,42 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     return isKnownAs((it, known) -> it.quiescence().isIdle(known));
   }
 
-  /** Whether a heartbeat renews the leadership. It does not while the record may have changed. */
-  public boolean isCovered() {
+  /**
+   * Whether a heartbeat can renew the leadership, by what is known of the record. With
+   * notifications, it cannot while a read is due or in flight, because the record may have changed.
+   * A holder that polls is always about to read, so it needs {@link #isCovered(long)} instead.
+   */
+  public boolean isCoverable() {
     return isKnownAs((it, known) -> it.isCovered(known, knowledge.server()))
-        && !mustRead()
-        && !polls.hasUnreadEcho()
-        && !isBusy
+        && (step.pollsQuiescentRecords || !(mustRead() || polls.hasUnreadEcho() || isBusy))
         && !readRetries.isWaiting();
+  }
+
+  /**
+   * Whether the heartbeat for the renewal at this event number renews the leadership. If the holder
+   * polls, a read that was sent after that renewal arrived must have shown the record (S-2). An
+   * earlier one does not suffice: the record could be deleted after it, and a client that waits one
+   * TTL from then would overlap with the renewed lease. A later poll in flight does not matter.
+   */
+  public boolean isCovered(long renewal) {
+    return isCoverable() && (!step.pollsQuiescentRecords || isKnownSince(renewal));
+  }
+
+  /** Requests the read that {@link #isCovered} needs. It is as urgent as a renewal's write. */
+  public void verify(long renewal) {
+    verifiedRenewal = renewal;
+    polls.wantSince(renewal);
+    touched();
+  }
+
+  /** Whether that read is still to come. It is not once any read has failed. */
+  public boolean awaitsVerification() {
+    return failedReadEvent < verifiedRenewal && !isKnownSince(verifiedRenewal);
+  }
+
+  /** Whether the known record is the result of a call that started at that event or later. */
+  private boolean isKnownSince(long eventNumber) {
+    return knowledge.known().filter(it -> it.eventNumber() >= eventNumber).isPresent();
   }
 
   private boolean isKnownAs(BiPredicate<Participation, KnownRecord> test) {
@@ -252,10 +287,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** Returns a test of whether the changes notified so far have been read, or are unreadable. */
   public BooleanSupplier catchUp() {
     long wanted = polls.wantedEvent();
-    return () ->
-        !isActive()
-            || failedReadEvent >= wanted
-            || knowledge.known().filter(it -> it.eventNumber() >= wanted).isPresent();
+    return () -> !isActive() || failedReadEvent >= wanted || isKnownSince(wanted);
   }
 
   /** See {@link ObservedDeadlines#suspect}. */
@@ -434,16 +466,21 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     knowledge.gate().follow(known.state(), knowledge.server(), isActive(), mayWrite);
     knowledge.gate().retry(known.state(), knowledge.deadlines());
     followsHeartbeats = knowledge.gate().replacesPollsOf(known);
-    polls.suspend(
-        followsHeartbeats || part.filter(it -> it.quiescence().isQuiescent(known)).isPresent());
+    boolean isQuiescent = part.filter(it -> it.quiescence().isQuiescent(known)).isPresent();
+    polls.suspend(followsHeartbeats || (isQuiescent && !step.pollsQuiescentRecords));
   }
 
   private boolean awaitsRenewal() {
-    return calls.isPaused() && binds() && !part.orElseThrow().owesRenewal();
+    return calls.isPaused()
+        && binds()
+        && !part.orElseThrow().owesRenewal()
+        && !awaitsVerification();
   }
 
   private boolean isUrgent() {
-    return hasPass || part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
+    return hasPass
+        || awaitsVerification()
+        || part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
   }
 
   /** Whether this client waits for the end of a lease, a withdrawal, a delay or another's turn. */
@@ -708,6 +745,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   public void checkInvariants() {
     check(isBusy == slot.isPresent(), "a sync has one call in flight, or none and no slot");
     check(bypass == WindowBypass.NONE, "a bypass is used in the event that gave it");
+    check(verifiedRenewal == 0 || step.pollsQuiescentRecords, "only a holder that polls verifies");
+    check(!awaitsVerification() || !isReady(), "a renewal's read waits only for a call or backoff");
     knowledge.checkInvariants();
     part.ifPresent(it -> it.checkInvariants(state()));
   }

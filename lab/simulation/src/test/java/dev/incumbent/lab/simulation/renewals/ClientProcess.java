@@ -43,6 +43,9 @@ final class ClientProcess implements Surroundings {
   /** While this is positive, a read may be a query's, from which a client learns nothing. */
   int openQueries;
 
+  /** Whether it shares renewals by reading its records, and so depends on no notification. */
+  boolean polls;
+
   boolean wallJumped;
   boolean hasLostLock;
   OptionalLong crashedNanos = OptionalLong.empty();
@@ -78,7 +81,7 @@ final class ClientProcess implements Surroundings {
     replica = release.apply(settings, this);
     link = new Link(name, environment, seat, () -> replica);
     calls = new StoreCalls(link, ttlNanos / 4, this::onSeen);
-    subscription = new Subscription(link, environment.plan.notifications(), this::onCarried);
+    subscription = new Subscription(link, environment.plan.notificationsOf(seat), this::onCarried);
   }
 
   boolean isEarlier() {
@@ -100,6 +103,16 @@ final class ClientProcess implements Surroundings {
       hasLostLock = true;
       environment.heldLocks.remove(lock);
     }
+  }
+
+  /** Its adapter opts in. Behind a pooler, that is when its listener has connected. */
+  void startPolling(long afterMillis) {
+    machine.after(
+        afterMillis * Scheduler.MILLI,
+        () -> {
+          polls = true;
+          replica.pollQuiescentRecords();
+        });
   }
 
   void acquireLock() {

@@ -77,6 +77,8 @@ record Fault(Kind kind, Step step, long delayMillis, int election, int detail, l
     /** The monitor pauses after a query's first read, and the holder starts another chain. */
     STALLED_QUERY,
     /** A campaign in an election that has the name of a heartbeat record. */
-    HEARTBEAT_NAME
+    HEARTBEAT_NAME,
+    /** Reads of elections return late with what they found, or miss the timeout. */
+    LATE_READS
   }
 }

@@ -66,7 +66,12 @@ final class Faults {
           world.running().forEach(it -> it.subscription.breakWatches(fault.millis()));
       case HEARTBEATS_HIDDEN, HEARTBEATS_DENIED, HEARTBEAT_READS_FAIL -> impairHeartbeats(fault);
       case STALLED_QUERY -> stallQuery(fault, target);
-      case PARTITION, LATE_REPLIES, LATE_WRITES, NOTIFICATIONS_DELAYED, NOTIFICATIONS_LOST ->
+      case PARTITION,
+          LATE_READS,
+          LATE_REPLIES,
+          LATE_WRITES,
+          NOTIFICATIONS_DELAYED,
+          NOTIFICATIONS_LOST ->
           target.seat.impairments().start(fault.kind(), fault.millis());
       case WALL_JUMP ->
           jumpWallClock(

@@ -1,6 +1,5 @@
 package dev.incumbent.lab.simulation.renewals;
 
-import dev.incumbent.lab.simulation.renewals.Plan.Notifications;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.io.PrintWriter;
@@ -146,7 +145,7 @@ final class IdleSimulation {
     world.queries.quiet = true;
     runAndAsk(millis / 2);
     runAndAsk(millis / 4);
-    if (millis == Plan.LONG_QUIET_MILLIS && plan.notifications() == Notifications.ON) {
+    if (millis == Plan.LONG_QUIET_MILLIS && plan.notifiesAll()) {
       checkIdleCost(millis / 4);
     } else {
       world.runFor(millis / 4);

@@ -12,18 +12,22 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs seeds of the {@link IdleSimulation}. Odd seeds have processes of 0.10.0, and even seeds run
- * with and without those of each later release. Releases need the git history. A failure leaves the
- * trace of its minimal plan in {@code target}.
+ * with and without those of each later release. Each seed also runs on a store that shares renewals
+ * by polling. Releases need the git history. A failure leaves the trace of its minimal plan in
+ * {@code target}.
  */
 class IdleSimulationTest {
   private static final long FROM = Long.getLong("seeds.from", 1);
@@ -46,12 +50,54 @@ class IdleSimulationTest {
     }
   }
 
+  @Test
+  @Tag("simulation")
+  @Tag("ci")
+  void violatesNothingWithoutNotifications() throws IOException {
+    assertPollingViolatesNothing(Optional.empty(), false, "");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V0_10, _BY_0_10", "V0_11, _BY_0_11"})
+  @Tag("simulation")
+  void violatesNothingWithoutNotificationsBesideAnEarlierRelease(
+      EarlierRelease.Release release, String suffix) throws Exception {
+    try (EarlierRelease earlier = EarlierRelease.of(release)) {
+      assertPollingViolatesNothing(Optional.of(earlier), !release.knowsHeartbeats(), suffix);
+    }
+  }
+
+  /**
+   * @param suffix ends the names of the situations that need this release
+   */
+  private static void assertPollingViolatesNothing(
+      Optional<EarlierRelease> earlier, boolean mixed, String suffix) throws IOException {
+    assertNoViolation(
+        Plan::polling,
+        earlier,
+        mixed,
+        it ->
+            it.needsPolling()
+                && (!it.name().contains("_BY_")
+                    || (earlier.isPresent() && it.name().endsWith(suffix))));
+  }
+
   private static void assertNoViolation(Optional<EarlierRelease> earlier, boolean mixed)
+      throws IOException {
+    assertNoViolation(
+        Plan::of, earlier, mixed, it -> !it.needsPolling() && it.needsEarlierRelease() == mixed);
+  }
+
+  private static void assertNoViolation(
+      LongFunction<Plan> plans,
+      Optional<EarlierRelease> earlier,
+      boolean mixed,
+      Predicate<Reached> required)
       throws IOException {
     Map<Reached, Integer> reached = new EnumMap<>(Reached.class);
     List<String> failures = new ArrayList<>();
     for (long seed : LongStream.range(FROM, FROM + SEEDS).toArray()) {
-      Plan plan = Plan.of(seed);
+      Plan plan = plans.apply(seed);
       if (plan.isMixed() == mixed) {
         Journal journal = IdleSimulation.run(plan, earlier, false);
         journal.reached.forEach(it -> reached.merge(it, 1, Integer::sum));
@@ -67,7 +113,7 @@ class IdleSimulationTest {
     if (FROM == 1) { // A few other seeds need not reach the rarest ones.
       assertThat(Stream.of(Reached.values()).filter(it -> !reached.containsKey(it)))
           .as("situations that no seed reached")
-          .allMatch(it -> it.needsEarlierRelease() != mixed);
+          .noneMatch(required);
     }
   }
 
@@ -113,6 +159,7 @@ class IdleSimulationTest {
             0,
             5_000,
             Notifications.ON,
+            false,
             watches ? Plan.Store.WATCHES : Plan.Store.NAMES,
             all.stream().map(it -> new Plan.Election("e" + it, Mode.AFTER_LEASE)).toList(),
             List.of(first, later, later),

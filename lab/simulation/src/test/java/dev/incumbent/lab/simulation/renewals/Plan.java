@@ -5,6 +5,7 @@ import dev.incumbent.lab.simulation.renewals.Fault.Step;
 import dev.incumbent.lab.simulation.renewals.port.Mode;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -13,11 +14,13 @@ import java.util.stream.IntStream;
  * idle minutes cost few events.
  *
  * @param ttlMillis the shortest TTL of any process
+ * @param polls whether the adapter shares renewals by polling where it has no notifications
  */
 record Plan(
     long seed,
     long ttlMillis,
     Notifications notifications,
+    boolean polls,
     Store store,
     List<Election> elections,
     List<Member> members,
@@ -68,6 +71,20 @@ record Plan(
           Kind.REVOCATION_DURING_RESUBSCRIPTION,
           Kind.DOWNGRADE,
           Kind.START);
+
+  /** Later kinds are left out, so that a seed keeps its plan. */
+  private static final List<Kind> ANY = List.copyOf(EnumSet.range(Kind.CRASH, Kind.HEARTBEAT_NAME));
+
+  /** The changes that only its own read shows to a holder that polls, and other rollbacks. */
+  private static final List<Kind> UNANNOUNCED =
+      List.of(
+          Kind.RECORD_LOST,
+          Kind.RECORD_LOST,
+          Kind.REVOCATION,
+          Kind.REVOCATION,
+          Kind.HAND_OVER,
+          Kind.RESTORE,
+          Kind.FAILOVER);
 
   enum Notifications {
     ON,
@@ -141,10 +158,52 @@ record Plan(
         seed,
         ttlMillis,
         notifications,
+        false,
         store(random, notifications, elections),
         elections,
         members(random, elections.size(), ttlMillis, mixed, isAimed),
         episodes);
+  }
+
+  /**
+   * The seed's plan on a store that shares renewals by polling: as MySQL, as PostgreSQL behind a
+   * pooler, or with only some processes behind one. It starts with a change of a quiescent record,
+   * often while the holder's reads are late.
+   */
+  static Plan polling(long seed) {
+    Plan plan = of(seed);
+    SeededRandom random = SeededRandom.of(seed, "polling");
+    Notifications notifications =
+        random.chance(50)
+            ? Notifications.OFF
+            : random.chance(50) ? Notifications.POOLED : Notifications.ON;
+    long ttlMillis = plan.ttlMillis;
+    long atMillis = random.between(2 * ttlMillis, 3 * ttlMillis);
+    int election = random.index(64);
+    List<Fault> faults = new ArrayList<>();
+    if (random.chance(50)) {
+      long earlierMillis = atMillis - random.between(0, ttlMillis / 2);
+      faults.add(
+          new Fault(Kind.LATE_READS, Step.NONE, earlierMillis, election, 1 << 10, ttlMillis));
+    }
+    Kind kind = UNANNOUNCED.get(random.index(UNANNOUNCED.size()));
+    faults.add(new Fault(kind, Step.NONE, atMillis, election, random.index(1 << 12), ttlMillis));
+    List<Episode> episodes = new ArrayList<>(plan.episodes);
+    episodes.add(0, new Episode(faults, 2 * ttlMillis));
+    Store store = plan.watches() ? Store.HINTS : plan.store;
+    return new Plan(
+        seed, ttlMillis, notifications, true, store, plan.elections, plan.members, episodes);
+  }
+
+  /** If the store polls and has notifications, every second member is behind a pooler. */
+  Notifications notificationsOf(Seat seat) {
+    boolean isPooled = polls && notifications == Notifications.ON && seat.number() % 2 == 1;
+    return isPooled ? Notifications.POOLED : notifications;
+  }
+
+  /** Whether every notification reaches every process, unless a fault prevents it. */
+  boolean notifiesAll() {
+    return notifications == Notifications.ON && !polls;
   }
 
   private static Store store(
@@ -218,7 +277,7 @@ record Plan(
     int election = random.index(64);
     long spreadMillis = random.chance(50) ? ttlMillis / 4 : 2 * ttlMillis;
     for (long i = random.between(1, 5); i > 0; i--) {
-      List<Kind> kinds = List.of(Kind.values());
+      List<Kind> kinds = ANY;
       kinds = random.chance(30) ? FREQUENT : kinds;
       kinds = mixed && random.chance(35) ? FREQUENT_IF_MIXED : kinds;
       Step step = random.chance(20) ? Step.values()[1 + random.index(4)] : Step.NONE;
@@ -282,6 +341,6 @@ record Plan(
   }
 
   private Plan with(List<Episode> others) {
-    return new Plan(seed, ttlMillis, notifications, store, elections, members, others);
+    return new Plan(seed, ttlMillis, notifications, polls, store, elections, members, others);
   }
 }

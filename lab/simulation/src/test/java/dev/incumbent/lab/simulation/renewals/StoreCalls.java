@@ -57,9 +57,13 @@ final class StoreCalls {
           }
           Version found = link.hides(name) ? Version.absent(name) : link.store.get(name);
           String server = link.store.server();
+          boolean isLate =
+              link.impairments.has(Kind.LATE_READS) && !name.startsWith(Version.HEARTBEATS);
+          // One in five misses the timeout.
+          long lateNanos = isLate ? link.random.nextLong(timeoutNanos * 5 / 4) : 0;
           reply(
               call,
-              link.arrivalNanos(),
+              link.arrivalNanos() + lateNanos,
               () -> {
                 link.trace(() -> "has read " + found);
                 onSeen.accept(found);
