@@ -225,6 +225,27 @@ final class QuiescentHolderTest extends QuiescentWorld {
     assertThat(heartbeat().count()).isOne();
   }
 
+  /** Each arrives after the renewal that missed it, and before the next chain starts. */
+  @Test
+  void lateNotificationsAddNoHintAndAreNotReportedAsAbsent() {
+    world.notifies(false);
+    long chains = 0;
+    long epoch = 0;
+    for (int i = 0; i < 100; i++) {
+      world.run(RENEWAL_MILLIS);
+      assertThat(record(ELECTION).quiescentHint()).isEmpty();
+      if (world.stored(SLOT).isPresent() && heartbeat().epoch() != epoch) {
+        epoch = heartbeat().epoch();
+        chains++;
+        world.run(2 * RENEWAL_MILLIS);
+        holder.on(new StoreEvent.Changed(SLOT));
+      }
+    }
+
+    assertThat(holder.logged).isEmpty();
+    assertThat(chains).isGreaterThan(10);
+  }
+
   @Test
   void rewritesEachRecordWithinEightMinutesAtDifferentTimes() {
     List<ElectionName> names =

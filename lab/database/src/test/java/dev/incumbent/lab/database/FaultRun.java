@@ -29,8 +29,11 @@ final class FaultRun {
   /** Backoffs double while a fault lasts, so a step also gets its own duration. */
   private static final Duration RECOVER_WITHIN = Duration.ofMinutes(2);
 
-  /** With shared renewals, idle records are quiescent after this time. */
-  private static final int QUIESCENT_SECONDS = 15;
+  /** With shared renewals, the service's record must be quiescent within this time. */
+  private static final int QUIESCENT_SECONDS = 120;
+
+  /** A held record that is unchanged for this long is quiescent. */
+  private static final int UNCHANGED_SECONDS = 8;
 
   /** Gaps are compared in this unit, so that the first of the ordinary ones counts. */
   private static final long GAP_UNIT_MILLIS = 4_000;
@@ -69,8 +72,8 @@ final class FaultRun {
 
   void apply(Step step, Random random) throws Exception {
     deployment.database.replicate();
-    for (int i = 0; Deployment.SHARES_RENEWALS && i < QUIESCENT_SECONDS; i++) {
-      observe();
+    if (Deployment.SHARES_RENEWALS && !deployment.setup.hasCluster()) {
+      awaitQuiescence(step);
     }
     print(step.toString());
     samples.clear();
@@ -102,6 +105,24 @@ final class FaultRun {
     record(Checker.durability(durable, ledger.entries()));
     Shop.JOBS.forEach(job -> record(Checker.instants(job, ledger)));
     printTimes(startMillis, repairedMillis);
+  }
+
+  /** Makes sure that the fault meets a record that only heartbeats renew. */
+  private void awaitQuiescence(Step step) throws Exception {
+    String sql = "SELECT version FROM incumbent_election WHERE holder <> '' AND election = '%s'";
+    List<String> last = List.of();
+    int unchanged = 0;
+    for (int i = 0; i < QUIESCENT_SECONDS; i++) {
+      observe();
+      List<String> version = deployment.database.query(sql.formatted(Shop.SERVICE));
+      unchanged = !version.isEmpty() && version.equals(last) ? unchanged + 1 : 0;
+      last = version;
+      if (unchanged >= UNCHANGED_SECONDS) {
+        print("  the service's record is quiescent after " + i + " s");
+        return;
+      }
+    }
+    record(List.of("renewals are not shared before " + step));
   }
 
   /** Waits until all work has run again, with no problem reported in the meantime. */

@@ -33,7 +33,7 @@ class ChurnSimulationTest {
     assertNoViolationIn(Long.getLong("seeds.from", 1), Long.getLong("seeds.count", SEEDS));
   }
 
-  /** The negative seeds have such a store. */
+  /** The negative seeds do so. */
   @Test
   @Tag("simulation")
   void violatesNothingInManySeedsThatShareRenewalsByPolling() {

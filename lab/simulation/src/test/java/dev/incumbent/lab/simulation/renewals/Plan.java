@@ -317,9 +317,12 @@ record Plan(
     return store == Store.WATCHES;
   }
 
-  /** How often a standby polls without notifications: a second with the default TTL. */
+  /**
+   * How often a client polls without notifications: a second with the default TTL. As on MySQL, a
+   * store that has none and shares renewals is polled several times between two renewals.
+   */
   long pollMillis() {
-    return ttlMillis / 5;
+    return ttlMillis / (polls && notifications == Notifications.OFF ? 15 : 5);
   }
 
   /** The plans that lack one fault, or the last episode. */
