@@ -3,6 +3,8 @@ package dev.incumbent.lab.simulation.renewals;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.lab.simulation.renewals.port.Belief;
 import dev.incumbent.lab.simulation.renewals.port.Mode;
+import dev.incumbent.lease.LeaseTimings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -137,17 +139,18 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
   }
 
   /**
-   * Another client may lead one TTL after the loss. The holder could be cut off right now, so this
-   * does not wait to see whether its next poll saves it.
+   * Another client may lead one TTL after the loss, and the margin before that is for stopping. The
+   * holder could be cut off right now, so this does not wait to see whether its next poll saves it.
    */
   private void checkRenewal(Belief belief) {
     for (Held it : heldIn(belief.election())) {
       if (it.belief == belief && it.process.polls && it.lostNanos.isPresent()) {
         long lostNanos = it.lostNanos.getAsLong();
         long leftNanos = lostNanos + it.process.ttlNanos - environment.scheduler.now();
+        Duration margin = LeaseTimings.ofTtl(Duration.ofNanos(it.process.ttlNanos)).margin();
         // Its clock can be 0.5% slow.
         if (modeOf(belief.election()) != Mode.SURVIVES_OUTAGES
-            && belief.isValidIn(Math.max(0, leftNanos - leftNanos / 200))) {
+            && belief.isValidIn(Math.max(0, leftNanos - leftNanos / 200 - margin.toNanos()))) {
           journal.violate(
               "S-2", belief + " is renewed, although its record lost it at " + lostNanos);
         }
