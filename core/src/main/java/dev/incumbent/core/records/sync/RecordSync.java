@@ -25,7 +25,6 @@ import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoredRecord;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -81,6 +80,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private final WriteConflicts conflicts;
   private final StaleReadGuard staleReads;
   private final RecordKnowledge knowledge;
+  private final HeartbeatCover cover;
   private final MissedRenewal missed = new MissedRenewal();
 
   /**
@@ -119,12 +119,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** The event number of the last read that failed or returned an unreadable record. */
   private long failedReadEvent;
 
-  /**
-   * The event number of the last renewal that needs a read of this quiescent record, because no
-   * notification would report a change; 0 if none has. Only a call sent then or later counts.
-   */
-  private long verifiedRenewal;
-
   /** The last read, or the renewal that replaced it. If reads can be stale, the last write. */
   private Optional<ConfirmedState> confirmed = Optional.empty();
 
@@ -149,6 +143,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     this.knowledge =
         new RecordKnowledge(
             step, name, this::part, staleReads, heartbeats, this, () -> listener.accepted(this));
+    this.cover = new HeartbeatCover(step, this, knowledge, polls, readRetries);
   }
 
   public ElectionName name() {
@@ -201,51 +196,13 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     return part.filter(it -> it.holdsUp(knowledge.known(), renewal)).isPresent();
   }
 
-  /** Whether the session leads, and has only renewed for a while. */
-  public boolean isIdleLeadership() {
-    return isKnownAs((it, known) -> it.quiescence().isIdle(known));
+  public HeartbeatCover cover() {
+    return cover;
   }
 
-  /**
-   * Whether a heartbeat can renew the leadership, by what is known of the record. With
-   * notifications, it cannot while a read is due or in flight, because the record may have changed.
-   * A holder that polls is always about to read, so it needs {@link #isCovered(long)} instead.
-   */
-  public boolean isCoverable() {
-    return isKnownAs((it, known) -> it.isCovered(known, knowledge.server()))
-        && (step.pollsQuiescentRecords || !(mustRead() || polls.hasUnreadEcho() || isBusy))
-        && !readRetries.isWaiting();
-  }
-
-  /**
-   * Whether the heartbeat for the renewal at this event number renews the leadership. If the holder
-   * polls, a read that was sent after that renewal arrived must have shown the record (S-2). An
-   * earlier one does not suffice: the record could be deleted after it, and a client that waits one
-   * TTL from then would overlap with the renewed lease. A later poll in flight does not matter.
-   */
-  public boolean isCovered(long renewal) {
-    return isCoverable() && (!step.pollsQuiescentRecords || isKnownSince(renewal));
-  }
-
-  /** Requests the read that {@link #isCovered} needs. It is as urgent as a renewal's write. */
-  public void verify(long renewal) {
-    verifiedRenewal = renewal;
-    polls.wantSince(renewal);
-    touched();
-  }
-
-  /** Whether that read is still to come. It is not once any read has failed. */
-  public boolean awaitsVerification() {
-    return failedReadEvent < verifiedRenewal && !isKnownSince(verifiedRenewal);
-  }
-
-  /** Whether the known record is the result of a call that started at that event or later. */
-  private boolean isKnownSince(long eventNumber) {
-    return knowledge.known().filter(it -> it.eventNumber() >= eventNumber).isPresent();
-  }
-
-  private boolean isKnownAs(BiPredicate<Participation, KnownRecord> test) {
-    return part.flatMap(it -> knowledge.known().filter(known -> test.test(it, known))).isPresent();
+  /** Whether a call is due or in flight, or a notification is unread. */
+  boolean mayHaveChanged() {
+    return mustRead() || polls.hasUnreadEcho() || isBusy;
   }
 
   @Override
@@ -287,7 +244,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** Returns a test of whether the changes notified so far have been read, or are unreadable. */
   public BooleanSupplier catchUp() {
     long wanted = polls.wantedEvent();
-    return () -> !isActive() || failedReadEvent >= wanted || isKnownSince(wanted);
+    return () -> !isActive() || failedReadEvent >= wanted || knowledge.isKnownSince(wanted);
   }
 
   /** See {@link ObservedDeadlines#suspect}. */
@@ -471,15 +428,12 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   }
 
   private boolean awaitsRenewal() {
-    return calls.isPaused()
-        && binds()
-        && !part.orElseThrow().owesRenewal()
-        && !awaitsVerification();
+    return calls.isPaused() && binds() && !part.orElseThrow().owesRenewal() && !cover.awaitsRead();
   }
 
   private boolean isUrgent() {
     return hasPass
-        || awaitsVerification()
+        || cover.awaitsRead()
         || part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
   }
 
@@ -575,6 +529,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       calls.denials().failed(call, true, false, Failure.of(failure.code(), cause));
     }
     failedReadEvent = step.eventNumber();
+    cover.readFailed();
     backOff(
         failure, readRetries, calls.denials().isDenied(call) ? call : StoreDenials.readOf(name));
   }
@@ -745,8 +700,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   public void checkInvariants() {
     check(isBusy == slot.isPresent(), "a sync has one call in flight, or none and no slot");
     check(bypass == WindowBypass.NONE, "a bypass is used in the event that gave it");
-    check(verifiedRenewal == 0 || step.pollsQuiescentRecords, "only a holder that polls verifies");
-    check(!awaitsVerification() || !isReady(), "a renewal's read waits only for a call or backoff");
+    cover.checkInvariants(isReady());
     knowledge.checkInvariants();
     part.ifPresent(it -> it.checkInvariants(state()));
   }

@@ -69,8 +69,8 @@ final class MixedPolledRenewalsTest {
     return replica;
   }
 
-  private Replica quiescentHolder() throws Exception {
-    Replica holder = start(RunnableJar.JAR, "new", "--shared-renewals");
+  private Replica quiescentHolder(String name) throws Exception {
+    Replica holder = start(RunnableJar.JAR, name, "--shared-renewals");
     holder.awaitSaid("leads 'nightly'");
     probe.await(NIGHTLY);
     return holder;
@@ -92,8 +92,18 @@ final class MixedPolledRenewalsTest {
   /** A standby that ignored the heartbeat would wait for the stored TTL of ten minutes. */
   @Test
   void s2_itsStandbyWaitsForTheHeartbeatsAndTakesOverAfterACrash() throws Exception {
-    Replica holder = quiescentHolder();
-    Replica standby = start(released, "old");
+    for (int i = 0; i < 2; i++) {
+      Replica standby = crashAHolder(i);
+      standby.signal("TERM");
+      standby.process().waitFor();
+    }
+    jobs.assertOneAtATime();
+  }
+
+  /** Returns its successor. */
+  private Replica crashAHolder(int number) throws Exception {
+    Replica holder = quiescentHolder("new-" + number);
+    Replica standby = start(released, "old-" + number);
     JobLog.await(this::hasStandby, standby::said);
     probe.await(NIGHTLY);
     long index = probe.index(NIGHTLY);
@@ -104,12 +114,12 @@ final class MixedPolledRenewalsTest {
     holder.signal("KILL");
 
     jobs.awaitTakeoverFrom(holder);
-    jobs.assertOneAtATime();
+    return standby;
   }
 
   @Test
   void l6_itsCommandsTellALiveHolderFromADeadOneAndRevokeIt() throws Exception {
-    Replica holder = quiescentHolder();
+    Replica holder = quiescentHolder("new");
     Thread.sleep(TTL.toMillis()); // The record's own timestamp is then overdue.
     assertThat(old("list").text())
         .contains("led by new")

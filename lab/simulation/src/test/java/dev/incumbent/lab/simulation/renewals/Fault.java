@@ -79,6 +79,8 @@ record Fault(Kind kind, Step step, long delayMillis, int election, int detail, l
     /** A campaign in an election that has the name of a heartbeat record. */
     HEARTBEAT_NAME,
     /** Reads of elections return late with what they found, or miss the timeout. */
-    LATE_READS
+    LATE_READS,
+    /** A record is deleted just after the holder's read, whose reply follows its next renewal. */
+    DELETED_AFTER_A_READ
   }
 }

@@ -60,18 +60,15 @@ final class Faults {
       case OUTAGE -> stopStore(fault);
       case RESTORE, FAILOVER -> rollBack(fault);
       case RECORD_LOST -> lose(electionOf(fault).name(), fault, fault.detail() % 2);
+      case DELETED_AFTER_A_READ -> deleteAfterARead(fault, target);
       case HEARTBEAT_LOST -> lose(slotOf(fault), fault, fault.detail() % 3);
       case RESUBSCRIPTION -> target.subscription.restart(fault.millis());
       case WATCHES_BROKEN ->
           world.running().forEach(it -> it.subscription.breakWatches(fault.millis()));
       case HEARTBEATS_HIDDEN, HEARTBEATS_DENIED, HEARTBEAT_READS_FAIL -> impairHeartbeats(fault);
       case STALLED_QUERY -> stallQuery(fault, target);
-      case PARTITION,
-          LATE_READS,
-          LATE_REPLIES,
-          LATE_WRITES,
-          NOTIFICATIONS_DELAYED,
-          NOTIFICATIONS_LOST ->
+      case LATE_READS -> target.seat.impairments().start(Kind.LATE_READS, fault.millis());
+      case PARTITION, LATE_REPLIES, LATE_WRITES, NOTIFICATIONS_DELAYED, NOTIFICATIONS_LOST ->
           target.seat.impairments().start(fault.kind(), fault.millis());
       case WALL_JUMP ->
           jumpWallClock(
@@ -321,6 +318,12 @@ final class Faults {
     if (world.plan.watches() || (fault.detail() >> 2) % 2 == 0) {
       world.running().forEach(it -> it.subscription.restart(1 + fault.millis() / 8));
     }
+  }
+
+  private void deleteAfterARead(Fault fault, ClientProcess target) {
+    String name = electionOf(fault).name();
+    target.calls.afterNextRead.put(name, () -> lose(name, fault, 0));
+    at(fault.millis(), () -> target.calls.afterNextRead.remove(name));
   }
 
   private void lose(String name, Fault fault, int variant) {

@@ -117,8 +117,8 @@ class IdleMutationsTest {
         PollingSearch.class,
         1,
         "S-2",
-        "records/sync/RecordSync",
-        "knowledge.known().filter(it -> it.eventNumber() >= eventNumber).isPresent()",
+        "records/sync/RecordKnowledge",
+        "known.filter(it -> it.eventNumber() >= eventNumber).isPresent()",
         "true");
   }
 
@@ -131,6 +131,6 @@ class IdleMutationsTest {
         "S-2",
         "records/sync/RecordSync",
         "wasRead(sighting.stored(), eventNumber);",
-        "wasRead(sighting.stored(), Math.max(eventNumber, verifiedRenewal));");
+        "wasRead(sighting.stored(), cover.awaitsRead() ? step.eventNumber() : eventNumber);");
   }
 }

@@ -79,7 +79,7 @@ record Plan(
   private static final List<Kind> UNANNOUNCED =
       List.of(
           Kind.RECORD_LOST,
-          Kind.RECORD_LOST,
+          Kind.DELETED_AFTER_A_READ,
           Kind.REVOCATION,
           Kind.REVOCATION,
           Kind.HAND_OVER,

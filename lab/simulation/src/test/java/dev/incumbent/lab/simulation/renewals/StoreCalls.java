@@ -19,6 +19,9 @@ final class StoreCalls {
   private final TreeMap<Long, String> pending = new TreeMap<>();
   private final TreeMap<String, Long> counts = new TreeMap<>();
 
+  /** By record, what happens right after its next read, which then takes most of its timeout. */
+  final TreeMap<String, Runnable> afterNextRead = new TreeMap<>();
+
   /** When a call for a heartbeat record last failed. */
   long heartbeatFailedNanos = -1;
 
@@ -61,6 +64,11 @@ final class StoreCalls {
               link.impairments.has(Kind.LATE_READS) && !name.startsWith(Version.HEARTBEATS);
           // One in five misses the timeout.
           long lateNanos = isLate ? link.random.nextLong(timeoutNanos * 5 / 4) : 0;
+          Runnable next = afterNextRead.remove(name);
+          if (next != null) {
+            next.run();
+            lateNanos = timeoutNanos * 7 / 8;
+          }
           reply(
               call,
               link.arrivalNanos() + lateNanos,
