@@ -274,7 +274,7 @@ class HistoryMutationsTest {
   @Test
   void s1_detectsAResumptionThatIsForgottenAfterADeletion() throws Exception {
     assertRarelyFound(
-        22_601,
+        886_476,
         "S-1",
         "records/sync/RecordKnowledge",
         "undone.isPresent() || !notes(healed(now, it)).equals(notes(now))",
