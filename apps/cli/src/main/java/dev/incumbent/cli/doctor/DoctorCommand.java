@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
     name = "doctor",
     description = {
       "Checks whether the coordinator and this host can hold elections.",
-      "It briefly leads the election 'incumbent-doctor', and touches no other.",
+      "It briefly leads the election 'incumbent-doctor', and changes no other.",
       "--timeout defaults to 10s."
           + " A check fails if it takes longer than that plus two TTLs plus one minute."
           + " It waits out a rate limit, and repeats a rejected write for up to --timeout.",
@@ -144,6 +144,7 @@ public final class DoctorCommand implements Callable<Integer> {
       HostSampler.Measured host = sampler.stop();
       findings.accept(timing.pauses(host.longestPause(), host.watched()));
       findings.accept(timing.clock(host.clockJump(), checks.clockAhead()));
+      checks.adviseRenewals();
     }
   }
 

@@ -2,6 +2,7 @@ package dev.incumbent.cli.doctor;
 
 import dev.incumbent.output.Output;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * The result of one check.
@@ -23,13 +24,15 @@ record Finding(Check check, Grade grade, String detail, String remedy) {
     ROUND_TRIP,
     PAUSES,
     CLOCK,
+    /** Printed only if shared renewals would save many writes, or that cannot be checked. */
+    RENEWALS,
     /** Printed only with {@code --fence}, or if the coordinator's database has protected tables. */
     PROTECTION,
     /** Printed only if the fence's database is behind Pgpool-II. */
     PGPOOL;
 
     boolean isOptional() {
-      return this == ATOMICITY || this == SNAPSHOT || this == PROTECTION || this == PGPOOL;
+      return Set.of(ATOMICITY, SNAPSHOT, RENEWALS, PROTECTION, PGPOOL).contains(this);
     }
   }
 
