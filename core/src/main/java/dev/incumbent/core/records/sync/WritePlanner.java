@@ -107,31 +107,30 @@ final class WritePlanner {
         return Optional.of(space.attempt(others, List.of()));
       }
       boolean isRejected = failed.isPresent() && (tooLong.isPresent() || isShownByReads(now));
-      boolean isQuery =
-          first.filter(it -> changesNothing(it, write)).isPresent()
-              && !isDue(takeoverOrder, now, due.withoutAsked());
-      if (isDueAnyway || !(isRejected || isQuery)) {
+      if (isDueAnyway || !(isRejected || isQuery(due, write, takeoverOrder, now))) {
         return Optional.of(space.attempt(write, fitted, first.map(List::of).orElse(List.of())));
       }
       if (known.eventNumber() < first.orElseThrow().eventNumber()) {
         now.readFirst().accept(first.get().eventNumber());
         return Optional.empty();
       }
-      requests.settle(
-          first.get(),
-          failed.isEmpty() ? write.results().get(0) : new OperationResult.Failed(failed.get()));
+      Optional<OperationResult> rejection = failed.map(OperationResult.Failed::new);
+      requests.settle(first.get(), rejection.orElse(write.results().get(0)));
     }
   }
 
   /**
-   * Whether the request is a preference that asks for no hand-over, and a read can show that. A
+   * Whether all that is due is a preference that asks for no hand-over, and a read can show that. A
    * standby sends one at each interval, and a write would end the holder's quiescence each time.
    * Other requests are always written: a repeated pause, for example, must outrank a resumption
    * that a rollback has hidden. An attempt with a lost reply may still land, but it replaces the
    * same version, and so changes nothing either.
    */
-  private boolean changesNothing(Asked request, RecordWrite write) {
-    return request.is(Operation.Prefer.class)
+  private boolean isQuery(
+      RecordEntry due, RecordWrite write, TakeoverOrder order, WriteContext now) {
+    return !due.asked().isEmpty()
+        && asked.getFirst().is(Operation.Prefer.class)
+        && !isDue(order, now, due.withoutAsked())
         && !step.capabilities().staleReads()
         && leadership(write.after()).equals(leadership(known.state()));
   }

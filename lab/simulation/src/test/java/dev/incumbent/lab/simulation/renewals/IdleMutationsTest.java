@@ -90,8 +90,8 @@ class IdleMutationsTest {
         29,
         "idle writes",
         "records/sync/WritePlanner",
-        "return request.is(Operation.Prefer.class)",
-        "return false");
+        "asked.getFirst().is(Operation.Prefer.class)",
+        "false");
   }
 
   @Test
