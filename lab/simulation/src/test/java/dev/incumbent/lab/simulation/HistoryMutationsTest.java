@@ -343,7 +343,7 @@ class HistoryMutationsTest {
   @Test
   void s2_detectsAKnownRecordThatASecondStaleReadReplaces() throws Exception {
     assertRarelyFound(
-        490,
+        937,
         "no exception",
         "records/sync/StaleReadGuard",
         "beforeTest.map(Before::known).orElse(known)",
