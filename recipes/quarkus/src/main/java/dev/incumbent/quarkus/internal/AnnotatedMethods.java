@@ -47,7 +47,17 @@ public final class AnnotatedMethods {
   private static final String ASYNCHRONOUS =
       ".*\\.(concurrent\\.(Future|CompletionStage|Flow.Publisher)|mutiny\\.Uni|reactivestreams\\.Publisher|vertx\\.core\\.Future|coroutines\\.(Job|flow\\.Flow))";
 
-  record BeanMethod(Bean<?> bean, Method method) {}
+  record BeanMethod(Bean<?> bean, Method method) {
+    /** Whether an alternative subclass, such as a mock, has taken the bean's place. */
+    boolean isReplaced() {
+      BeanManager beans = Arc.container().beanManager();
+      Class<?> type = bean.getBeanClass();
+      Set<Bean<?>> all = beans.getBeans(type, Any.Literal.INSTANCE);
+      Class<?> winner =
+          all.stream().anyMatch(Bean::isAlternative) ? beans.resolve(all).getBeanClass() : type;
+      return winner != type && type.isAssignableFrom(winner);
+    }
+  }
 
   private final List<BeanMethod> methods = new ArrayList<>();
 
@@ -120,6 +130,9 @@ public final class AnnotatedMethods {
     require(
         has(called, annotation),
         name(called) + " overrides it, and does not inherit the annotation. Repeat it there.");
+    require(
+        !called.isDefault(),
+        "Quarkus ignores annotations on an interface's default method. Move it to the bean's class.");
     boolean isLocked = called.isAnnotationPresent(ClusterLock.class);
     require(isLocked || annotation != LockKey.class, "The method takes no lock. Add @ClusterLock.");
     boolean isAsynchronous =

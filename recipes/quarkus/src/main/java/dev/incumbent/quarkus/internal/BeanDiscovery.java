@@ -1,11 +1,13 @@
 package dev.incumbent.quarkus.internal;
 
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.internal.JobMethods.JobInterceptor;
 import dev.incumbent.quarkus.internal.LeaderMethods.LeaderInterceptor;
 import dev.incumbent.quarkus.internal.LockMethods.LockInterceptor;
+import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.build.compatible.spi.BeanInfo;
 import jakarta.enterprise.inject.build.compatible.spi.BuildCompatibleExtension;
@@ -55,7 +57,8 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
 
   /** A class with one of these is a bean, unless the application has turned it off. */
   private static final Pattern BEAN_ANNOTATION =
-      Pattern.compile("(jakarta\\.(enterprise|inject|ws)|io\\.quarkus\\.arc)\\..*");
+      Pattern.compile(
+          "jakarta.*\\.(\\w+Scoped|Dependent|Singleton|Model|Vetoed|Path)|io\\.quarkus\\.arc\\.(profile|properties)\\..*");
 
   /** The names of the classes whose annotations work only if they are in {@link #covered}. */
   private final Set<String> mustBeBeans = new TreeSet<>();
@@ -169,12 +172,25 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
       for (ClassInfo it = type; it != null; it = it.superClassDeclaration()) {
         covered.add(it.name());
       }
+    } else if (isSecondFence(bean)) {
+      // Quarkus would report an error only after the ambiguity, which names no remedy.
+      throw new IllegalStateException(
+          bean.declaringClass().name()
+              + " produces a FencedDataSource, but incumbent-quarkus has its own. Delete the classes that you copied from the guide, and quarkus.hibernate-orm.multitenant=DATABASE.");
     } else if (bean.isProducerMethod()
         && bean.producerMethod().returnType() instanceof ClassType produced
         && hasAnnotatedMethods(produced.declaration())) {
       // Quarkus does not intercept a producer's result.
       mustBeBeans.add(produced.declaration().name());
     }
+  }
+
+  private static boolean isSecondFence(BeanInfo bean) {
+    return bean.isProducerMethod()
+        && !bean.declaringClass().name().startsWith(PACKAGE)
+        && bean.producerMethod().returnType() instanceof ClassType produced
+        && produced.declaration().name().equals(FencedDataSource.class.getName())
+        && bean.qualifiers().stream().anyMatch(it -> it.name().equals(Default.class.getName()));
   }
 
   private static boolean isAnnotated(MethodInfo method) {

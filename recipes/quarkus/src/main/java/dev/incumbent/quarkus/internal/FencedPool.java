@@ -2,6 +2,7 @@ package dev.incumbent.quarkus.internal;
 
 import dev.incumbent.election.CurrentLeadership;
 import io.agroal.api.AgroalDataSource;
+import io.agroal.api.transaction.TransactionIntegration;
 import io.quarkus.arc.ClientProxy;
 import io.quarkus.arc.Unremovable;
 import jakarta.annotation.Priority;
@@ -43,6 +44,9 @@ final class FencedPool {
                   && CurrentLeadership.find().isPresent()) {
                 // getReadOnlyConnection(), which some drivers treat as a mere hint.
                 return fenced.getConnection();
+              } else if (method.getName().equals("unwrap")
+                  && arguments[0] == AgroalDataSource.class) {
+                return proxy;
               }
               try {
                 return method.getName().equals("equals")
@@ -52,6 +56,14 @@ final class FencedPool {
                 throw e.getTargetException();
               }
             });
+  }
+
+  static boolean ignoresTransactions(DataSource pool) {
+    return pool instanceof AgroalDataSource agroal
+        && TransactionIntegration.none()
+            .getClass()
+            .isInstance(
+                agroal.getConfiguration().connectionPoolConfiguration().transactionIntegration());
   }
 
   static int maxSize(DataSource pool) {

@@ -50,9 +50,10 @@ import org.jspecify.annotations.Nullable;
 /** Schedules {@link ClusterJob} methods, and runs their attempts. Thread-safe. */
 @Singleton
 final class JobMethods {
-  private record JobCall(JobRun run, DataSource database, boolean isTransactional) {}
+  private record JobCall(
+      BeanMethod target, JobRun run, DataSource database, boolean isTransactional) {}
 
-  /** Set from the start of an attempt until its call reaches the interceptor. */
+  /** Set during an attempt, except inside the interceptor. */
   private static final ThreadLocal<@Nullable JobCall> PENDING = new ThreadLocal<>();
 
   void schedule(
@@ -67,6 +68,9 @@ final class JobMethods {
     methods.forEach(
         ClusterJob.class,
         it -> {
+          if (it.isReplaced()) {
+            return;
+          }
           Method method = it.method();
           boolean isTransactional = isTransactional(it.bean().getBeanClass(), method);
           JobDefinition job = define(method, settings, database);
@@ -74,7 +78,10 @@ final class JobMethods {
           method.setAccessible(true);
           Jobs jobs = jobBeans.get();
           DataSource source = jobs.dataSource();
-          JobTask task = run -> attempt(it, new JobCall(run, source, isTransactional), loader);
+          require(
+              !isTransactional || !FencedPool.ignoresTransactions(database.pool()),
+              "The data source does not take part in transactions. Remove its property jdbc.transactions=disabled.");
+          JobTask task = run -> attempt(new JobCall(it, run, source, isTransactional), loader);
           checked.add(
               isTransactional
                   ? () -> jobs.scheduleWithOwnTransaction(job, task)
@@ -130,7 +137,8 @@ final class JobMethods {
   }
 
   /** Quarkus finds its configuration through the thread's class loader, which dev mode replaces. */
-  private static void attempt(BeanMethod job, JobCall call, ClassLoader loader) throws Exception {
+  private static void attempt(JobCall call, ClassLoader loader) throws Exception {
+    BeanMethod job = call.target();
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(loader);
     ManagedContext request = Arc.container().requestContext();
@@ -165,11 +173,22 @@ final class JobMethods {
     @AroundInvoke
     @Nullable Object call(InvocationContext call) throws Exception {
       JobCall job = PENDING.get();
+      if (job == null || !job.target().method().getName().equals(call.getMethod().getName())) {
+        return call.proceed();
+      }
       PENDING.remove(); // If the job calls a job method itself, that is an ordinary call.
-      if (job != null && job.isTransactional() != AnnotatedMethods.isInTransaction(transactions)) {
+      try {
+        return run(job, call);
+      } finally {
+        PENDING.set(job); // An outer interceptor can repeat the call in a new transaction.
+      }
+    }
+
+    private @Nullable Object run(JobCall job, InvocationContext call) throws Exception {
+      if (job.isTransactional() != AnnotatedMethods.isInTransaction(transactions)) {
         String why = "its transaction is not the declared one. Put @Transactional on the method.";
         throw notRun(REJECTED, call.getMethod(), why);
-      } else if (job == null || !job.isTransactional()) {
+      } else if (!job.isTransactional()) {
         return call.proceed();
       }
       TransactionSynchronizationRegistry transaction = transactions.get();

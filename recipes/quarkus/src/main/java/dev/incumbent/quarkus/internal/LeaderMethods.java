@@ -83,10 +83,11 @@ final class LeaderMethods {
       Method method = call.getMethod();
       StandingCandidate candidate = AnnotatedMethods.prepared(methods.candidates, method);
       Optional<Leadership> caller = LeadershipFrame.findBeyondLocks();
+      InterceptedBody body = new InterceptedBody(call);
       if (caller.isPresent() && caller.get().election().composed().equals(candidate.election)) {
         // Even after the stop signal, so that work that has begun can finish as a whole.
         caller.get().requireValid();
-        return call.proceed();
+        return body.run();
       } else if (caller.isPresent() && caller.get().election().value().startsWith("job/")) {
         throw notRun(REJECTED, method, FROM_JOB);
       } else if (AnnotatedMethods.isInTransaction(transactions)) {
@@ -94,7 +95,6 @@ final class LeaderMethods {
         throw notRun(REJECTED, method, IN_TRANSACTION);
       }
       Optional<Leadership> leadership = candidate.awaitLeadership();
-      InterceptedBody body = new InterceptedBody(call);
       try {
         if (leadership.isPresent()) {
           return leadership.get().call(body::run);

@@ -162,7 +162,9 @@ final class QuarkusDatabase {
       LOG.log(Level.INFO, "Data source '" + name + "' is fenced.");
     }
     if (!unfenced.isEmpty()) {
-      LOG.log(Level.INFO, "These data sources are not fenced: " + unfenced);
+      // The fence is an alternative, which wins every lookup that it matches.
+      String hint = fenced.isPresent() ? ". Inject them by name; @Any and @All omit them." : "";
+      LOG.log(Level.INFO, "These data sources are not fenced: " + unfenced + hint);
     }
     if (QuarkusSettings.isPresent("org.hibernate.reactive.mutiny.Mutiny")) {
       String why = "Hibernate Reactive is never fenced, so a former leader can still write. ";
@@ -186,7 +188,8 @@ final class QuarkusDatabase {
    * @throws IllegalArgumentException if Incumbent or the jobs could take the whole pool
    */
   int budget() {
-    boolean reserves = fenced.isPresent() && settings.text("claims-data-source").isEmpty();
+    String claims = settings.text("claims-data-source").orElse(settings.dataSource());
+    boolean reserves = fenced.isPresent() && claims.equals(settings.dataSource());
     int elections = (settings.isInDataSource() ? 3 : 0) + (settings.detectsCrashes() ? 2 : 0);
     int kept = elections + (reserves ? FencedDataSource.CLAIM_CONNECTIONS : 0);
     boolean isAgroal = (kept > 0 || fenced.isPresent()) && QuarkusSettings.isPresent(AGROAL);

@@ -78,16 +78,12 @@ final class ReplicaLifecycle {
     jobs.ifPresent(Jobs::close);
   }
 
-  void stop(@Observes @Priority(Integer.MAX_VALUE) Shutdown event) {
-    close();
-  }
-
   /** A failed start has no {@code Shutdown}, and in dev mode the JVM outlives it. */
   void stopAfterFailedStart(@Observes @BeforeDestroyed(ApplicationScoped.class) Object event) {
-    close();
+    stop(new Shutdown());
   }
 
-  private void close() {
+  void stop(@Observes @Priority(Integer.MAX_VALUE) Shutdown event) {
     jobs.ifPresent(Jobs::close);
     incumbent.ifPresent(Incumbent::close);
     claims.ifPresent(ClaimReservation::close);

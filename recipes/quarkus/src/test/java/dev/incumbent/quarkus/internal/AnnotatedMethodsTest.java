@@ -36,6 +36,12 @@ final class AnnotatedMethodsTest {
   }
 
   @Test
+  void rejectsADefaultMethodBecauseItWouldRunOnEveryReplica() {
+    assertThatThrownBy(() -> AnnotatedMethods.find(Defaulted.class))
+        .hasMessageContaining("default method");
+  }
+
+  @Test
   void findsEachMethodOnceDespiteItsBridges() {
     assertThat(AnnotatedMethods.find(Bridged.class))
         .extracting(it -> it.getName() + List.of(it.getParameterTypes()).size())
@@ -89,6 +95,13 @@ final class AnnotatedMethodsTest {
     @Override
     public void pay() {}
   }
+
+  interface Relay {
+    @LeaderOnly("relay")
+    default void relay() {}
+  }
+
+  static final class Defaulted implements Relay {}
 
   interface Later {
     @LeaderOnly("relay")

@@ -1,0 +1,16 @@
+package shop;
+
+import io.quarkus.test.QuarkusUnitTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+public class SharedClaimsPoolTest {
+  @RegisterExtension
+  static final QuarkusUnitTest APPLICATION =
+      Applications.failing(
+          "quarkus.datasource.jdbc.max-size to at least 16",
+          "quarkus.datasource.jdbc.max-size=15\nincumbent.claims-data-source=<default>\nincumbent.jobs.max-concurrent-runs=10");
+
+  @Test
+  void failsTheStart() {}
+}
