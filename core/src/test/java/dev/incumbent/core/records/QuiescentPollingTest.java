@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.records.step.StoreAction;
 import dev.incumbent.core.records.step.StoreEvent;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.OperatorAct;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A holder that has no notifications, and reads its quiescent records instead. */
@@ -123,6 +126,31 @@ final class QuiescentPollingTest extends QuiescentWorld {
     for (int i = 0; i < 20; i++) {
       world.run(RENEWAL_MILLIS);
       assertThat(holder.hasLease()).isTrue();
+    }
+  }
+
+  /** An earlier poll shows the end, and the cache drops the election during the renewal's read. */
+  @Test
+  @Tag("simulation")
+  void aRenewalDoesNotWaitForAnElectionThatItHasLostAndForgotten() {
+    useOtherElections(0, 2_050);
+    world.run(TTL_MILLIS / 2);
+    awaitPollInFlight();
+    var token = record(ELECTION).lease().orElseThrow().token();
+    writeAsEarlierRelease(new Operation.Revoke(ELECTION, token));
+    writeAsEarlierRelease(new Operation.Operate(ELECTION, new OperatorAct.ConfirmDead(token)));
+    long renewal = holder.renew();
+    world.run(50);
+    assertThat(holder.holds()).isEmpty();
+
+    useOtherElections(2_050, 2_300);
+
+    assertThat(millisUntil(() -> holder.renewed() >= renewal)).isLessThan(RENEWAL_MILLIS);
+  }
+
+  private void useOtherElections(int from, int to) {
+    for (int i = from; i < to; i++) {
+      holder.request(new Operation.Remove(new ElectionName("unknown" + i)));
     }
   }
 

@@ -68,9 +68,12 @@ public final class HeartbeatCover {
     sync.touched();
   }
 
-  /** Whether that read is still to be sent or answered. */
+  /**
+   * Whether that read is still to be sent or answered. It no longer matters once the leadership has
+   * ended, after which the election can be dropped from the cache without any result.
+   */
   public boolean awaitsRead() {
-    return readForEvent > 0 && !knowledge.isKnownSince(readForEvent);
+    return readForEvent > 0 && sync.leads() && !knowledge.isKnownSince(readForEvent);
   }
 
   void readFailed() {

@@ -308,7 +308,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   }
 
   /** Whether the client has been told that it holds the election. */
-  private boolean leads() {
+  boolean leads() {
     return part.isPresent() && part.get().reported().held().isPresent();
   }
 
@@ -665,6 +665,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     if (failure.code() == FailureCode.LEADERSHIP_LOST && leads()) {
       step.warn("the leadership of '" + name + "' is lost: " + failure.message());
       part.orElseThrow().reported().sync(RecordState.none(name), false);
+      touched();
     }
   }
 

@@ -122,6 +122,18 @@ class IdleMutationsTest {
         "true");
   }
 
+  /** The cache can drop that election before the reply, and the round would never end. */
+  @Test
+  void detectsARoundThatWaitsForAnElectionThatItHasLost() throws Exception {
+    assertDetected(
+        PollingSearch.class,
+        105,
+        "no exception",
+        "records/sync/HeartbeatCover",
+        " && sync.leads()",
+        "");
+  }
+
   /** The reply arrives after the renewal, but the read was in flight before it. */
   @Test
   void s2_detectsAReadThatWasSentBeforeTheRenewalArrived() throws Exception {
