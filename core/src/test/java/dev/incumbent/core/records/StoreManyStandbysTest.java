@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.EndReason;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +72,30 @@ final class StoreManyStandbysTest {
     StoreClient standby = overloadedStandby();
     world.notifies(false);
     world.run(2 * TTL);
+    leader.stop();
+    assertLeadsWithin(2 * ROUND_MILLIS + 5 * TTL / 4, standby);
+  }
+
+  /** No read shows a change of a quiescent record, but its heartbeats show that none is missed. */
+  @Test
+  void l1_takesOverBesideQuiescentRecordsWithoutNotifications() {
+    assertTakesOverBesideQuiescentRecords(false);
+  }
+
+  @Test
+  void l1_takesOverOneOfManyQuiescentRecordsWithoutNotifications() {
+    assertTakesOverBesideQuiescentRecords(true);
+  }
+
+  private void assertTakesOverBesideQuiescentRecords(boolean isQuiescent) {
+    world.notifies(false);
+    for (StoreClient client : isQuiescent ? List.of(others, leader) : List.of(others)) {
+      client.sharesRenewals();
+      client.host().pollQuiescentRecords();
+    }
+    StoreClient standby = overloadedStandby();
+    world.run(3 * TTL);
+    assertThat(world.record().quiescentHint().isPresent()).isEqualTo(isQuiescent);
     leader.stop();
     assertLeadsWithin(2 * ROUND_MILLIS + 5 * TTL / 4, standby);
   }

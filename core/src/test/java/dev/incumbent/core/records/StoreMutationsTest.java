@@ -351,6 +351,11 @@ class StoreMutationsTest {
             mutation(many, "CallWindow", "return passes.contains(election);", "return false;"),
             "l1_takesOverWhenARecordsNotificationsStop"),
         arguments(
+            "L-1: gives the passes to records that heartbeats renew",
+            many,
+            mutation(many, "RecordSync", "&& !knowledge.gate().isRenewedByHeartbeats()", ""),
+            "l1_takesOverBesideQuiescentRecordsWithoutNotifications"),
+        arguments(
             "L-1: lets any number of records skip the window",
             many,
             mutation(many, "CallWindow", "return passes.contains(election);", "return wanted;"),

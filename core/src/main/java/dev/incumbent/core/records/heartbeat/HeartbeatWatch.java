@@ -345,13 +345,18 @@ public final class HeartbeatWatch implements HeartbeatSlot.Listener {
     report();
   }
 
+  /** Whether the chain runs, and has not been seen to miss a heartbeat. */
+  public boolean isBeating() {
+    return state == State.RUNNING && isRecent(silentSinceNanos);
+  }
+
+  /** No valid configuration renews less often than three times per TTL. */
+  private boolean isRecent(long nanos) {
+    return step.nanos() - nanos < ttlNanos * 2 / 5;
+  }
+
   private void report() {
-    // No valid configuration renews less often than three times per TTL.
-    long recentNanos = step.nanos() - ttlNanos * 2 / 5;
-    boolean alive =
-        state == State.RUNNING
-            && silentSinceNanos - recentNanos > 0
-            && notifiedNanos.orElse(recentNanos) - recentNanos > 0;
+    boolean alive = isBeating() && notifiedNanos.stream().anyMatch(this::isRecent);
     if (alive) {
       calls.carried().used();
     }

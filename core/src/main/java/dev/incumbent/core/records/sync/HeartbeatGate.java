@@ -189,6 +189,14 @@ final class HeartbeatGate {
     }
   }
 
+  /**
+   * Whether an unchanged record is no sign of a {@link MissedRenewal}. Without notifications, every
+   * quiescent record would otherwise keep a pass, and leave none for that of a dead holder.
+   */
+  boolean isRenewedByHeartbeats() {
+    return !hasLostChain() && watch.filter(HeartbeatWatch::isBeating).isPresent();
+  }
+
   /** See {@link HeartbeatWatch#replacesPollsOf}. Other timers than the lease's need the polls. */
   boolean replacesPollsOf(KnownRecord known) {
     return !hasLostChain()

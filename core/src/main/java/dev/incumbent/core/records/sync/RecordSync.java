@@ -448,7 +448,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       return state.isOpen() ? !state.turns().isEmpty() : !state.delays().isEmpty();
     }
     return state.withdrawn().isPresent()
-        || missed.atNanos().stream().anyMatch(it -> it - step.nanos() <= 0);
+        || (missed.atNanos().stream().anyMatch(it -> it - step.nanos() <= 0)
+            && !knowledge.gate().isRenewedByHeartbeats());
   }
 
   private void admit() {
