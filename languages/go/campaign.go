@@ -27,6 +27,8 @@ type campaignRequest struct {
 	Announce             bool   `json:"announce,omitempty"`
 	PreferAfterMillis    int64  `json:"preferAfterMillis,omitempty"`
 	PreferIntervalMillis int64  `json:"preferIntervalMillis,omitempty"`
+
+	isLock bool
 }
 
 // Work is what a leader does. It must return when ctx is done, and leave nothing running.
@@ -34,12 +36,14 @@ type Work func(ctx context.Context, leadership *Leadership) error
 
 // Lead waits to be elected, runs work once, and returns its result. Outages are logged and
 // retried. It returns an *Error if the campaign is rejected, and ctx.Err() if ctx ends first.
-// To keep campaigning after a hand-over or an error, use Serve.
+// To keep campaigning after a hand-over or an error, use Serve. For one-off work, set
+// [Client.LeadAsLock], or monitoring reports the missing leader afterwards.
 func (c Client) Lead(ctx context.Context, campaign Campaign, work Work) error {
 	c.logQueue = &logQueue{logger: c.logger()}
 	defer c.logQueue.flush()
+	c.warnOfBareDurations(campaign)
 	for ctx.Err() == nil {
-		if led, err := c.campaign(ctx, campaign, work); led || err != nil {
+		if led, err := c.campaign(ctx, campaign, c.LeadAsLock, work); led || err != nil {
 			return err
 		}
 		sleepUnlessDone(ctx, retryDelay)
@@ -47,13 +51,19 @@ func (c Client) Lead(ctx context.Context, campaign Campaign, work Work) error {
 	return ctx.Err()
 }
 
+func (c Client) warnOfBareDurations(campaign Campaign) {
+	c.warnIfBare("service "+campaign.Election, "PreferAfter", campaign.PreferAfter)
+	c.warnIfBare("service "+campaign.Election, "PreferInterval", campaign.PreferInterval)
+}
+
 // campaign registers once, and runs work if that candidacy is elected.
-func (c Client) campaign(ctx context.Context, campaign Campaign, work Work) (led bool, err error) {
+func (c Client) campaign(ctx context.Context, campaign Campaign, isLock bool, work Work) (led bool, err error) {
 	request := campaignRequest{
 		Campaign:             campaign,
 		Announce:             true,
 		PreferAfterMillis:    campaign.PreferAfter.Milliseconds(),
 		PreferIntervalMillis: campaign.PreferInterval.Milliseconds(),
+		isLock:               isLock,
 	}
 	if request.RequestID, err = newRequestID(); err != nil {
 		return false, err

@@ -113,7 +113,7 @@ func (l *lease) renew(held context.Context) {
 		l.trouble = describeTrouble(r, err)
 		l.mu.Unlock()
 		if err != nil {
-			r.Problem = err.Error()
+			l.client.warnUnlessRecent(err.Error())
 		}
 		if err == nil || isRejection(err) {
 			l.leadership.update(&r)

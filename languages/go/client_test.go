@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -19,6 +20,9 @@ var (
 	_ = Leader{"", "", 0}
 	_ = Error{0, ""}
 )
+
+// Applications have interfaces for Lead, so it cannot gain a variadic parameter.
+var _ func(context.Context, Campaign, Work) error = Client{}.Lead
 
 type logLines chan string
 
@@ -202,6 +206,49 @@ func TestUsesTheHTTPClientWithoutItsTimeout(t *testing.T) {
 	leader, err := s.Leader(context.Background(), "e", -1)
 	check(t, err)
 	equal(t, []any{leader.Token, calls}, "[7 1]")
+}
+
+func TestUsesTheDefaultClientWithoutItsTimeout(t *testing.T) {
+	s := script(t)
+	calls, before := 0, http.DefaultClient
+	defer func() { http.DefaultClient = before }()
+	http.DefaultClient = &http.Client{Timeout: 1, Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
+		calls++
+		return http.DefaultTransport.RoundTrip(r)
+	})}
+	go func() { s.polls <- `{"leader": {"token": 7}}` }()
+	leader, err := s.Leader(context.Background(), "e", -1)
+	check(t, err)
+	equal(t, []any{leader.Token, calls, http.DefaultClient.Timeout}, "[7 1 1ns]")
+}
+
+func TestOnlyLeadMarksALockAndOnlyOnRequest(t *testing.T) {
+	var marks []string
+	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		marks = append(marks, r.Header.Get("Incumbent-Lock"))
+		w.WriteHeader(http.StatusUnauthorized)
+	}))
+	c := Client{Agent: Agent{URL: agent.URL}, Logger: make(logLines, 1)}
+	_ = c.Lead(context.Background(), Campaign{}, nil)
+	c.LeadAsLock = true
+	_ = c.Lead(context.Background(), Campaign{}, nil)
+	_ = c.Serve(context.Background(), Campaign{}, nil)
+	agent.Close()
+	equal(t, strings.Join(marks, ","), ",true,")
+}
+
+func TestPingFailsUnlessTheAgentAnswers(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/health" {
+			w.WriteHeader(http.StatusBadGateway)
+		}
+		fmt.Fprint(w, "text")
+	}))
+	check(t, Agent{URL: server.URL}.Ping(context.Background()))
+	equal(t, Agent{URL: server.URL + "/proxy"}.Ping(context.Background()), "text")
+	server.Close()
+	err := Agent{URL: server.URL}.Ping(context.Background())
+	equal(t, strings.HasPrefix(fmt.Sprint(err), "no reply from the agent"), true)
 }
 
 type opaqueError struct{ cause error }

@@ -21,7 +21,11 @@ const (
 	maxWait      = 10 * time.Second // of a long poll
 	callTimeout  = 20 * time.Second
 	leaveTimeout = 2 * time.Second
+	pingTimeout  = 5 * time.Second
 )
+
+// healthPath is outside the versioned API, and its reply is not JSON.
+const healthPath = "/health"
 
 // reply is the agent's view of a candidacy or an election. See docs/reference/agent.md.
 type reply struct {
@@ -62,14 +66,13 @@ func (r reply) left() time.Duration {
 
 // retry repeats a call until it succeeds, is rejected, or ctx ends.
 func (c Client) retry(ctx context.Context, path string, body any) (reply, error) {
-	logProblem := c.problemLogger()
 	for ctx.Err() == nil {
 		r, err := c.call(ctx, path, body, callTimeout)
 		if err == nil || isRejection(err) {
 			return r, err
 		}
 		if ctx.Err() == nil {
-			logProblem(err.Error())
+			c.warnUnlessRecent(err.Error())
 		}
 		sleepUnlessDone(ctx, retryDelay)
 	}
@@ -95,6 +98,8 @@ func (c Client) call(ctx context.Context, path string, body any, timeout time.Du
 	switch status := response.StatusCode; {
 	case err != nil:
 		return reply{}, err
+	case status == http.StatusOK && path == healthPath:
+		return r, nil
 	case status == http.StatusOK:
 		err = json.Unmarshal(text, &r)
 		return r, err
@@ -106,17 +111,21 @@ func (c Client) call(ctx context.Context, path string, body any, timeout time.Du
 }
 
 func (c Client) httpClient() *http.Client {
-	if c.HTTPClient == nil {
-		return http.DefaultClient
+	given := c.HTTPClient
+	if given == nil {
+		given = http.DefaultClient
 	}
-	client := *c.HTTPClient
+	client := *given
 	client.Timeout = 0
 	return &client
 }
 
 func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Request, error) {
 	base := firstNonEmpty(a.URL, os.Getenv("INCUMBENT_AGENT"), "http://127.0.0.1:7460")
-	address := strings.TrimRight(base, "/") + "/v1" + path
+	if path != healthPath {
+		path = "/v1" + path
+	}
+	address := strings.TrimRight(base, "/") + path
 	method := http.MethodGet
 	var data []byte
 	if body != nil {
@@ -128,6 +137,9 @@ func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Req
 		return nil, &Error{0, "the agent's URL is not an HTTP URL; write it as http://HOST:PORT"}
 	}
 	request.Header.Set("Content-Type", "application/json")
+	if campaign, ok := body.(campaignRequest); ok && campaign.isLock {
+		request.Header.Set("Incumbent-Lock", "true") // An earlier agent would reject a field.
+	}
 	token := strings.TrimSpace(firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN")))
 	if strings.IndexFunc(token, unicode.IsControl) >= 0 {
 		return nil, &Error{0, "the agent's token has a control character; use a single line"}

@@ -27,8 +27,15 @@ type Client struct {
 	Logger Logger
 
 	// HTTPClient calls the agent, by default http.DefaultClient. Its Timeout is ignored, because
-	// it would end long polls. Each call has its own deadline.
+	// it would end long polls. Each call has its own deadline. Each service and job holds a
+	// connection for its polls, so a limit such as MaxConnsPerHost can delay heartbeats until
+	// leases end. If your default transport has one, pass a client without it.
 	HTTPClient *http.Client
+
+	// LeadAsLock makes Lead mark its election as a lock, for one-off work such as a migration.
+	// Monitoring then expects no leader, so do not set it for a service that you build on Lead.
+	// Serve ignores it, and so does an agent before 0.12.0.
+	LeadAsLock bool
 
 	logQueue *logQueue // of the call of Serve, Schedule or Lead that has this copy
 }
@@ -64,6 +71,18 @@ func (a Agent) Lead(ctx context.Context, campaign Campaign, work Work) error {
 // Leader calls [Client.Leader].
 func (a Agent) Leader(ctx context.Context, election string, whileToken int64) (*Leader, error) {
 	return Client{Agent: a}.Leader(ctx, election, whileToken)
+}
+
+// Ping calls [Client.Ping].
+func (a Agent) Ping(ctx context.Context) error {
+	return Client{Agent: a}.Ping(ctx)
+}
+
+// Ping returns an error unless the agent answers within 5 s. Use it in a probe. It checks neither
+// the token nor the coordinator.
+func (c Client) Ping(ctx context.Context) error {
+	_, err := c.call(ctx, healthPath, nil, pingTimeout)
+	return err
 }
 
 // Leader is the current leader of an election.

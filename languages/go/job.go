@@ -84,9 +84,16 @@ type JobFunc func(ctx context.Context, run *Run) error
 func (c Client) Schedule(ctx context.Context, job Job, work JobFunc) error {
 	c.logQueue = &logQueue{logger: c.logger()}
 	defer c.logQueue.flush()
+	label := "job " + job.Job
+	c.warnIfBare(label, "Backoff", job.Backoff)
+	c.warnIfBare(label, "Timeout", job.Timeout)
+	c.warnIfBare(label, "SkipAfter", job.SkipAfter)
+	if c.ShutdownTimeout > 0 { // A negative one is rejected.
+		c.warnIfBare(label, "ShutdownTimeout", c.ShutdownTimeout)
+	}
 	err := c.schedule(ctx, job, work)
 	if err != nil {
-		c.logRejection("job "+job.Job, err)
+		c.logRejection(label, err)
 	}
 	return err
 }

@@ -121,12 +121,27 @@ func (c Client) isNews(problem string) bool {
 	return !isRecent
 }
 
+// warnUnlessRecent logs a problem once a minute, for as long as it lasts.
+func (c Client) warnUnlessRecent(problem string) {
+	if c.isNews(problem) {
+		c.warnf("%s", problem)
+	}
+}
+
+// warnIfBare logs a duration below a millisecond, which is most likely a number without a unit.
+func (c Client) warnIfBare(label, option string, value time.Duration) {
+	if value != 0 && value.Milliseconds() == 0 {
+		c.warnf("the %s has the %s %v, which has no effect. Multiply it by a unit, as in %d * time.Second.",
+			label, option, value, value)
+	}
+}
+
 // problemLogger returns a function that logs a problem unless it is empty, recent, or the last one.
 func (c Client) problemLogger() func(problem string) {
 	last := ""
 	return func(problem string) {
-		if problem != "" && problem != last && c.isNews(problem) {
-			c.warnf("%s", problem)
+		if problem != "" && problem != last {
+			c.warnUnlessRecent(problem)
 		}
 		last = problem
 	}

@@ -3,6 +3,7 @@ package incumbent
 import (
 	"context"
 	"errors"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -91,4 +92,57 @@ func TestCountsTheMessagesBeyondTheQueuesLimit(t *testing.T) {
 	}
 	close(unblocked)
 	equal(t, log.await(t, "blocked"), "incumbent: the log was blocked, and lost 7 messages")
+}
+
+func TestAnErrorAfterTheStopSignalIsAWarningButAPanicIsNot(t *testing.T) {
+	log := make(logLines, 3)
+	c := Client{Logger: log}
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	_ = c.supervise(ctx, "service e", ctx.Err)
+	_ = c.supervise(ctx, "service e", func() error { return errors.New("pq: canceling statement") })
+	_ = c.supervise(ctx, "service e", func() error { panic("boom") })
+	equal(t, <-log, "WARN incumbent: the service e was asked to stop, and ended with: pq: canceling statement")
+	equal(t, strings.HasPrefix(<-log, "ERROR incumbent: the service e failed: panic: boom"), true)
+}
+
+func TestLogsAnUnreachableAgentEveryMinute(t *testing.T) {
+	s := script(t)
+	log := s.captureLog()
+	ctx, cancel := context.WithCancel(context.Background())
+	var linesBeforeCall []int
+	s.HTTPClient = &http.Client{Transport: roundTripper(func(*http.Request) (*http.Response, error) {
+		switch linesBeforeCall = append(linesBeforeCall, len(log)); len(linesBeforeCall) {
+		case 3: // A minute passes.
+			recentProblems.Lock()
+			defer recentProblems.Unlock()
+			for key, logged := range recentProblems.logged {
+				recentProblems.logged[key] = logged.Add(-time.Minute)
+			}
+		case 5:
+			cancel()
+		}
+		return nil, errors.New("refused")
+	})}
+	_, _ = s.retry(ctx, "/candidacies", nil)
+	equal(t, linesBeforeCall, "[0 1 1 2 2]")
+}
+
+func TestLogsADurationWithoutAUnit(t *testing.T) {
+	log := make(logLines, 20)
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	c := Client{Logger: log}
+	_ = c.Schedule(ctx, Job{Job: "j", Timeout: time.Millisecond}, nil)
+	equal(t, len(log), 0)
+	_ = c.Schedule(ctx, Job{Job: "j", Timeout: 3}, nil)
+	equal(t, log.await(t, "Timeout"), "WARN incumbent: the job j has the Timeout 3ns, which has no effect. "+
+		"Multiply it by a unit, as in 3 * time.Second.")
+	c.ShutdownTimeout = 20
+	_ = c.Schedule(ctx, Job{Backoff: 1, SkipAfter: 60}, nil)
+	_ = c.Serve(ctx, Campaign{PreferAfter: 30}, nil)
+	_ = c.Lead(ctx, Campaign{PreferInterval: 300}, nil)
+	for _, option := range []string{"Backoff", "SkipAfter", "ShutdownTimeout", "PreferAfter", "PreferInterval"} {
+		log.await(t, option)
+	}
 }

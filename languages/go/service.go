@@ -23,12 +23,13 @@ const (
 func (c Client) Serve(ctx context.Context, campaign Campaign, work Work) error {
 	c.logQueue = &logQueue{logger: c.logger()}
 	defer c.logQueue.flush()
+	c.warnOfBareDurations(campaign)
 	label := "service " + campaign.Election
 	var backoff time.Duration
 	hasWarned := false
 	for ctx.Err() == nil {
 		delay, endedEarly := retryDelay, false
-		led, err := c.campaign(ctx, campaign, func(ctx context.Context, l *Leadership) error {
+		led, err := c.campaign(ctx, campaign, false, func(ctx context.Context, l *Leadership) error {
 			began := time.Now()
 			err := c.supervise(ctx, label, func() error { return work(ctx, l) })
 			if time.Since(began) >= maxBackoff {
@@ -63,6 +64,7 @@ func nextBackoff(last time.Duration) time.Duration {
 }
 
 // supervise turns a panic into an error. It logs a slow stop, and any error but a requested stop.
+// After a stop, an error is only a warning, because drivers report a cancellation in their own way.
 func (c Client) supervise(ctx context.Context, label string, work func() error) (err error) {
 	running, end := context.WithCancel(context.Background())
 	defer end()
@@ -73,12 +75,16 @@ func (c Client) supervise(ctx context.Context, label string, work func() error) 
 		}
 	}(hungDelay)
 	defer func() {
-		if value := recover(); value != nil {
+		value := recover()
+		if value != nil {
 			err = fmt.Errorf("panic: %v\n%s", value, debug.Stack())
 		}
-		stopped := ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, ErrStopped))
-		if err != nil && !stopped {
+		switch {
+		case err == nil:
+		case ctx.Err() == nil || value != nil:
 			c.errorf("the %s failed: %v", label, err)
+		case !errors.Is(err, ctx.Err()) && !errors.Is(err, ErrStopped):
+			c.warnf("the %s was asked to stop, and ended with: %v", label, err)
 		}
 	}()
 	return work()

@@ -245,6 +245,9 @@ async function sleep(millis, signal) {
 const MAX_WAIT_MILLIS = 10000;
 const CALL_TIMEOUT_MILLIS = 20000;
 
+/** It is outside the versioned API, and its reply is not JSON. */
+const HEALTH_PATH = "/health";
+
 const IDLE_CONNECTION_MILLIS = 4000;
 const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\]|\[::ffff:7f..:.+\])$/;
 
@@ -275,7 +278,7 @@ class Http {
     if (/\p{Cc}/u.test(token.trim())) {
       throw new TypeError("The agent's token has a control character. Use a single line.");
     }
-    this.#url = new URL("v1", url.replace(/\/?$/, "/")).href;
+    this.#url = new URL(".", url.replace(/\/?$/, "/")).href.slice(0, -1);
     this.#log = log;
     this.#send = LOOPBACK.test(new URL(url).hostname) ? directSender(url) : sendWithFetch;
     if (token) this.#headers["Authorization"] = `Bearer ${token.trim()}`;
@@ -287,15 +290,15 @@ class Http {
    * @param {string} path
    * @param {?object} body
    * @param {AbortSignal} signal
+   * @param {Record<string, string>} [headers]
    */
-  async retry(path, body, signal) {
-    const logProblem = this.#log.problems();
+  async retry(path, body, signal, headers) {
     for (;;) {
       try {
-        return await this.call(path, body, CALL_TIMEOUT_MILLIS, signal);
+        return await this.call(path, body, CALL_TIMEOUT_MILLIS, signal, headers);
       } catch (error) {
         if (signal.aborted || !(error instanceof AgentError && error.isTemporary)) throw error;
-        logProblem(error.message);
+        this.#log.warnUnlessRecent(error.message);
       }
       await sleep(RETRY_MILLIS, signal);
     }
@@ -308,10 +311,12 @@ class Http {
    * @param {?object} body
    * @param {number} millis
    * @param {AbortSignal} [signal]
+   * @param {Record<string, string>} [headers]
    * @returns {Promise<Reply>}
    */
-  async call(path, body, millis, signal) {
+  async call(path, body, millis, signal, headers) {
     signal?.throwIfAborted();
+    const isApi = path !== HEALTH_PATH;
     const call = new AbortController();
     const abort = () => call.abort();
     const timer = setTimeout(abort, millis);
@@ -319,10 +324,14 @@ class Http {
     const request = body ? { method: "POST", body: JSON.stringify(body) } : {};
     const clocks = { sent: performance.now(), sentWall: Date.now() };
     try {
-      const options = { ...request, headers: this.#headers, signal: call.signal };
-      const { status, text } = await this.#send(this.#url + path, options);
+      const options = {
+        ...request,
+        headers: { ...this.#headers, ...headers },
+        signal: call.signal,
+      };
+      const { status, text } = await this.#send(this.#url + (isApi ? "/v1" : "") + path, options);
       if (status < 200 || status > 299) throw new AgentError(status, messageOf(text));
-      return { ...JSON.parse(text), ...clocks };
+      return { ...(isApi ? JSON.parse(text) : {}), ...clocks };
     } catch (error) {
       signal?.throwIfAborted();
       if (error instanceof AgentError) throw error;
@@ -390,9 +399,12 @@ class Log {
     this.#logger = logger;
   }
 
-  /** @param {string} message */
-  warn(message) {
-    this.#write("warn", message, []);
+  /**
+   * @param {string} message
+   * @param {unknown[]} details
+   */
+  warn(message, ...details) {
+    this.#write("warn", message, details);
   }
 
   /**
@@ -408,17 +420,17 @@ class Log {
     /** @type {?string} */
     let last = null;
     return (/** @type {?string} */ problem) => {
-      if (problem && problem !== last) this.#warnUnlessRecent(problem);
+      if (problem && problem !== last) this.warnUnlessRecent(problem);
       last = problem;
     };
   }
 
   /**
-   * Every service and job hears of the agent's problems.
+   * Logs a problem once a minute, although every service and job hears of it.
    *
    * @param {string} problem
    */
-  #warnUnlessRecent(problem) {
+  warnUnlessRecent(problem) {
     const now = performance.now();
     for (const [text, logged] of this.#recent) {
       if (now - logged >= QUIET_MILLIS) this.#recent.delete(text);
@@ -515,7 +527,7 @@ class Lease {
           `its heartbeats failed (${error}). Check that the agent is running, ` +
           "and that nothing blocks the event loop";
         if (!(error instanceof AgentError && error.isTemporary)) leadership._renew(null);
-        logProblem(String(error));
+        log.warnUnlessRecent(String(error));
         await sleep(Math.min(RETRY_MILLIS, leadership.remaining()), ended);
       }
     }
@@ -559,6 +571,7 @@ const MAX_LOG_DELAY_MILLIS = 1000;
  * @property {Http} http
  * @property {Log} log
  * @property {string} label such as "job invoice"
+ * @property {Record<string, string>} [headers] of its registration
  */
 
 /** One registration with the agent. */
@@ -596,7 +609,8 @@ class Candidacy {
    */
   static async register(connection, path, request, signal) {
     const body = { ...request, requestId: randomUUID() };
-    return new Candidacy(connection, await connection.http.retry(path, body, signal), signal);
+    const reply = await connection.http.retry(path, body, signal, connection.headers);
+    return new Candidacy(connection, reply, signal);
   }
 
   /**
@@ -1116,8 +1130,12 @@ async function supervise({ label, log }, candidacy, leadership, work) {
     return leadership instanceof Run ? { returned: true } : {};
   } catch (error) {
     const outcome = failure(leadership, error);
-    if (outcome.error || !["AbortError", "StoppedError"].includes(Object(error).name)) {
+    if (outcome.error) {
       candidacy.logAfterReport(() => log.error(`the ${label} failed:`, error));
+    } else if (!["AbortError", "StoppedError"].includes(Object(error).name)) {
+      // Drivers report a cancellation in their own way.
+      const message = `the ${label} was asked to stop, and ended with:`;
+      candidacy.logAfterReport(() => log.warn(message, error));
     }
     return outcome;
   } finally {
@@ -1317,6 +1335,7 @@ class JobWorker {
 }
 
 const MAX_SHUTDOWN_TIMEOUT_MILLIS = 24 * 60 * 60 * 1000;
+const PING_TIMEOUT_MILLIS = 5000;
 
 /** A signal to a process group arrives twice if a launcher, such as npm, also forwards it. */
 const SAME_SIGNAL_MILLIS = 1000;
@@ -1434,14 +1453,20 @@ export class Agent {
    * nothing of it may still be running. Outages are logged and retried. Throws an AgentError if
    * the campaign is rejected.
    *
+   * For one-off work such as a migration, `asLock` marks the election as a lock. Monitoring then
+   * expects no leader, so do not set it for a service. An agent before 0.12.0 ignores it.
+   *
    * @template T
-   * @param {Campaign} campaign
+   * @param {Campaign & {asLock?: boolean}} options
    * @param {(leadership: Leadership) => Promise<T>} work
    * @param {AbortSignal} signal cancels the wait, or asks the work to stop
    * @returns {Promise<T>}
    */
-  lead(campaign, work, signal = new AbortController().signal) {
-    const connection = this.#connect(`service ${campaign.election}`);
+  lead(options, work, signal = new AbortController().signal) {
+    const { asLock, ...campaign } = options;
+    // An earlier agent would reject a field.
+    const headers = asLock ? { "Incumbent-Lock": "true" } : {};
+    const connection = { ...this.#connect(`service ${campaign.election}`), headers };
     return leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
       try {
         return await work(leadership);
@@ -1464,6 +1489,16 @@ export class Agent {
       whileToken === undefined ? "" : `?while=${whileToken}&waitMillis=${MAX_WAIT_MILLIS}`;
     const path = `/elections/${encodeURIComponent(election)}${query}`;
     return (await this.#http.call(path, null, CALL_TIMEOUT_MILLIS, signal)).leader;
+  }
+
+  /**
+   * Throws an AgentError unless the agent answers within 5 s. Use it in a probe. It checks neither
+   * the token nor the coordinator.
+   *
+   * @param {AbortSignal} [signal]
+   */
+  async ping(signal) {
+    await this.#http.call(HEALTH_PATH, null, PING_TIMEOUT_MILLIS, signal);
   }
 
   /** @param {string} label */

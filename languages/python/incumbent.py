@@ -218,6 +218,8 @@ def stop_on_signal(stop: Callable[[], None]) -> Iterator[Callable[[], None]]:
 # The agent is never behind the environment's proxy.
 _OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 _QUIET_SECONDS = 60.0
+# It is outside the versioned API, and its reply is not JSON.
+HEALTH_PATH = "/health"
 
 
 @dataclass(frozen=True)
@@ -233,7 +235,7 @@ class Http:
     def __init__(self, url: str, token: str) -> None:
         if urllib.parse.urlsplit(url).scheme not in ("http", "https"):
             raise ValueError("The agent's URL is not an HTTP URL. Write it as http://HOST:PORT.")
-        self._url = url.rstrip("/") + "/v1"
+        self._url = url.rstrip("/")
         self._recent_problems: dict[str, tuple[float]] = {}
         self._headers = {"Content-Type": "application/json"}
         if token := token.strip():
@@ -252,14 +254,22 @@ class Http:
                 self._recent_problems.pop(text, None)
         return self._recent_problems.setdefault(problem, now) is now
 
-    def call(self, path: str, body: object = None, timeout: float = 20) -> Reply:
+    def call(
+        self,
+        path: str,
+        body: object = None,
+        timeout: float = 20,
+        headers: dict[str, str] | None = None,
+    ) -> Reply:
+        is_api = path != HEALTH_PATH
+        url = self._url + ("/v1" if is_api else "") + path
         data = None if body is None else json.dumps(body).encode()
-        request = urllib.request.Request(self._url + path, data, self._headers)
+        request = urllib.request.Request(url, data, self._headers | (headers or {}))
         sent, sent_wall = time.monotonic(), time.time()
         try:
             try:
                 with _OPENER.open(request, timeout=timeout) as response:
-                    return Reply(json.load(response), sent, sent_wall)
+                    return Reply(json.load(response) if is_api else {}, sent, sent_wall)
             except urllib.error.HTTPError as error:
                 with error:
                     message = _message(error.read().decode())
@@ -863,12 +873,19 @@ class Candidacy:
     """
 
     def __init__(
-        self, http: Http, request: Json, on_hung: Callable[[Candidacy], None] | None = None
+        self,
+        http: Http,
+        request: Json,
+        on_hung: Callable[[Candidacy], None] | None = None,
+        *,
+        as_lock: bool = False,
     ) -> None:
         # What to report about the newest grant. A worker may not even have seen it.
         self.outcome: Json = {"declined": True} if "job" in request else {}
         self._http = http
         self._request = request | {"requestId": uuid.uuid4().hex}
+        # An earlier agent would reject a field.
+        self._headers = {"Incumbent-Lock": "true"} if as_lock else {}
         self._pid = os.getpid()
         self._changed = threading.Condition()
         self._path = ""
@@ -977,6 +994,7 @@ class Candidacy:
     def _handle(self, error: AgentError) -> None:
         cause = f"A heartbeat failed ({error}). Check the agent and its log."
         if error.is_temporary:
+            self._problem = None  # A failed call is logged again every minute.
             self._warn(str(error))
             if held := self._held:
                 held._suspect(cause)
@@ -993,7 +1011,8 @@ class Candidacy:
             reply = self._http.call("/workers", self._request)
         else:
             try:
-                reply = self._http.call("/candidacies", self._request | {"announce": True})
+                request = self._request | {"announce": True}
+                reply = self._http.call("/candidacies", request, headers=self._headers)
             except AgentError as error:
                 if error.status != 400 or not self._is_open():
                     raise
@@ -1379,8 +1398,11 @@ class Supervisor:
             return {"returned": True}
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
             outcome = failure(leadership, error)
-            if outcome or not isinstance(error, StoppedError):
+            if outcome:
                 log(logging.ERROR, "the %s failed", task.label, exc_info=True)
+            elif not isinstance(error, StoppedError):  # Drivers have errors of their own for this.
+                message = "the %s was asked to stop, and ended with an error"
+                log(logging.WARNING, message, task.label, exc_info=True)
             return outcome
         finally:
             ended.set()
@@ -1642,17 +1664,21 @@ class Agent:
         prefer_interval: float | None = None,
         fences: list[str] | None = None,
         all_effects_fenced: bool = False,
+        as_lock: bool = False,
     ) -> Iterator[Leadership]:
         """Waits to be elected, once. Leaving the block confirms that all work has stopped.
 
         Outages are logged and retried. Raises AgentError if the campaign is rejected.
+
+        For one-off work such as a migration, `as_lock` marks the election as a lock. Monitoring
+        then expects no leader, so do not set it for a service. An agent before 0.12.0 ignores it.
         """
         campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
         campaign.update(_preference(prefer_after, prefer_interval))
         if is_reimporting_main():
             LOG.warning("incumbent: %s", MISSING_MAIN_GUARD)
         while True:
-            candidacy = Candidacy(self._http, campaign)
+            candidacy = Candidacy(self._http, campaign, as_lock=as_lock)
             try:
                 if (leadership := candidacy.await_grant()) and not leadership.should_stop():
                     try:
@@ -1674,6 +1700,13 @@ class Agent:
         reply = self._http.call("/elections/" + urllib.parse.quote(election, safe="") + query)
         leader: Json | None = reply.body["leader"]
         return leader
+
+    def ping(self, timeout: float = 5) -> None:
+        """Raises AgentError unless the agent answers within `timeout` seconds. Use it in a probe.
+
+        It checks neither the token nor the coordinator. It blocks, so an event loop needs a thread.
+        """
+        self._http.call(HEALTH_PATH, timeout=timeout)
 
     def _decorator(self, label: str, request: Json) -> Callable[[Any], Any]:
         json.dumps(request)  # Raises TypeError here instead of in the background.

@@ -50,6 +50,8 @@ type campaignRequest struct {
 	Announce             bool   `json:"announce,omitempty"`
 	PreferAfterMillis    int64  `json:"preferAfterMillis,omitempty"`
 	PreferIntervalMillis int64  `json:"preferIntervalMillis,omitempty"`
+
+	isLock bool
 }
 
 // Work is what a leader does. It must return when ctx is done, and leave nothing running.
@@ -57,12 +59,14 @@ type Work func(ctx context.Context, leadership *Leadership) error
 
 // Lead waits to be elected, runs work once, and returns its result. Outages are logged and
 // retried. It returns an *Error if the campaign is rejected, and ctx.Err() if ctx ends first.
-// To keep campaigning after a hand-over or an error, use Serve.
+// To keep campaigning after a hand-over or an error, use Serve. For one-off work, set
+// [Client.LeadAsLock], or monitoring reports the missing leader afterwards.
 func (c Client) Lead(ctx context.Context, campaign Campaign, work Work) error {
 	c.logQueue = &logQueue{logger: c.logger()}
 	defer c.logQueue.flush()
+	c.warnOfBareDurations(campaign)
 	for ctx.Err() == nil {
-		if led, err := c.campaign(ctx, campaign, work); led || err != nil {
+		if led, err := c.campaign(ctx, campaign, c.LeadAsLock, work); led || err != nil {
 			return err
 		}
 		sleepUnlessDone(ctx, retryDelay)
@@ -70,13 +74,19 @@ func (c Client) Lead(ctx context.Context, campaign Campaign, work Work) error {
 	return ctx.Err()
 }
 
+func (c Client) warnOfBareDurations(campaign Campaign) {
+	c.warnIfBare("service "+campaign.Election, "PreferAfter", campaign.PreferAfter)
+	c.warnIfBare("service "+campaign.Election, "PreferInterval", campaign.PreferInterval)
+}
+
 // campaign registers once, and runs work if that candidacy is elected.
-func (c Client) campaign(ctx context.Context, campaign Campaign, work Work) (led bool, err error) {
+func (c Client) campaign(ctx context.Context, campaign Campaign, isLock bool, work Work) (led bool, err error) {
 	request := campaignRequest{
 		Campaign:             campaign,
 		Announce:             true,
 		PreferAfterMillis:    campaign.PreferAfter.Milliseconds(),
 		PreferIntervalMillis: campaign.PreferInterval.Milliseconds(),
+		isLock:               isLock,
 	}
 	if request.RequestID, err = newRequestID(); err != nil {
 		return false, err
@@ -213,7 +223,7 @@ func (l *lease) renew(held context.Context) {
 		l.trouble = describeTrouble(r, err)
 		l.mu.Unlock()
 		if err != nil {
-			r.Problem = err.Error()
+			l.client.warnUnlessRecent(err.Error())
 		}
 		if err == nil || isRejection(err) {
 			l.leadership.update(&r)
@@ -542,7 +552,11 @@ const (
 	maxWait      = 10 * time.Second // of a long poll
 	callTimeout  = 20 * time.Second
 	leaveTimeout = 2 * time.Second
+	pingTimeout  = 5 * time.Second
 )
+
+// healthPath is outside the versioned API, and its reply is not JSON.
+const healthPath = "/health"
 
 // reply is the agent's view of a candidacy or an election. See docs/reference/agent.md.
 type reply struct {
@@ -583,14 +597,13 @@ func (r reply) left() time.Duration {
 
 // retry repeats a call until it succeeds, is rejected, or ctx ends.
 func (c Client) retry(ctx context.Context, path string, body any) (reply, error) {
-	logProblem := c.problemLogger()
 	for ctx.Err() == nil {
 		r, err := c.call(ctx, path, body, callTimeout)
 		if err == nil || isRejection(err) {
 			return r, err
 		}
 		if ctx.Err() == nil {
-			logProblem(err.Error())
+			c.warnUnlessRecent(err.Error())
 		}
 		sleepUnlessDone(ctx, retryDelay)
 	}
@@ -616,6 +629,8 @@ func (c Client) call(ctx context.Context, path string, body any, timeout time.Du
 	switch status := response.StatusCode; {
 	case err != nil:
 		return reply{}, err
+	case status == http.StatusOK && path == healthPath:
+		return r, nil
 	case status == http.StatusOK:
 		err = json.Unmarshal(text, &r)
 		return r, err
@@ -627,17 +642,21 @@ func (c Client) call(ctx context.Context, path string, body any, timeout time.Du
 }
 
 func (c Client) httpClient() *http.Client {
-	if c.HTTPClient == nil {
-		return http.DefaultClient
+	given := c.HTTPClient
+	if given == nil {
+		given = http.DefaultClient
 	}
-	client := *c.HTTPClient
+	client := *given
 	client.Timeout = 0
 	return &client
 }
 
 func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Request, error) {
 	base := firstNonEmpty(a.URL, os.Getenv("INCUMBENT_AGENT"), "http://127.0.0.1:7460")
-	address := strings.TrimRight(base, "/") + "/v1" + path
+	if path != healthPath {
+		path = "/v1" + path
+	}
+	address := strings.TrimRight(base, "/") + path
 	method := http.MethodGet
 	var data []byte
 	if body != nil {
@@ -649,6 +668,9 @@ func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Req
 		return nil, &Error{0, "the agent's URL is not an HTTP URL; write it as http://HOST:PORT"}
 	}
 	request.Header.Set("Content-Type", "application/json")
+	if campaign, ok := body.(campaignRequest); ok && campaign.isLock {
+		request.Header.Set("Incumbent-Lock", "true") // An earlier agent would reject a field.
+	}
 	token := strings.TrimSpace(firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN")))
 	if strings.IndexFunc(token, unicode.IsControl) >= 0 {
 		return nil, &Error{0, "the agent's token has a control character; use a single line"}
@@ -690,8 +712,15 @@ type Client struct {
 	Logger Logger
 
 	// HTTPClient calls the agent, by default http.DefaultClient. Its Timeout is ignored, because
-	// it would end long polls. Each call has its own deadline.
+	// it would end long polls. Each call has its own deadline. Each service and job holds a
+	// connection for its polls, so a limit such as MaxConnsPerHost can delay heartbeats until
+	// leases end. If your default transport has one, pass a client without it.
 	HTTPClient *http.Client
+
+	// LeadAsLock makes Lead mark its election as a lock, for one-off work such as a migration.
+	// Monitoring then expects no leader, so do not set it for a service that you build on Lead.
+	// Serve ignores it, and so does an agent before 0.12.0.
+	LeadAsLock bool
 
 	logQueue *logQueue // of the call of Serve, Schedule or Lead that has this copy
 }
@@ -727,6 +756,18 @@ func (a Agent) Lead(ctx context.Context, campaign Campaign, work Work) error {
 // Leader calls [Client.Leader].
 func (a Agent) Leader(ctx context.Context, election string, whileToken int64) (*Leader, error) {
 	return Client{Agent: a}.Leader(ctx, election, whileToken)
+}
+
+// Ping calls [Client.Ping].
+func (a Agent) Ping(ctx context.Context) error {
+	return Client{Agent: a}.Ping(ctx)
+}
+
+// Ping returns an error unless the agent answers within 5 s. Use it in a probe. It checks neither
+// the token nor the coordinator.
+func (c Client) Ping(ctx context.Context) error {
+	_, err := c.call(ctx, healthPath, nil, pingTimeout)
+	return err
 }
 
 // Leader is the current leader of an election.
@@ -823,9 +864,16 @@ type JobFunc func(ctx context.Context, run *Run) error
 func (c Client) Schedule(ctx context.Context, job Job, work JobFunc) error {
 	c.logQueue = &logQueue{logger: c.logger()}
 	defer c.logQueue.flush()
+	label := "job " + job.Job
+	c.warnIfBare(label, "Backoff", job.Backoff)
+	c.warnIfBare(label, "Timeout", job.Timeout)
+	c.warnIfBare(label, "SkipAfter", job.SkipAfter)
+	if c.ShutdownTimeout > 0 { // A negative one is rejected.
+		c.warnIfBare(label, "ShutdownTimeout", c.ShutdownTimeout)
+	}
 	err := c.schedule(ctx, job, work)
 	if err != nil {
-		c.logRejection("job "+job.Job, err)
+		c.logRejection(label, err)
 	}
 	return err
 }
@@ -1134,12 +1182,27 @@ func (c Client) isNews(problem string) bool {
 	return !isRecent
 }
 
+// warnUnlessRecent logs a problem once a minute, for as long as it lasts.
+func (c Client) warnUnlessRecent(problem string) {
+	if c.isNews(problem) {
+		c.warnf("%s", problem)
+	}
+}
+
+// warnIfBare logs a duration below a millisecond, which is most likely a number without a unit.
+func (c Client) warnIfBare(label, option string, value time.Duration) {
+	if value != 0 && value.Milliseconds() == 0 {
+		c.warnf("the %s has the %s %v, which has no effect. Multiply it by a unit, as in %d * time.Second.",
+			label, option, value, value)
+	}
+}
+
 // problemLogger returns a function that logs a problem unless it is empty, recent, or the last one.
 func (c Client) problemLogger() func(problem string) {
 	last := ""
 	return func(problem string) {
-		if problem != "" && problem != last && c.isNews(problem) {
-			c.warnf("%s", problem)
+		if problem != "" && problem != last {
+			c.warnUnlessRecent(problem)
 		}
 		last = problem
 	}
@@ -1171,12 +1234,13 @@ const (
 func (c Client) Serve(ctx context.Context, campaign Campaign, work Work) error {
 	c.logQueue = &logQueue{logger: c.logger()}
 	defer c.logQueue.flush()
+	c.warnOfBareDurations(campaign)
 	label := "service " + campaign.Election
 	var backoff time.Duration
 	hasWarned := false
 	for ctx.Err() == nil {
 		delay, endedEarly := retryDelay, false
-		led, err := c.campaign(ctx, campaign, func(ctx context.Context, l *Leadership) error {
+		led, err := c.campaign(ctx, campaign, false, func(ctx context.Context, l *Leadership) error {
 			began := time.Now()
 			err := c.supervise(ctx, label, func() error { return work(ctx, l) })
 			if time.Since(began) >= maxBackoff {
@@ -1211,6 +1275,7 @@ func nextBackoff(last time.Duration) time.Duration {
 }
 
 // supervise turns a panic into an error. It logs a slow stop, and any error but a requested stop.
+// After a stop, an error is only a warning, because drivers report a cancellation in their own way.
 func (c Client) supervise(ctx context.Context, label string, work func() error) (err error) {
 	running, end := context.WithCancel(context.Background())
 	defer end()
@@ -1221,12 +1286,16 @@ func (c Client) supervise(ctx context.Context, label string, work func() error) 
 		}
 	}(hungDelay)
 	defer func() {
-		if value := recover(); value != nil {
+		value := recover()
+		if value != nil {
 			err = fmt.Errorf("panic: %v\n%s", value, debug.Stack())
 		}
-		stopped := ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, ErrStopped))
-		if err != nil && !stopped {
+		switch {
+		case err == nil:
+		case ctx.Err() == nil || value != nil:
 			c.errorf("the %s failed: %v", label, err)
+		case !errors.Is(err, ctx.Err()) && !errors.Is(err, ErrStopped):
+			c.warnf("the %s was asked to stop, and ended with: %v", label, err)
 		}
 	}()
 	return work()

@@ -1,4 +1,4 @@
-import { CALL_TIMEOUT_MILLIS, Http, MAX_WAIT_MILLIS } from "./http.mjs";
+import { CALL_TIMEOUT_MILLIS, HEALTH_PATH, Http, MAX_WAIT_MILLIS } from "./http.mjs";
 import { Log } from "./log.mjs";
 import { leadOnce, serve } from "./service.mjs";
 import { failure } from "./supervise.mjs";
@@ -9,6 +9,7 @@ import { JobWorker } from "./worker.mjs";
 /** @import { AgentOptions, Campaign, Job } from "./types.mjs" */
 
 const MAX_SHUTDOWN_TIMEOUT_MILLIS = 24 * 60 * 60 * 1000;
+const PING_TIMEOUT_MILLIS = 5000;
 
 /** A signal to a process group arrives twice if a launcher, such as npm, also forwards it. */
 const SAME_SIGNAL_MILLIS = 1000;
@@ -126,14 +127,20 @@ export class Agent {
    * nothing of it may still be running. Outages are logged and retried. Throws an AgentError if
    * the campaign is rejected.
    *
+   * For one-off work such as a migration, `asLock` marks the election as a lock. Monitoring then
+   * expects no leader, so do not set it for a service. An agent before 0.12.0 ignores it.
+   *
    * @template T
-   * @param {Campaign} campaign
+   * @param {Campaign & {asLock?: boolean}} options
    * @param {(leadership: Leadership) => Promise<T>} work
    * @param {AbortSignal} signal cancels the wait, or asks the work to stop
    * @returns {Promise<T>}
    */
-  lead(campaign, work, signal = new AbortController().signal) {
-    const connection = this.#connect(`service ${campaign.election}`);
+  lead(options, work, signal = new AbortController().signal) {
+    const { asLock, ...campaign } = options;
+    // An earlier agent would reject a field.
+    const headers = asLock ? { "Incumbent-Lock": "true" } : {};
+    const connection = { ...this.#connect(`service ${campaign.election}`), headers };
     return leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
       try {
         return await work(leadership);
@@ -156,6 +163,16 @@ export class Agent {
       whileToken === undefined ? "" : `?while=${whileToken}&waitMillis=${MAX_WAIT_MILLIS}`;
     const path = `/elections/${encodeURIComponent(election)}${query}`;
     return (await this.#http.call(path, null, CALL_TIMEOUT_MILLIS, signal)).leader;
+  }
+
+  /**
+   * Throws an AgentError unless the agent answers within 5 s. Use it in a probe. It checks neither
+   * the token nor the coordinator.
+   *
+   * @param {AbortSignal} [signal]
+   */
+  async ping(signal) {
+    await this.#http.call(HEALTH_PATH, null, PING_TIMEOUT_MILLIS, signal);
   }
 
   /** @param {string} label */

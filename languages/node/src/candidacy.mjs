@@ -18,6 +18,7 @@ const MAX_LOG_DELAY_MILLIS = 1000;
  * @property {Http} http
  * @property {Log} log
  * @property {string} label such as "job invoice"
+ * @property {Record<string, string>} [headers] of its registration
  */
 
 /** One registration with the agent. */
@@ -55,7 +56,8 @@ export class Candidacy {
    */
   static async register(connection, path, request, signal) {
     const body = { ...request, requestId: randomUUID() };
-    return new Candidacy(connection, await connection.http.retry(path, body, signal), signal);
+    const reply = await connection.http.retry(path, body, signal, connection.headers);
+    return new Candidacy(connection, reply, signal);
   }
 
   /**

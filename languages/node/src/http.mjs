@@ -10,6 +10,9 @@ import { RETRY_MILLIS, sleep } from "./time.mjs";
 export const MAX_WAIT_MILLIS = 10000;
 export const CALL_TIMEOUT_MILLIS = 20000;
 
+/** It is outside the versioned API, and its reply is not JSON. */
+export const HEALTH_PATH = "/health";
+
 const IDLE_CONNECTION_MILLIS = 4000;
 const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\]|\[::ffff:7f..:.+\])$/;
 
@@ -40,7 +43,7 @@ export class Http {
     if (/\p{Cc}/u.test(token.trim())) {
       throw new TypeError("The agent's token has a control character. Use a single line.");
     }
-    this.#url = new URL("v1", url.replace(/\/?$/, "/")).href;
+    this.#url = new URL(".", url.replace(/\/?$/, "/")).href.slice(0, -1);
     this.#log = log;
     this.#send = LOOPBACK.test(new URL(url).hostname) ? directSender(url) : sendWithFetch;
     if (token) this.#headers["Authorization"] = `Bearer ${token.trim()}`;
@@ -52,15 +55,15 @@ export class Http {
    * @param {string} path
    * @param {?object} body
    * @param {AbortSignal} signal
+   * @param {Record<string, string>} [headers]
    */
-  async retry(path, body, signal) {
-    const logProblem = this.#log.problems();
+  async retry(path, body, signal, headers) {
     for (;;) {
       try {
-        return await this.call(path, body, CALL_TIMEOUT_MILLIS, signal);
+        return await this.call(path, body, CALL_TIMEOUT_MILLIS, signal, headers);
       } catch (error) {
         if (signal.aborted || !(error instanceof AgentError && error.isTemporary)) throw error;
-        logProblem(error.message);
+        this.#log.warnUnlessRecent(error.message);
       }
       await sleep(RETRY_MILLIS, signal);
     }
@@ -73,10 +76,12 @@ export class Http {
    * @param {?object} body
    * @param {number} millis
    * @param {AbortSignal} [signal]
+   * @param {Record<string, string>} [headers]
    * @returns {Promise<Reply>}
    */
-  async call(path, body, millis, signal) {
+  async call(path, body, millis, signal, headers) {
     signal?.throwIfAborted();
+    const isApi = path !== HEALTH_PATH;
     const call = new AbortController();
     const abort = () => call.abort();
     const timer = setTimeout(abort, millis);
@@ -84,10 +89,14 @@ export class Http {
     const request = body ? { method: "POST", body: JSON.stringify(body) } : {};
     const clocks = { sent: performance.now(), sentWall: Date.now() };
     try {
-      const options = { ...request, headers: this.#headers, signal: call.signal };
-      const { status, text } = await this.#send(this.#url + path, options);
+      const options = {
+        ...request,
+        headers: { ...this.#headers, ...headers },
+        signal: call.signal,
+      };
+      const { status, text } = await this.#send(this.#url + (isApi ? "/v1" : "") + path, options);
       if (status < 200 || status > 299) throw new AgentError(status, messageOf(text));
-      return { ...JSON.parse(text), ...clocks };
+      return { ...(isApi ? JSON.parse(text) : {}), ...clocks };
     } catch (error) {
       signal?.throwIfAborted();
       if (error instanceof AgentError) throw error;

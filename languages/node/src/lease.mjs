@@ -77,7 +77,7 @@ export class Lease {
           `its heartbeats failed (${error}). Check that the agent is running, ` +
           "and that nothing blocks the event loop";
         if (!(error instanceof AgentError && error.isTemporary)) leadership._renew(null);
-        logProblem(String(error));
+        log.warnUnlessRecent(String(error));
         await sleep(Math.min(RETRY_MILLIS, leadership.remaining()), ended);
       }
     }

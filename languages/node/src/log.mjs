@@ -18,9 +18,12 @@ export class Log {
     this.#logger = logger;
   }
 
-  /** @param {string} message */
-  warn(message) {
-    this.#write("warn", message, []);
+  /**
+   * @param {string} message
+   * @param {unknown[]} details
+   */
+  warn(message, ...details) {
+    this.#write("warn", message, details);
   }
 
   /**
@@ -36,17 +39,17 @@ export class Log {
     /** @type {?string} */
     let last = null;
     return (/** @type {?string} */ problem) => {
-      if (problem && problem !== last) this.#warnUnlessRecent(problem);
+      if (problem && problem !== last) this.warnUnlessRecent(problem);
       last = problem;
     };
   }
 
   /**
-   * Every service and job hears of the agent's problems.
+   * Logs a problem once a minute, although every service and job hears of it.
    *
    * @param {string} problem
    */
-  #warnUnlessRecent(problem) {
+  warnUnlessRecent(problem) {
     const now = performance.now();
     for (const [text, logged] of this.#recent) {
       if (now - logged >= QUIET_MILLIS) this.#recent.delete(text);

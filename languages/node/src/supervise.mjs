@@ -40,8 +40,12 @@ export async function supervise({ label, log }, candidacy, leadership, work) {
     return leadership instanceof Run ? { returned: true } : {};
   } catch (error) {
     const outcome = failure(leadership, error);
-    if (outcome.error || !["AbortError", "StoppedError"].includes(Object(error).name)) {
+    if (outcome.error) {
       candidacy.logAfterReport(() => log.error(`the ${label} failed:`, error));
+    } else if (!["AbortError", "StoppedError"].includes(Object(error).name)) {
+      // Drivers report a cancellation in their own way.
+      const message = `the ${label} was asked to stop, and ended with:`;
+      candidacy.logAfterReport(() => log.warn(message, error));
     }
     return outcome;
   } finally {

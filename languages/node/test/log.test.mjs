@@ -167,3 +167,53 @@ test("a Prisma error keeps the driver's message, and no row", () => {
     assert.ok(describe(error).endsWith(`${expected})`), describe(error));
   }
 });
+
+test("an error after the stop signal is a warning", async (t) => {
+  const logger = { warn: t.mock.fn(), error: t.mock.fn() };
+  const { agent, answer, expect } = await script(t, { logger });
+  agent.service({ election: "e" }, async (leadership) => {
+    await leadership.sleep(Infinity);
+    throw new Error("canceling statement");
+  });
+  agent.start();
+  await expect("candidacies", grant(1));
+  await answer(grant(1, { state: "stopping" }));
+  await expect("leave", {}, { stopped: true });
+  await agent.stop();
+  assert.equal(logger.error.mock.callCount(), 0);
+  assert.match(logger.warn.mock.calls[0].arguments[0], /asked to stop, .*canceling statement/);
+});
+
+test("a failing agent is logged every minute", async (t) => {
+  const { agent, expect, lines } = await logged(t);
+  agent.job({ job: "j" }, () => {});
+  agent.start();
+  for (let call = 0; call < 3; call++) await expect("workers", 503);
+  assert.equal(lines.length, 1);
+  const later = performance.now() + 61_000;
+  t.mock.method(performance, "now", () => later);
+  for (let call = 0; call < 2; call++) await expect("workers", 503);
+  assert.deepEqual(lines, ["incumbent: 503", "incumbent: 503"]);
+});
+
+test("lead marks a lock only on request, and not in the body", async (t) => {
+  const { agent, expect, server } = await script(t);
+  const marks = [];
+  server.on("request", (request) => marks.push(request.headers["incumbent-lock"]));
+  for (const options of [{}, { asLock: true }]) {
+    const rejected = assert.rejects(agent.lead({ election: "e", ...options }, assert.fail));
+    assert.equal((await expect("candidacies", 401)).asLock, undefined);
+    await rejected;
+  }
+  assert.deepEqual(marks, [undefined, "true"]);
+});
+
+test("ping throws unless the agent answers", async (t) => {
+  const { agent, server } = await script(t);
+  server.on("request", (request, response) =>
+    response.writeHead(request.url === "/health" ? 200 : 404).end("this process is running"),
+  );
+  await agent.ping();
+  server.close().closeAllConnections();
+  await assert.rejects(agent.ping(), /no reply from the agent/);
+});

@@ -38,7 +38,7 @@ export async function script(t, options) {
     assert.deepEqual(body, expected ?? body);
     return body;
   };
-  return { agent, answer, expect };
+  return { agent, answer, expect, server };
 }
 
 export function skipSleeps(t) {

@@ -38,11 +38,18 @@ class Handler(BaseHTTPRequestHandler):
     server: "ScriptedAgent"
 
     def do_GET(self) -> None:
+        if self.path == "/health":
+            self.send_response_only(200)
+            self.end_headers()
+            self.wfile.write(b"this process is running")
+            return
         self.reply(self.server.polls[self.path.split("/")[3].split("?")[0]].get())
 
     def do_POST(self) -> None:
         call = self.path.split("/")[-1]
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if call == "candidacies":
+            self.server.lock_marks.append(self.headers["Incumbent-Lock"])
         script = self.server.replies.get(call)
         reply = script.pop(0) if script else STANDBY
         if "requestId" in body and isinstance(reply, dict):
@@ -65,6 +72,7 @@ class ScriptedAgent(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.replies: dict[str, list[Any]] = {}
         self.polls: dict[str, queue.Queue[object]] = {}
+        self.lock_marks: list[str | None] = []
         self.posts: queue.Queue[tuple[str, Any]] = queue.Queue()
         threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
 

@@ -4,10 +4,11 @@ import builtins
 import ctypes
 import threading
 import unittest
+from unittest import mock
 
-from scripted import PATIENCE, STANDBY, AgentCase, leading
+from scripted import PATIENCE, STANDBY, AgentCase, internals, leading
 
-from incumbent import Run
+from incumbent import AgentError, Run
 
 
 class LogTest(AgentCase):
@@ -87,6 +88,41 @@ class LogTest(AgentCase):
         self.server.answer(*[STANDBY | {"problem": "another description"}] * 2, leading())
         self.server.expect("stopped")
         self.assertEqual(self.rest_of_log(), "incumbent: another description")
+
+    def test_an_error_after_the_stop_signal_is_a_warning(self) -> None:
+        def work(run: Run) -> None:
+            self.server.answer(leading(state="stopping"))
+            run.should_stop(PATIENCE)
+            raise OSError("canceling statement")
+
+        self.start(work)
+        self.server.answer(leading())
+        record = self.log.get(timeout=PATIENCE)
+        self.assertEqual(record.levelname, "WARNING")
+        self.assertRegex(record.getMessage(), "(?s)job j was asked to stop.*canceling statement")
+
+    def test_logs_a_failing_agent_every_minute(self) -> None:
+        self.start(print)
+        self.server.answer(503, 503, STANDBY | {"problem": "next"})
+        self.await_log("503")
+        self.assertEqual(self.log.get(timeout=PATIENCE).getMessage(), "incumbent: next")
+        with mock.patch.object(internals("_http"), "_QUIET_SECONDS", 0):
+            self.server.answer(503, 503, STANDBY | {"problem": "last"})
+            lines = [self.log.get(timeout=PATIENCE).getMessage() for _ in range(2)]
+        self.assertEqual(lines, ["incumbent: 503"] * 2)
+
+
+class MonitoringTest(AgentCase):
+    def test_lead_marks_a_lock_only_on_request(self) -> None:
+        self.elect(leading(), leading())
+        with self.agent.lead("e"), self.agent.lead("e", as_lock=True):
+            self.assertEqual(self.server.lock_marks, [None, "true"])
+
+    def test_ping_raises_unless_the_agent_answers(self) -> None:
+        self.agent.ping()
+        self.server.shutdown()
+        with self.assertRaisesRegex(AgentError, "no reply from the agent"):
+            self.agent.ping(timeout=0.1)
 
 
 def caused(error: Exception, cause: Exception) -> Exception:

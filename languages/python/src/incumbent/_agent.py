@@ -16,7 +16,7 @@ from ._asyncio import running_loop
 from ._candidacy import Candidacy, failure
 from ._common import LOG, RETRY_SECONDS, Json
 from ._hosts import MISSING_MAIN_GUARD, check_uwsgi, is_reimporting_main, stop_on_signal
-from ._http import Http
+from ._http import HEALTH_PATH, Http
 from ._leadership import Leadership, Run
 from ._log import log_queue
 from ._supervisor import Supervisor, Task
@@ -207,17 +207,21 @@ class Agent:
         prefer_interval: float | None = None,
         fences: list[str] | None = None,
         all_effects_fenced: bool = False,
+        as_lock: bool = False,
     ) -> Iterator[Leadership]:
         """Waits to be elected, once. Leaving the block confirms that all work has stopped.
 
         Outages are logged and retried. Raises AgentError if the campaign is rejected.
+
+        For one-off work such as a migration, `as_lock` marks the election as a lock. Monitoring
+        then expects no leader, so do not set it for a service. An agent before 0.12.0 ignores it.
         """
         campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
         campaign.update(_preference(prefer_after, prefer_interval))
         if is_reimporting_main():
             LOG.warning("incumbent: %s", MISSING_MAIN_GUARD)
         while True:
-            candidacy = Candidacy(self._http, campaign)
+            candidacy = Candidacy(self._http, campaign, as_lock=as_lock)
             try:
                 if (leadership := candidacy.await_grant()) and not leadership.should_stop():
                     try:
@@ -239,6 +243,13 @@ class Agent:
         reply = self._http.call("/elections/" + urllib.parse.quote(election, safe="") + query)
         leader: Json | None = reply.body["leader"]
         return leader
+
+    def ping(self, timeout: float = 5) -> None:
+        """Raises AgentError unless the agent answers within `timeout` seconds. Use it in a probe.
+
+        It checks neither the token nor the coordinator. It blocks, so an event loop needs a thread.
+        """
+        self._http.call(HEALTH_PATH, timeout=timeout)
 
     def _decorator(self, label: str, request: Json) -> Callable[[Any], Any]:
         json.dumps(request)  # Raises TypeError here instead of in the background.

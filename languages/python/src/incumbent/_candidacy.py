@@ -30,12 +30,19 @@ class Candidacy:
     """
 
     def __init__(
-        self, http: Http, request: Json, on_hung: Callable[[Candidacy], None] | None = None
+        self,
+        http: Http,
+        request: Json,
+        on_hung: Callable[[Candidacy], None] | None = None,
+        *,
+        as_lock: bool = False,
     ) -> None:
         # What to report about the newest grant. A worker may not even have seen it.
         self.outcome: Json = {"declined": True} if "job" in request else {}
         self._http = http
         self._request = request | {"requestId": uuid.uuid4().hex}
+        # An earlier agent would reject a field.
+        self._headers = {"Incumbent-Lock": "true"} if as_lock else {}
         self._pid = os.getpid()
         self._changed = threading.Condition()
         self._path = ""
@@ -144,6 +151,7 @@ class Candidacy:
     def _handle(self, error: AgentError) -> None:
         cause = f"A heartbeat failed ({error}). Check the agent and its log."
         if error.is_temporary:
+            self._problem = None  # A failed call is logged again every minute.
             self._warn(str(error))
             if held := self._held:
                 held._suspect(cause)
@@ -160,7 +168,8 @@ class Candidacy:
             reply = self._http.call("/workers", self._request)
         else:
             try:
-                reply = self._http.call("/candidacies", self._request | {"announce": True})
+                request = self._request | {"announce": True}
+                reply = self._http.call("/candidacies", request, headers=self._headers)
             except AgentError as error:
                 if error.status != 400 or not self._is_open():
                     raise

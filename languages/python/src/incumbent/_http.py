@@ -17,6 +17,8 @@ from ._errors import AgentError
 # The agent is never behind the environment's proxy.
 _OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 _QUIET_SECONDS = 60.0
+# It is outside the versioned API, and its reply is not JSON.
+HEALTH_PATH = "/health"
 
 
 @dataclass(frozen=True)
@@ -32,7 +34,7 @@ class Http:
     def __init__(self, url: str, token: str) -> None:
         if urllib.parse.urlsplit(url).scheme not in ("http", "https"):
             raise ValueError("The agent's URL is not an HTTP URL. Write it as http://HOST:PORT.")
-        self._url = url.rstrip("/") + "/v1"
+        self._url = url.rstrip("/")
         self._recent_problems: dict[str, tuple[float]] = {}
         self._headers = {"Content-Type": "application/json"}
         if token := token.strip():
@@ -51,14 +53,22 @@ class Http:
                 self._recent_problems.pop(text, None)
         return self._recent_problems.setdefault(problem, now) is now
 
-    def call(self, path: str, body: object = None, timeout: float = 20) -> Reply:
+    def call(
+        self,
+        path: str,
+        body: object = None,
+        timeout: float = 20,
+        headers: dict[str, str] | None = None,
+    ) -> Reply:
+        is_api = path != HEALTH_PATH
+        url = self._url + ("/v1" if is_api else "") + path
         data = None if body is None else json.dumps(body).encode()
-        request = urllib.request.Request(self._url + path, data, self._headers)
+        request = urllib.request.Request(url, data, self._headers | (headers or {}))
         sent, sent_wall = time.monotonic(), time.time()
         try:
             try:
                 with _OPENER.open(request, timeout=timeout) as response:
-                    return Reply(json.load(response), sent, sent_wall)
+                    return Reply(json.load(response) if is_api else {}, sent, sent_wall)
             except urllib.error.HTTPError as error:
                 with error:
                     message = _message(error.read().decode())

@@ -302,8 +302,11 @@ class Supervisor:
             return {"returned": True}
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
             outcome = failure(leadership, error)
-            if outcome or not isinstance(error, StoppedError):
+            if outcome:
                 log(logging.ERROR, "the %s failed", task.label, exc_info=True)
+            elif not isinstance(error, StoppedError):  # Drivers have errors of their own for this.
+                message = "the %s was asked to stop, and ended with an error"
+                log(logging.WARNING, message, task.label, exc_info=True)
             return outcome
         finally:
             ended.set()

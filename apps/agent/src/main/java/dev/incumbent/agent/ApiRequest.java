@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
+import com.sun.net.httpserver.Headers;
 import dev.incumbent.output.Output;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -26,12 +27,19 @@ final class ApiRequest {
 
   private final String parameter;
   private final String query;
+  private final Headers headers;
   private final byte[] body;
 
-  ApiRequest(String parameter, String query, byte[] body) {
+  ApiRequest(String parameter, String query, Headers headers, byte[] body) {
     this.parameter = parameter;
     this.query = query;
+    this.headers = headers;
     this.body = body;
+  }
+
+  /** Whether this header is {@code true}. Earlier agents ignore it, unlike an unknown field. */
+  boolean headerFlag(String name) {
+    return Boolean.parseBoolean(headers.getFirst(name));
   }
 
   /** The decoded value of the placeholder in the endpoint's path. */

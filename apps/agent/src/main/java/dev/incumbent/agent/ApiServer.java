@@ -107,10 +107,9 @@ public final class ApiServer implements AutoCloseable {
       if (match.matches()) {
         requireForm(route.getValue().method(), exchange, body);
         String query = Objects.toString(exchange.getRequestURI().getRawQuery(), "");
-        return route
-            .getValue()
-            .handler()
-            .apply(new ApiRequest(match.group(match.groupCount()), query, body));
+        String parameter = match.group(match.groupCount());
+        ApiRequest request = new ApiRequest(parameter, query, exchange.getRequestHeaders(), body);
+        return route.getValue().handler().apply(request);
       }
     }
     throw new ApiException(

@@ -8,6 +8,7 @@ import dev.incumbent.election.Names;
 import dev.incumbent.election.Preference;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.internal.PreferenceWait;
+import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.spi.ThisHost;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.UUID;
  * The body of {@code POST /v1/candidacies} or, with a job, of {@code POST /v1/workers}.
  *
  * @param requestId repeating it returns the same candidacy, so it is as secret as that one's id
+ * @param isLock whether monitoring shall expect no leader, as after {@code run --wait}
  */
 record CampaignRequest(
     ElectionName election,
@@ -31,6 +33,7 @@ record CampaignRequest(
     boolean allEffectsFenced,
     Optional<String> requestId,
     boolean announce,
+    boolean isLock,
     Optional<JobRequest> job) {
   private static final int MAX_NAME_BYTES = 200;
   private static final long MAX_PREFER_MILLIS = Duration.ofDays(30).toMillis();
@@ -75,6 +78,7 @@ record CampaignRequest(
         body.flag("allEffectsFenced"),
         body.text("requestId"),
         body.flag("announce"),
+        request.headerFlag("Incumbent-Lock"),
         Optional.empty());
   }
 
@@ -105,6 +109,7 @@ record CampaignRequest(
         job.allEffectsFenced(),
         body.text("requestId"),
         true,
+        false,
         Optional.of(job));
   }
 
@@ -119,7 +124,8 @@ record CampaignRequest(
   CampaignConfig.Builder campaign(CandidateName candidate) {
     CampaignConfig.Builder campaign = CampaignConfig.of(election, candidate);
     preference.ifPresent(it -> campaign.preferred(it.after(), it.interval()));
-    return campaign.priority(priority).metadata(Bytes.utf8(metadata)).finishAfterLoss();
+    Bytes shown = isLock && metadata.isEmpty() ? JobRecord.lockMetadata() : Bytes.utf8(metadata);
+    return campaign.priority(priority).metadata(shown).finishAfterLoss();
   }
 
   /** The application outlives the agent's connections, so only its own word allows suspicion. */

@@ -10,6 +10,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.AsyncCloseable;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.periodic.JobRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -91,6 +92,8 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
   @Override
   public synchronized CompletionStage<?> begin(Leadership leadership) {
     long startNanos = System.nanoTime();
+    String mark = request().isLock() ? JobRecord.lockMetadata().toUtf8() : "";
+    leadership.annotateEnd(mark);
     CompletionStage<WorkResult> work = take(leadership);
     List<String> names = request().fences();
     for (int i = 0; i < names.size(); i++) {
@@ -105,7 +108,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
           Duration led = Duration.ofNanos(System.nanoTime() - startNanos);
           result.error().ifPresent(it -> ServiceErrors.annotateEnd(leadership, led, it));
           if (remote.findReason().equals(Optional.of(Reason.NOT_FETCHED))) {
-            leadership.annotateEnd("the application did not fetch the grant");
+            leadership.annotateEnd(("the application did not fetch the grant " + mark).strip());
           }
         });
   }

@@ -2,6 +2,7 @@ package dev.incumbent.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.Headers;
 import dev.incumbent.agent.RemoteCandidacy.State;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.CampaignConfig;
@@ -84,7 +85,7 @@ class AgentOutageTest {
 
   private static AgentCandidacy campaign(AgentCandidacies all, String election) {
     byte[] body = ("{\"election\": \"" + election + "\"}").getBytes(StandardCharsets.UTF_8);
-    return all.campaign(CampaignRequest.of(new ApiRequest("", "", body)));
+    return all.campaign(CampaignRequest.of(new ApiRequest("", "", new Headers(), body)));
   }
 
   private static void leave(AgentCandidacy candidacy) {

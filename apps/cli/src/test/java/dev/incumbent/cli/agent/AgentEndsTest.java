@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the coordinator records the ends that an application did not confirm. */
+/** How the coordinator records the ends of an application's leaderships. */
 @Tag("cli")
 class AgentEndsTest {
   @TempDir Path directory;
@@ -65,6 +65,41 @@ class AgentEndsTest {
     JsonObject lost = agent.await(agent.campaign("{'election':'e'}"), "lost");
     assertThat(lost.get("reason").getAsString()).isEqualTo("rejected");
     assertThat(lost.get("problem").getAsString()).contains("600000");
+  }
+
+  @Test
+  void aMarkedElectionIsALockHoweverItsWorkEnds() throws Exception {
+    AgentProcess agent = start(false, "--ttl=60s", "--grace=0s");
+    String plain = agent.campaign("{'election':'plain'}");
+    String done = lock(agent, "{'election':'done'}");
+    String own = lock(agent, "{'election':'own','metadata':'mine'}");
+    String failed = lock(agent, "{'election':'failed'}");
+    lock(agent, "{'election':'unfetched','announce':true}");
+    List.of(plain, done, own, failed).forEach(it -> agent.await(it, "leading"));
+    assertThat(kind("done")).as("while it is held").isEqualTo("lock");
+    assertThat(agent.get("/v1/elections/done").toString()).doesNotContain("lock=");
+    assertThat(agent.get("/v1/elections/own").toString()).contains("mine");
+
+    List.of(plain, done, own).forEach(it -> agent.post(it + "/leave", "{'stopped':true}"));
+    agent.post(failed + "/leave", "{'stopped':true,'error':'%s'}".formatted("x".repeat(500)));
+
+    for (String election : List.of("plain", "done", "own", "failed", "unfetched")) {
+      Await.until(() -> !show(election).getAsJsonArray("history").isEmpty());
+      assertThat(kind(election))
+          .as(election)
+          .isEqualTo(election.equals("plain") ? "service" : "lock");
+      assertThat(show(election).get("history").toString()).doesNotContain("[job");
+    }
+    assertThat(show("failed").get("history").toString()).contains("error: xxx");
+  }
+
+  private static String lock(AgentProcess agent, String body) {
+    var response = agent.send("POST", "/v1/candidacies", body, "Incumbent-Lock", "true").join();
+    return "/v1/candidacies/" + AgentProcess.ok(response).get("id").getAsString();
+  }
+
+  private String kind(String election) {
+    return show(election).get("kind").getAsString();
   }
 
   @ParameterizedTest

@@ -59,7 +59,8 @@ final class ManualShell {
         project.resolve("variables"),
         """
         export PATH="$PWD/.venv/bin:$PWD/bin:%s:$PATH" INCUMBENT_AGENT=http://127.0.0.1:%d
-        export USER=postgres PGUSER=postgres PGHOST=127.0.0.1 PGPORT=%d PGSSLMODE=disable
+        export USER=postgres PGUSER=postgres PGHOST=127.0.0.1 PGPORT=%d
+        unset PGSSLMODE
         """
             .formatted(ServerProgram.INITDB.path().getParent(), agentPort, postgres.port()));
   }
