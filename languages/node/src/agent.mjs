@@ -139,6 +139,7 @@ export class Agent {
   lead(options, work, signal = new AbortController().signal) {
     const { asLock, ...campaign } = options;
     // An earlier agent would reject a field.
+    /** @type {Record<string, string>} */
     const headers = asLock ? { "Incumbent-Lock": "true" } : {};
     const connection = { ...this.#connect(`service ${campaign.election}`), headers };
     return leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
