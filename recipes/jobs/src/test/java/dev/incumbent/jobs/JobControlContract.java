@@ -12,8 +12,11 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Cancelling, skipping and rescheduling, on every database. */
@@ -24,6 +27,32 @@ abstract class JobControlContract extends JobsContract {
     Jobs jobs = replica(replica);
     jobs.scheduleTransactional(DAILY.catchUp(99), (run, tx) -> write(tx, run.scheduledFor()));
     return jobs;
+  }
+
+  @Test
+  void readsTheNewestRunsOfEachJobByKeyAndByRange() throws Exception {
+    Jobs jobs = replica("a");
+    for (String name : List.of("long", "short", "new")) {
+      jobs.schedule(JobDefinition.onRequest(name), run -> {});
+    }
+    jobs.close();
+    for (Map.Entry<String, Integer> job : Map.of("long", 120, "short", 3).entrySet()) {
+      execute(
+          IntStream.rangeClosed(1, job.getValue())
+              .mapToObj(run -> "(%s, '%s', 'failed')".formatted(run, job.getKey()))
+              .collect(
+                  Collectors.joining(
+                      ", ", "INSERT INTO incumbent_job (run, job, state) VALUES ", "")));
+      execute(
+          "UPDATE incumbent_job SET last_run = %s WHERE run = 0 AND job = '%s'"
+              .formatted(job.getValue(), job.getKey()));
+    }
+    JobStore store = JobStore.of(pool(url));
+    for (int limit : List.of(1, 20, 100, 101)) {
+      assertThat(store.recentRuns(limit))
+          .isEqualTo(
+              Map.of("long", store.history("long", limit), "short", store.history("short", limit)));
+    }
   }
 
   @Test

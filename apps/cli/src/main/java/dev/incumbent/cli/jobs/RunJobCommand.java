@@ -33,6 +33,9 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
   /** A fast job may have run again by the time of the next poll. */
   private static final int SEARCHED_RUNS = 10;
 
+  /** How many runs {@code --for} searches for one of the same instant. */
+  private static final int COMPARED_RUNS = 10_000;
+
   @Option(
       names = "--wait",
       paramLabel = "D",
@@ -44,7 +47,7 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
       paramLabel = "INSTANT",
       description = {
         "The past instant that the run is for, as 'jobs history' prints it. Default: now.",
-        "It runs even if that instant has already succeeded."
+        "If that instant is running or has succeeded, it warns, and runs it again."
       })
   private @Nullable String scheduledFor;
 
@@ -57,6 +60,7 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
     Optional<Instant> instant = Optional.ofNullable(scheduledFor).map(JobArguments::parseInstant);
     JobInfo before = database.read(store -> store.get(job));
     long known = before.lastRun().map(RunRecord::number).orElse(0L);
+    instant.ifPresent(it -> warnOfDuplicate(before, it));
     boolean isNew =
         database.write(
             store -> instant.isPresent() ? store.runNow(job, instant.get()) : store.runNow(job));
@@ -85,6 +89,20 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
             .orElse("a run of job '" + job + "' is queued");
     options.output().answer(() -> text, () -> object);
     return ExitCode.DONE;
+  }
+
+  private void warnOfDuplicate(JobInfo info, Instant instant) {
+    JobArguments.findDuplicate(database.read(store -> store.history(job, COMPARED_RUNS)), instant)
+        .map(
+            it ->
+                "run %s for this instant %s, so another run may duplicate its effects"
+                    .formatted(
+                        it.number(),
+                        it.state() == RunState.SUCCEEDED ? "has succeeded" : "is still active"))
+        .ifPresent(options.output()::warn);
+    if (info.runRequested()) {
+      options.output().warn("a run is already requested, possibly for this instant");
+    }
   }
 
   private Optional<RunRecord> awaitStart(long known) throws InterruptedException {

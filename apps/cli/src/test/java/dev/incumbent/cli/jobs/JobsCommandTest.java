@@ -167,6 +167,40 @@ class JobsCommandTest {
   }
 
   @Test
+  void warnsOfAnInstantThatIsActiveRequestedOrHasSucceededAndStillRunsIt() {
+    CountDownLatch mayEnd = new CountDownLatch(1);
+    jobs.schedule(
+        JobDefinition.onRequest("invoices"),
+        run -> {
+          if (runs.incrementAndGet() == 1) {
+            throw new IllegalStateException("no luck");
+          }
+          mayEnd.await();
+        });
+    String repeat = "run invoices --for 2020-02-29T03:00Z --wait ";
+    assertThat(jobs(repeat + "60s").err()).isEmpty();
+    Await.until(() -> jobs.store().get("invoices").failed());
+    assertThat(jobs(repeat + "60s").err()).isEmpty();
+
+    CommandLineRun queued = jobs(repeat + "0 --json");
+    assertThat(queued.err()).contains("run 2 for this instant is still active");
+    assertThat(queued.exitCode()).isZero();
+    assertThat(queued.out())
+        .isEqualTo("{\"job\":\"invoices\",\"alreadyRequested\":false,\"run\":null}\n");
+    assertFails(jobs(repeat + "0"), ExitCode.NO, "a run is already requested");
+
+    mayEnd.countDown();
+    Await.until(
+        () ->
+            jobs("history invoices --limit 1")
+                .out()
+                .startsWith("3  2020-02-29T03:00:00Z  succeeded"));
+    assertThat(jobs(repeat + "60s").err()).contains("run 3 for this instant has succeeded");
+    Await.until(() -> runs.get() == 4);
+    assertThat(jobs("run invoices --for 2020-03-01T03:00Z --wait 60s").err()).isEmpty();
+  }
+
+  @Test
   void eachResumeReportsWhatIsStillPaused() {
     String uri = url + ";USER=app;PASSWORD=" + PASSWORD;
     deploy();

@@ -39,9 +39,9 @@ import java.util.function.BiFunction;
  * stay live.
  *
  * <p>The page shows the 50 most urgent causes, the node warnings of {@code incumbent status}, and
- * each job's newest 20 runs. An election without a leader and without a problem counts as idle.
- * Commands quote names for a POSIX shell, and have a placeholder for a URL with credentials or
- * settings.
+ * each job's newest 20 runs, and searches its newest 100 for failures. An election without a leader
+ * and without a problem counts as idle. Commands quote names for a POSIX shell, and have a
+ * placeholder for a URL with credentials or settings.
  */
 public final class Dashboard implements AutoCloseable {
   private static final Map<String, String> TYPES =
@@ -53,11 +53,13 @@ public final class Dashboard implements AutoCloseable {
           "icon.svg",
           "main.js",
           "dom.js",
+          "place.js",
           "parts.js",
           "attention.js",
           "elections.js",
           "election.js",
           "jobs.js",
+          "failures.js",
           "shards.js",
           "locks.js",
           "nodes.js");
@@ -157,6 +159,8 @@ public final class Dashboard implements AutoCloseable {
         "/data/election",
         data((views, query) -> views.election(query.getOrDefault("name", ""), jobViews::history)));
     pages.put("/data/jobs", data((views, query) -> views.jobs(query, jobViews::addRuns)));
+    pages.put(
+        "/data/failures", data((views, query) -> jobViews.failures(views.tableJobs(query), query)));
     pages.put("/data/group", data((views, query) -> views.group(query.getOrDefault("name", ""))));
     pages.put("/data/nodes", data((views, query) -> views.nodes(this::redact)));
     return pages;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reads the job table while a page is open, and the jobs' runs while a page shows them.
@@ -20,6 +21,9 @@ import java.util.Optional;
 final class DashboardJobs implements AutoCloseable {
   static final int MAX_RUNS = 20;
 
+  /** How many runs of each job are searched for failures: the default size of its history. */
+  static final int SEARCHED_RUNS = 100;
+
   /** The newest runs by job, or why they cannot be read. */
   record RunLists(Map<String, List<RunRecord>> byJob, Optional<String> problem) {}
 
@@ -27,7 +31,8 @@ final class DashboardJobs implements AutoCloseable {
   private final JobMonitor monitor;
   private final DemandPoller jobPoller;
   private final DemandPoller runPoller;
-  private volatile Optional<RunLists> runs = Optional.empty();
+  private final DemandPoller searchPoller;
+  private final Map<Integer, RunLists> runsByLimit = new ConcurrentHashMap<>();
 
   DashboardJobs(JobSource source, Duration interval, Output output) {
     this.source = source;
@@ -39,7 +44,11 @@ final class DashboardJobs implements AutoCloseable {
                 ? problem -> {}
                 : new OutageLog(output, "the jobs", "the job database"));
     this.jobPoller = new DemandPoller("incumbent-ui-jobs", interval, this::readJobs, it -> {});
-    this.runPoller = new DemandPoller("incumbent-ui-runs", interval, this::readRuns, it -> {});
+    this.runPoller =
+        new DemandPoller("incumbent-ui-runs", interval, () -> read(MAX_RUNS), it -> {});
+    this.searchPoller =
+        new DemandPoller(
+            "incumbent-ui-failures", interval.multipliedBy(2), () -> read(SEARCHED_RUNS), it -> {});
   }
 
   private Optional<String> readJobs() {
@@ -47,11 +56,12 @@ final class DashboardJobs implements AutoCloseable {
     return Optional.empty();
   }
 
-  private Optional<String> readRuns() {
+  private Optional<String> read(int limit) {
     try {
-      runs = Optional.of(new RunLists(source.store().get().recentRuns(MAX_RUNS), Optional.empty()));
+      runsByLimit.put(
+          limit, new RunLists(source.store().get().recentRuns(limit), Optional.empty()));
     } catch (RuntimeException e) {
-      runs = Optional.of(new RunLists(Map.of(), Optional.of(String.valueOf(e.getMessage()))));
+      runsByLimit.put(limit, new RunLists(Map.of(), Optional.of(String.valueOf(e.getMessage()))));
     }
     return Optional.empty();
   }
@@ -67,7 +77,16 @@ final class DashboardJobs implements AutoCloseable {
 
   /** Also asks for another read. Empty until there is a current one. */
   Optional<RunLists> runs() {
-    return runPoller.demand().current() ? runs : Optional.empty();
+    return runPoller.demand().current()
+        ? Optional.ofNullable(runsByLimit.get(MAX_RUNS))
+        : Optional.empty();
+  }
+
+  /** Like {@link #runs}, with the newest {@link #SEARCHED_RUNS} of each job. */
+  Optional<RunLists> searchedRuns() {
+    return searchPoller.demand().current()
+        ? Optional.ofNullable(runsByLimit.get(SEARCHED_RUNS))
+        : Optional.empty();
   }
 
   JobSource source() {
@@ -78,5 +97,6 @@ final class DashboardJobs implements AutoCloseable {
   public void close() {
     jobPoller.close();
     runPoller.close();
+    searchPoller.close();
   }
 }

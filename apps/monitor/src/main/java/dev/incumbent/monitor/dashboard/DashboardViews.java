@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Read;
+import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.monitor.dashboard.Concern.Remedy;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.format.Json;
@@ -12,6 +13,7 @@ import dev.incumbent.monitor.format.LockOutput;
 import dev.incumbent.monitor.health.ClusterSummary;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionHealth.Kind;
+import dev.incumbent.monitor.health.ElectionHealth.Problem;
 import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.output.Output;
 import java.time.Duration;
@@ -49,6 +51,16 @@ final class DashboardViews {
           "jobs", it -> it.kind() == Kind.JOB,
           "shards", it -> it.kind() == Kind.SHARD,
           "locks", it -> it.kind() == Kind.LOCK || it.kind() == Kind.STRIPE);
+
+  private static final Map<String, Predicate<ElectionHealth>> JOB_STATES =
+      Map.of(
+          "all", it -> true,
+          "attention", it -> !it.problems().isEmpty(),
+          "failed", it -> it.problems().contains(Problem.FAILED),
+          "retrying", it -> it.problems().contains(Problem.RETRYING),
+          "overdue", it -> it.problems().contains(Problem.OVERDUE),
+          "paused", it -> it.problems().contains(Problem.PAUSED),
+          "running", it -> it.job().flatMap(JobSummary::runningOn).isPresent());
 
   private record Affected(DashboardRow row, Concern concern) {}
 
@@ -136,35 +148,64 @@ final class DashboardViews {
   }
 
   JsonObject elections(Map<String, String> query) {
-    return page(query, query.getOrDefault("show", "all"), this::row);
+    return page(query, search(query).filter(filter(FILTERS, query)).toList(), this::row);
   }
 
   /**
    * @param addRuns adds a job's runs to its row
    */
   JsonObject jobs(Map<String, String> query, BiConsumer<JsonObject, ElectionHealth> addRuns) {
-    return page(
-        query,
-        "jobs",
-        it -> {
-          JsonObject row = row(it);
-          addRuns.accept(row, it.elections().get(0));
-          return row;
-        });
+    List<DashboardRow> jobs = search(query).filter(it -> it.kind() == Kind.JOB).toList();
+    Predicate<ElectionHealth> state = filter(JOB_STATES, query);
+    JsonObject view =
+        page(
+            query,
+            jobs.stream().filter(it -> state.test(it.elections().get(0))).toList(),
+            it -> {
+              JsonObject row = row(it);
+              addRuns.accept(row, it.elections().get(0));
+              return row;
+            });
+    JsonObject counts = new JsonObject();
+    JOB_STATES.forEach(
+        (name, test) ->
+            counts.addProperty(
+                name, jobs.stream().map(it -> it.elections().get(0)).filter(test).count()));
+    view.add("states", counts);
+    return view;
   }
 
-  /** One page of the rows in which a name or a leader contains the parameter {@code q}. */
-  private JsonObject page(
-      Map<String, String> query, String show, Function<DashboardRow, JsonObject> render) {
-    Predicate<DashboardRow> filter = FILTERS.get(show);
-    String wanted = query.getOrDefault("page", "1");
-    if (filter == null || !wanted.matches("[1-9][0-9]{0,8}")) {
-      throw new IllegalArgumentException(
-          "the address is invalid: expected a page from 1, and show=all, attention, services, jobs, shards or locks");
-    }
+  /** The jobs of the table that match the search. */
+  List<ElectionHealth> tableJobs(Map<String, String> query) {
+    return search(query)
+        .map(it -> it.elections().get(0))
+        .filter(it -> it.row().isPresent())
+        .toList();
+  }
+
+  /** The rows in which a name or a leader contains the parameter {@code q}. */
+  private Stream<DashboardRow> search(Map<String, String> query) {
     String text = query.getOrDefault("q", "").strip().toLowerCase(Locale.ROOT);
-    List<DashboardRow> matches =
-        rows.stream().filter(filter).filter(it -> contains(it, text)).toList();
+    return rows.stream().filter(it -> contains(it, text));
+  }
+
+  private static <T> T filter(Map<String, T> filters, Map<String, String> query) {
+    T filter = filters.get(query.getOrDefault("show", "all"));
+    if (filter == null) {
+      throw new IllegalArgumentException(
+          "the address is invalid: expected show="
+              + String.join(", ", new TreeMap<>(filters).keySet()));
+    }
+    return filter;
+  }
+
+  /** The page of the matches that the parameter {@code page} names. */
+  static <T> JsonObject page(
+      Map<String, String> query, List<T> matches, Function<T, JsonObject> render) {
+    String wanted = query.getOrDefault("page", "1");
+    if (!wanted.matches("[1-9][0-9]{0,8}")) {
+      throw new IllegalArgumentException("the address is invalid: expected a page from 1");
+    }
     int pages = Math.max(1, (matches.size() + PAGE_SIZE - 1) / PAGE_SIZE);
     int page = Math.min(Integer.parseInt(wanted), pages);
     JsonObject view = new JsonObject();
@@ -304,7 +345,7 @@ final class DashboardViews {
     return object;
   }
 
-  private static JsonObject remedy(Remedy remedy) {
+  static JsonObject remedy(Remedy remedy) {
     JsonObject object = new JsonObject();
     object.addProperty("advice", remedy.advice());
     object.addProperty("command", remedy.command());

@@ -6,6 +6,7 @@ import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.JobArguments;
 import dev.incumbent.monitor.dashboard.Concern.Remedy;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
  */
 record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Instant now) {
   private static final int MAX_ERROR_LENGTH = 300;
+  private static final String RUN_INSTANT = "Fix the cause, then run that instant";
   private static final String TYPE = "\\w+\\.[\\w.$]+(?:Exception|Error)\\b";
 
   /** A job appends the root cause to its error, unless the wrapper's message quotes it. */
@@ -302,6 +304,9 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
 
   private Remedy runAgain() {
     if (election.row().isEmpty()) {
+      if (election.job().flatMap(JobSummary::runningOn).isPresent()) {
+        return show("A run is active. Wait for its result");
+      }
       // --cron would keep running, and rejects --force.
       return election.records().schedule().flatMap(JobSchedule::cron).isPresent()
           ? run("Fix the cause. To run it now, with any --fence but without --cron", "-- <command>")
@@ -310,15 +315,38 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
               "--force <options> -- <command>");
     }
     JobInfo job = election.row().get();
+    Optional<String> pending = JobArguments.pendingRun(job);
+    if (pending.isPresent()) {
+      return jobs("A run is " + pending.get() + ". Wait for its result", "history");
+    }
     boolean mayHaveRun = job.lastRun().filter(it -> it.state() == RunState.UNKNOWN).isPresent();
-    String advice =
-        mayHaveRun
-            ? "If it had no effect, run that instant"
-            : "Fix the cause, then run that instant";
+    String advice = mayHaveRun ? "If it had no effect, run that instant" : RUN_INSTANT;
     return JobArguments.failedInstant(job)
         .map(it -> jobs(advice, "run", "--for", it.toString()))
         .orElseGet(
             () -> jobs("Find the failed instant, to pass it to 'jobs run --for'", "history"));
+  }
+
+  /**
+   * What to do about an unsuccessful run in the job's history.
+   *
+   * @param runs the job's runs, newest first. They are read separately from its row, so they may
+   *     lack a run that has just repeated this one
+   */
+  Remedy remedy(RunRecord run, List<RunRecord> runs) {
+    JobInfo job = election.row().orElseThrow();
+    Optional<RunRecord> other = JobArguments.findDuplicate(runs, run.scheduledFor());
+    Optional<String> pending = JobArguments.pendingRun(job);
+    if (other.filter(it -> it.state() == RunState.SUCCEEDED).isPresent()) {
+      return jobs("This instant succeeded in run " + other.get().number(), "history");
+    }
+    if (pending.isPresent()) {
+      return jobs("A run of this job is " + pending.get(), "history");
+    }
+    boolean isCurrent = job.lastRun().equals(Optional.of(runs.get(0)));
+    return isCurrent && run.state() == RunState.FAILED && !run.isManual() && !run.isCancelled()
+        ? jobs(RUN_INSTANT, "run", "--for", run.scheduledFor().toString())
+        : jobs("See the job's history", "history");
   }
 
   /** The command {@code incumbent jobs VERB NAME}, with the options that find the table. */

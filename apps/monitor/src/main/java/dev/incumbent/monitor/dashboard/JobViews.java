@@ -3,6 +3,7 @@ package dev.incumbent.monitor.dashboard;
 import com.google.gson.JsonObject;
 import dev.incumbent.jobs.JobSummary.Outcome;
 import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.internal.JobArguments;
 import dev.incumbent.monitor.dashboard.DashboardJobs.RunLists;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.format.JobTableOutput;
@@ -13,7 +14,9 @@ import dev.incumbent.monitor.read.JobMonitor.JobOverview;
 import dev.incumbent.monitor.read.JobSource;
 import dev.incumbent.output.Output;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -60,11 +63,49 @@ record JobViews(Optional<DashboardJobs> table, UnaryOperator<String> redactor) {
     history.add(
         "runs", runs.map(it -> DashboardViews.array(it.stream().map(this::entry))).orElse(null));
     if (runs.filter(it -> it.size() == DashboardJobs.MAX_RUNS).isPresent()) {
-      ElectionConcerns commands =
-          new ElectionConcerns(job, table.map(DashboardJobs::source), Instant.now());
-      history.addProperty("olderCommand", commands.jobs("", "history --limit 100").command());
+      history.addProperty("olderCommand", commands(job).jobs("", "history --limit 100").command());
     }
     return history;
+  }
+
+  /**
+   * One page of the jobs' failed, unknown and missed runs, newest first, and the oldest searched
+   * run of the job whose history reaches back least. Also asks for another read.
+   */
+  JsonObject failures(List<ElectionHealth> jobs, Map<String, String> query) {
+    Optional<RunLists> read = table.flatMap(DashboardJobs::searchedRuns);
+    RunLists lists = read.orElse(new RunLists(Map.of(), Optional.empty()));
+    List<FailedRun> failures =
+        jobs.stream()
+            .flatMap(job -> of(lists, job).stream().map(it -> new FailedRun(job, it)))
+            .filter(it -> JobArguments.isUnsuccessful(it.run()))
+            .sorted(Comparator.comparing((FailedRun it) -> it.run().startedAt()).reversed())
+            .toList();
+    JsonObject view =
+        DashboardViews.page(
+            query, failures, it -> failure(it.job(), it.run(), of(lists, it.job())));
+    jobs.stream()
+        .flatMap(it -> of(lists, it).stream().min(Comparator.comparing(RunRecord::number)).stream())
+        .filter(it -> it.number() > 1)
+        .max(Comparator.comparing(RunRecord::startedAt))
+        .ifPresent(it -> view.add("horizon", entry(it)));
+    view.addProperty("searchedRuns", DashboardJobs.SEARCHED_RUNS);
+    view.addProperty("reading", read.isEmpty() && table.isPresent());
+    view.addProperty("problem", lists.problem().map(redactor).orElse(null));
+    return view;
+  }
+
+  private record FailedRun(ElectionHealth job, RunRecord run) {}
+
+  private JsonObject failure(ElectionHealth job, RunRecord run, List<RunRecord> runs) {
+    JsonObject object = entry(run);
+    object.addProperty("election", job.name());
+    object.add("remedy", DashboardViews.remedy(commands(job).remedy(run, runs)));
+    return object;
+  }
+
+  private ElectionConcerns commands(ElectionHealth job) {
+    return new ElectionConcerns(job, table.map(DashboardJobs::source), Instant.now());
   }
 
   private JsonObject entry(RunRecord run) {

@@ -20,26 +20,35 @@ export function h(selector, ...children) {
   return element;
 }
 
-/** Gives an element these children, changing only what differs, so that focus and selection survive. */
+/** A node's children by identity: their `data-key`, or else their tag and first class, and a count of the repeats. */
+export function identify(nodes) {
+  const repeats = new Map();
+  return new Map([...nodes].map(node => {
+    const key = `${node.nodeName} ${node.dataset?.key ?? node.classList?.[0] ?? ''}`;
+    repeats.set(key, (repeats.get(key) ?? 0) + 1);
+    return [`${repeats.get(key)} ${key}`, node];
+  }));
+}
+
+/** Gives an element these children, changing only what differs. A node is never reused for another key. */
 export function patch(parent, ...children) {
-  const wanted = present(children);
-  wanted.forEach((next, index) => {
-    const old = parent.childNodes[index];
-    if (!old) {
-      parent.append(next);
-    } else if (old.nodeName !== next.nodeName) {
-      old.replaceWith(next);
-    } else if (old.nodeType === Node.TEXT_NODE) {
-      if (old.textContent !== next.textContent) old.textContent = next.textContent;
-    } else if (!old.isEqualNode(next)) {
-      for (const name of old.getAttributeNames()) {
-        if (!next.hasAttribute(name)) old.removeAttribute(name);
-      }
-      for (const {name, value} of next.attributes) {
-        if (old.getAttribute(name) !== value) old.setAttribute(name, value);
-      }
-      patch(old, [...next.childNodes]);
+  const wanted = identify(present(children));
+  const existing = identify(parent.childNodes);
+  existing.forEach((old, identity) => wanted.has(identity) || old.remove());
+  [...wanted].forEach(([identity, next], index) => {
+    const node = existing.get(identity) ?? next;
+    if (node !== parent.childNodes[index]) parent.insertBefore(node, parent.childNodes[index] ?? null);
+    if (node.isEqualNode(next)) return;
+    if (node.nodeType === Node.TEXT_NODE) {
+      node.textContent = next.textContent;
+      return;
     }
+    for (const name of node.getAttributeNames()) {
+      if (!next.hasAttribute(name)) node.removeAttribute(name);
+    }
+    for (const {name, value} of next.attributes) {
+      if (node.getAttribute(name) !== value) node.setAttribute(name, value);
+    }
+    patch(node, [...next.childNodes]);
   });
-  while (parent.childNodes.length > wanted.length) parent.lastChild.remove();
 }

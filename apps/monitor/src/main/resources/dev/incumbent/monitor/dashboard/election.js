@@ -85,7 +85,7 @@ function leadershipItem(it) {
   const failure = it.run?.result === 'failed' && (it.run.exitCode === null ? 'Failed' : `Exited with ${it.run.exitCode}`);
   const state = !it.current ? failure || words(it.reason)
     : it.overdue ? 'Lease overdue' : it.withdrawn ? `Stopping: ${it.withdrawn}` : 'Leading';
-  return h(`li.${toneOf(it)}`, time(it.grantedAtMillis),
+  return h(`li.${toneOf(it)}`, {'data-key': it.token}, time(it.grantedAtMillis),
     h('div',
       h('div.headline', h('bdi.name', it.candidate), h('code', `token ${it.token}`), badge(toneOf(it), state),
         h('span.note', `${it.current ? 'for' : 'after'} ${duration(it.endedAtMillis - it.grantedAtMillis)}`,
@@ -94,7 +94,7 @@ function leadershipItem(it) {
 }
 
 const noteItem = it =>
-  h('li.warn', time(it.atMillis),
+  h('li.warn', {'data-key': `at ${it.atMillis}`}, time(it.atMillis),
     h('div.headline', badge('warn', 'Operator'), h('bdi', it.what), h('span.note', `by ${it.by}`)));
 
 function jobHistory(row, {history, lastSuccess, lastFailure, dueAtMillis}, now) {
@@ -119,7 +119,7 @@ const NO_CANDIDATE = {
 };
 
 function candidates({holder, queue}, kind) {
-  const item = (it, state) => h('li',
+  const item = (it, state) => h('li', {'data-key': it.incarnation},
     h('div.headline', h('bdi.name', it.candidate), state),
     h('div.note', it.incarnation),
     it.metadata ? h('code', it.metadata) : it.metadataBase64 && h('code', `base64: ${it.metadataBase64}`));
@@ -154,7 +154,7 @@ function fences({holder, predecessors, predecessorCount, mergedFences}, {suspect
       'own store: see ', h('code', 'incumbent fence show'), '.'],
     h('ul.items',
       holder && holderFences(holder, suspects),
-      predecessors.map(it => h('li',
+      predecessors.map(it => h('li', {'data-key': it.token},
         h('div.headline', h('bdi.name', it.candidate), h('code', `token ${it.token}`), badge('warn', 'May still write')),
         names(it.fences))),
       more > 0 && h('li', `And ${count(more, 'more predecessor')}.`),

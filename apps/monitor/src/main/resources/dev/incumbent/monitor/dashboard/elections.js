@@ -1,7 +1,7 @@
 import {h} from './dom.js';
 import {lockSummary} from './locks.js';
 import {
-  ago, count, electionLink, empty, groupLink, kindOf, link, none, number, pager, search, stateBadges, table,
+  ago, count, electionLink, empty, filters, groupLink, kindOf, link, none, pager, search, stateBadges, table,
 } from './parts.js';
 import {ownerList} from './shards.js';
 
@@ -9,12 +9,9 @@ const FILTERS = {all: 'All', attention: 'Needs attention', services: 'Services',
 
 export function elections(data, {q = '', show = 'all'}) {
   const {status, rows} = data;
-  const filter = ([name, label]) =>
-    h('a.chip', {href: link('elections', {q, show: name}), 'aria-current': name === show && 'true'},
-      label, h('span.muted', number(status.counts[name])));
   return [
     h('h1', 'Elections'),
-    h('div.toolbar', search(q), h('nav.chips', {'aria-label': 'Filter'}, Object.entries(FILTERS).map(filter))),
+    h('div.toolbar', search(q), filters(FILTERS, status.counts, show, name => link('elections', {q, show: name}))),
     rows.length === 0
       ? empty('No elections', status.counts.all === 0 ? 'None has had a candidate yet.' : 'None matches this search.')
       : h('section.card.flush.elections', table(

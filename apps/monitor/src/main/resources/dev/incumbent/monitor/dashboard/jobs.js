@@ -1,13 +1,17 @@
 // The Jobs page, the runs of a job in an application's database, and what the page does not know about them.
 import {h} from './dom.js';
 import {
-  ago, card, command, count, duration, electionLink, empty, link, none, pager, result, resultTone, search, stateBadges,
-  table, time, timeText, words,
+  ago, card, command, count, duration, electionLink, empty, filters, link, none, pager, result, resultTone, search,
+  stateBadges, table, time, timeText, words,
 } from './parts.js';
 
+const STATES = {
+  all: 'All', attention: 'Needs attention', failed: 'Failed', retrying: 'Retrying', overdue: 'Overdue', paused: 'Paused',
+  running: 'Running',
+};
 const ISO_TIME = /(\d{4}-\d\d-\d\dT[\d:.]+Z)/;
 const URL_COMMAND = 'incumbent ui --url <jdbc-url>';
-const WHY_UNKNOWN = {
+export const WHY_UNKNOWN = {
   'no-database': 'This dashboard has no job database.',
   'no-table': 'The coordinator’s database has no table incumbent_job.',
   reading: 'The job database is being read.',
@@ -41,17 +45,17 @@ export const uncheckedJobs = ({jobs, counts}) => counts.unknownJobs === 0 && job
 export const unknownRuns = ({jobs}) =>
   card('Job history', `The runs of this job are unknown. ${WHY_UNKNOWN[jobs.state]}`, urlAdvice(jobs));
 
-export function jobs(data, {q = ''}) {
+export function jobs(data, {q = '', show = 'all'}) {
   const {status, rows} = data;
   return [
     h('h1', 'Jobs'),
-    h('div.toolbar', search(q)),
+    h('div.toolbar', search(q), filters(STATES, data.states, show, name => link('jobs', {q, show: name}))),
     h('ul.concerns', unknownJobs(status)),
     rows.length === 0
-      ? empty('No jobs', status.counts.jobs === 0 ? 'No scheduled job is known.' : 'None matches this search.')
+      ? empty('No jobs', status.counts.jobs === 0 ? 'No scheduled job is known.' : 'None matches this search and filter.')
       : h('section.card.flush.jobs', table(['Job', 'State', 'Next run', 'Last result', 'Duration', 'Recent runs'],
         rows.map(row => jobCells(row, status)))),
-    pager(data, 'job', page => link('jobs', {q, page})),
+    pager(data, 'job', page => link('jobs', {q, show, page})),
     uncheckedJobs(status),
   ];
 }
@@ -66,7 +70,7 @@ function jobCells(row, status) {
   const error = (job.failed || last?.error) && runs?.find(it => it.error)?.error;
   return [
     name,
-    [stateBadges(row, status), job.runningOn && h('div.note', 'on ', h('bdi', job.runningOn))],
+    [stateBadges(row, status), job.runningOn && h('div.note', row.concerns.length > 0 ? 'running on ' : 'on ', h('bdi', job.runningOn))],
     nextRun(job, now),
     !last ? h('span.muted', 'No run yet') : [
       result(last.result), h('span.note', ago(now - last.startedAtMillis)), error ? h('div.note.error', h('bdi', error)) : null],
@@ -121,5 +125,5 @@ function cells(run) {
 }
 
 /** The record of missed runs names their times in UTC. */
-const localTimes = text =>
+export const localTimes = text =>
   text.split(ISO_TIME).map((part, i) => i % 2 === 1 && Date.parse(part) ? time(Date.parse(part)) : part);

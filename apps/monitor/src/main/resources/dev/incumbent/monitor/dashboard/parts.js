@@ -66,36 +66,47 @@ export const tile = (label, value, note, tone = 'plain') =>
   h(`div.tile.${tone}`, h('div.label', label), h('div.value', value), h('div.note', note));
 
 export const card = (title, note, ...content) =>
-  h('section.card', h('h2', title), note && h('p.note', note), content);
+  h('section.card', {'data-key': title}, h('h2', title), note && h('p.note', note), content);
 
-export const empty = (title, ...text) => h('section.card.empty', h('h2', title), h('p.muted', text));
+export const empty = (title, ...text) => h('section.card.empty', {'data-key': 'empty'}, h('h2', title), h('p.muted', text));
 
 /** Each word is a box, so that a line does not break after the dashes of an option. */
 export const command = text =>
-  h('div.command',
+  h('div.command', {'data-key': text},
     h('code', text.split(/( )/).map(word => word === ' ' ? word : h('span', word))),
     h('button', {type: 'button', 'data-copy': text, 'aria-label': `Copy ${text}`}, 'Copy'));
 
+export const remedy = it => h('div', {'data-key': it.command}, h('div.note', `${it.advice}:`), command(it.command));
+
 /** @param subject renders the concern's subject */
 export const concernItem = subject => concern =>
-  h(`li.concern.${toneOf(concern)}`,
+  h(`li.concern.${toneOf(concern)}`, {'data-key': `${concern.title} ${concern.subject}`},
     h('div',
       h('div.headline', badge(toneOf(concern), concern.title), subject(concern.subject, concern)),
       h('p', concern.dueAtMillis !== null && ['Due since ', time(concern.dueAtMillis), '. '], concern.detail)),
     h('div.remedies', concern.affected > 1 && h('div.note', 'For ', h('bdi', concern.subjects[0].name), '. Each page has its own commands.'),
-      concern.remedies.map(it => h('div', h('div.note', `${it.advice}:`), command(it.command)))));
+      concern.remedies.map(remedy)));
 
 /** One cause, with the elections and shard groups that it affects. */
 export const causeItem = concernItem((first, {subjects, affected}) => [
-  subjects.map(it => h('span', (it.isGroup ? groupLink : electionLink)(it.name), it.extent && [' ', h('span.note', it.extent)])),
+  subjects.map(it => h('span', {'data-key': it.name},
+    (it.isGroup ? groupLink : electionLink)(it.name), it.extent && [' ', h('span.note', it.extent)])),
   affected > subjects.length &&
     h('a.note', {href: link('elections', {show: 'attention'})}, `and ${number(affected - subjects.length)} more`),
 ]);
 
 export const nodeConcern = concernItem(subject => h('a.name', {href: link('nodes')}, subject));
 
-/** On a narrow screen, each row becomes a block with the headings as labels. */
+/** @param address gives the link to a filter */
+export const filters = (labels, counts, shown, address) =>
+  h('nav.chips', {'aria-label': 'Filter'}, Object.entries(labels).map(([name, label]) =>
+    h('a.chip', {href: address(name), 'aria-current': name === shown && 'true'}, label, h('span.muted', number(counts[name])))));
+
+const textOf = cell => [cell].flat().map(it => it?.textContent ?? it).join(' ');
+
+/** A row's first cell identifies it. On a narrow screen, each row becomes a block with the headings as labels. */
 export const table = (headings, rows) =>
   h('table',
     h('thead', h('tr', headings.map(heading => h('th', {scope: 'col'}, heading)))),
-    h('tbody', rows.map(cells => h('tr', cells.map((cell, i) => h('td', {'data-label': headings[i]}, cell))))));
+    h('tbody', rows.map(cells => h('tr', {'data-key': textOf(cells[0])},
+      cells.map((cell, i) => h('td', {'data-label': headings[i]}, cell))))));

@@ -220,6 +220,22 @@ class JobRulesTest {
   }
 
   @Test
+  void aHistoryThatIsOlderThanTheJobsRowLeadsToNoRun() {
+    RunRecord failed = run(RunState.FAILED, ofMinutes(9), 1);
+    assertThat(remedy(failed, failed)).startsWith("incumbent jobs run invoices");
+    assertThat(remedy(failed, run(RunState.SUCCEEDED, ZERO, 0)))
+        .startsWith("incumbent jobs history");
+  }
+
+  private static String remedy(RunRecord listed, RunRecord latest) {
+    List<JobInfo> table = List.of(job(HOURLY, ZERO, false, latest));
+    var job = HealthReport.EMPTY.withJobs(table, Listing.NOW, name -> true).get(0);
+    return new ElectionConcerns(job, Optional.of(SOURCE), Listing.NOW)
+        .remedy(listed, List.of(listed))
+        .command();
+  }
+
+  @Test
   void aSlowAttemptIsAWarningWhileItsReplicaIsAlive() {
     Optional<RunRecord> run = Optional.of(run(RunState.RUNNING, ofHours(3), 0));
     JobInfo slow =

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -39,10 +40,34 @@ public final class JobArguments {
     return instant;
   }
 
+  /** Whether the run is over, and did not succeed. */
+  public static boolean isUnsuccessful(RunRecord run) {
+    return UNSUCCESSFUL.contains(run.state());
+  }
+
+  /** Why no run should be advised now: the job has one that is "active" or "requested". */
+  public static Optional<String> pendingRun(JobInfo job) {
+    return job.lastRun()
+        .filter(it -> it.state() == RunState.RUNNING || it.state() == RunState.RETRYING)
+        .map(it -> "active")
+        .or(() -> Optional.of("requested").filter(it -> job.runRequested()));
+  }
+
+  /**
+   * The first of these runs that another run of the instant would duplicate, because it is active
+   * or has succeeded. Compares whole seconds, as {@code jobs history} prints them.
+   */
+  public static Optional<RunRecord> findDuplicate(List<RunRecord> runs, Instant instant) {
+    return runs.stream()
+        .filter(it -> it.scheduledFor().getEpochSecond() == instant.getEpochSecond())
+        .filter(it -> !isUnsuccessful(it))
+        .findFirst();
+  }
+
   /** The instant to advise, if the newest run did not succeed; the first of a missed series. */
   public static Optional<Instant> failedInstant(JobInfo job) {
     return job.lastRun()
-        .filter(it -> UNSUCCESSFUL.contains(it.state()) && !it.isCancelled())
+        .filter(it -> isUnsuccessful(it) && !it.isCancelled())
         .map(RunRecord::scheduledFor);
   }
 }
