@@ -303,8 +303,8 @@ final class JobTable {
   }
 
   /**
-   * The newest runs of all jobs, newest first. No index orders a job's runs, so a range reads the
-   * whole table. Up to {@link #MAX_LOOKUPS} runs are therefore looked up by key, at a cost that
+   * The newest runs of all jobs, newest first. No index orders a job's runs, so a range can read
+   * the whole table. Up to {@link #MAX_LOOKUPS} runs are therefore looked up by key, at a cost that
    * does not depend on the history's size. PostgreSQL would still scan, but for the subquery.
    */
   List<RunRecord> recentRuns(Connection connection, int limit) throws SQLException {
