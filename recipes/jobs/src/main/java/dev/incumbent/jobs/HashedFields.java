@@ -17,6 +17,11 @@ import java.util.stream.Stream;
 /**
  * Replaces Jenkins's {@code H} by values that depend on a job's name. The hash is fixed (J-7):
  * replicas of different versions must resolve an expression alike.
+ *
+ * <p>Number the fields from 0 (second) to 5 (weekday), also if the second is left out. The hash
+ * {@code h} of field {@code i} is bytes {@code 4i} to {@code 4i+3} of the SHA-256 digest of the
+ * name in UTF-8, read as an unsigned big-endian number. {@code H(a-b)} is {@code a + h mod
+ * (b-a+1)}, and {@code H(a-b)/n} is every nth value from {@code a + h mod n} up to {@code b}.
  */
 final class HashedFields {
   private static final Pattern ANY = Pattern.compile("(?i)\\bH\\b");
