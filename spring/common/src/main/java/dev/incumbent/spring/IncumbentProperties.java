@@ -29,8 +29,9 @@ import org.springframework.core.env.Environment;
  *     setting
  * @param startupWait how long calls after startup wait for the outcome of the election; by default
  *     the TTL plus 10 s
- * @param maxFailures the number of consecutive failures of a job after which the leader hands over;
- *     0 to never hand over
+ * @param maxFailures the number of consecutive failures of a {@link LeaderOnly} or {@link PerShard}
+ *     method after which the leader hands over; 0 to never hand over. It does not apply to {@link
+ *     ClusterJob}
  * @param schema the schema of Incumbent's tables
  * @param claimsDataSource the name of a separate {@code DataSource} bean for the fence's claims
  * @param keepIdleTimeout whether PostgreSQL terminates a fenced transaction that is idle for the

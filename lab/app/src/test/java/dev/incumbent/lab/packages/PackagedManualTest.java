@@ -52,7 +52,7 @@ final class PackagedManualTest {
     unpack("tar -xzf \"$1\" --strip-components=1 -C \"$0\" && sync -f \"$0\"", Network.tarball());
     String command =
         Files.readAllLines(root.resolve("docs/getting-started/quick-start.md")).stream()
-            .filter(line -> line.startsWith("    java "))
+            .filter(line -> line.startsWith("    java -cp lib/"))
             .findFirst()
             .orElseThrow();
     Path log = root.resolve("quick-start.log");
