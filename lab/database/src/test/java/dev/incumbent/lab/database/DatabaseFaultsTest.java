@@ -13,8 +13,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The seeded run. It takes the properties {@code seed}, {@code setup}, {@code faults} and {@code
- * sharedRenewals}.
+ * The seeded run. It takes these properties:
+ *
+ * <ul>
+ *   <li>{@code seed} chooses the order, targets, lengths and combinations of the faults. Default:
+ *       0.
+ *   <li>{@code setup} is {@code POSTGRESQL}, {@code POSTGRESQL_AND_CLUSTER}, {@code MARIADB} or
+ *       {@code MARIADB_AND_CLUSTER}. Default: the seed modulo 4.
+ *   <li>{@code faults} names steps to run instead, with their seconds, such as {@code
+ *       BLACK_HOLE:5,PAUSED_REPLICA+CRASH:20}.
+ *   <li>{@code sharedRenewals=true} turns shared renewals on. Without a cluster, each step then
+ *       waits for a quiescent record.
+ * </ul>
  *
  * <p>To see it fail, empty {@code FailoverWatch.add} and inject {@code BLACK_HOLE:5}, or reduce
  * {@code StoreDialect.needsNewConnection} to {@code isReadOnly} and inject {@code ROTATED_USER:10}.
