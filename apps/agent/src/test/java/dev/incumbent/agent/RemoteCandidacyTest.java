@@ -77,7 +77,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void theTimeoutFollowsALongerLeaseAndLongPollsDoNot() {
+  void a2_theTimeoutFollowsALongerLeaseAndLongPollsDoNot() {
     lease = 3 * TIMEOUT;
     Grant grant = lead(1);
     grant.deadline = now + 4 * TIMEOUT;
@@ -94,7 +94,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void aStandbyHasTheShortTimeoutAgain() {
+  void a2_aStandbyHasTheShortTimeoutAgain() {
     lease = 4 * TIMEOUT;
     lead(1);
     remote.confirm(1, WorkResult.NONE);
@@ -114,7 +114,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void computesValidityAgainForEachReply() {
+  void a1_computesValidityAgainForEachReply() {
     lead(1);
     now += 200;
     assertThat(call().validNanos()).isEqualTo(700);
@@ -123,7 +123,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void countsTheValidityOfALongPollFromItsArrival() {
+  void a1_countsTheValidityOfALongPollFromItsArrival() {
     Grant grant = lead(1);
     now += 300;
     long arrival = remote.heartbeat();
@@ -136,7 +136,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void theReplyToALongPollIsNoHeartbeat() {
+  void a2_theReplyToALongPollIsNoHeartbeat() {
     Grant grant = lead(1);
     long arrival = remote.heartbeat();
     now += TIMEOUT - 1;
@@ -150,7 +150,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void aLateCallDoesNotReviveAStandby() {
+  void a2_aLateCallDoesNotReviveAStandby() {
     now += TIMEOUT;
     assertLost(Reason.NO_HEARTBEAT);
     assertThat(new Grant(1).released).isDone();
@@ -158,7 +158,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void releasesALeadershipThatNoReplyCarried() {
+  void a3_releasesALeadershipThatNoReplyCarried() {
     Grant asked = new Grant(1);
     asked.cause = Optional.of(Cause.HANDOVER);
     assertThat(call().state()).isEqualTo(State.STANDBY);
@@ -173,7 +173,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void aHandOverWaitsForTheConfirmation() {
+  void a3_aHandOverWaitsForTheConfirmation() {
     Grant grant = lead(1);
     grant.cause = Optional.of(Cause.HANDOVER);
     Status stopping = call();
@@ -187,7 +187,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void repeatedCallsDoNotAffectTheNextLeadership() {
+  void a5_repeatedCallsDoNotAffectTheNextLeadership() {
     lead(1);
     remote.resign(1);
     assertThat(call().reason()).contains(Reason.RESIGNED);
@@ -201,7 +201,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void leavingWithoutConfirmingAbandonsUntilALaterConfirmation() {
+  void a3_leavingWithoutConfirmingAbandonsUntilALaterConfirmation() {
     Grant grant = lead(1);
     remote.leave(false, Optional.empty(), WorkResult.NONE);
     assertLost(Reason.LEFT);
@@ -225,7 +225,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void aShutdownWaitsForTheConfirmation() {
+  void a3_aShutdownWaitsForTheConfirmation() {
     Grant grant = lead(1);
     remote.shutDown();
     assertThat(call().state()).isEqualTo(State.STOPPING);
@@ -235,7 +235,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void aWaitingPollAnnouncesTheElectionAndTheNextCallFetchesIt() {
+  void a6_aWaitingPollAnnouncesTheElectionAndTheNextCallFetchesIt() {
     long arrival = remote.heartbeat();
     Grant grant = new Grant(1);
     var unused = remote.announce().thenRun(remote::reveal);
@@ -247,7 +247,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void releasesAGrantThatIsNotFetchedWithinASecond() {
+  void a6_releasesAGrantThatIsNotFetchedWithinASecond() {
     remote = new RemoteCandidacy(() -> now, 5 * RemoteCandidacy.FETCH_NANOS);
     Grant grant = new Grant(1);
     grant.deadline += 5 * RemoteCandidacy.FETCH_NANOS;
@@ -263,7 +263,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void waitsForABusyWorkerUntilItFetchesPromptly() {
+  void a6_waitsForABusyWorkerUntilItFetchesPromptly() {
     long second = RemoteCandidacy.FETCH_NANOS;
     remote = new RemoteCandidacy(() -> now, 5 * second);
     remote.assumeBusy();
@@ -288,7 +288,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void releasesABusyWorkersGrantAfterTheHeartbeatTimeout() {
+  void a6_releasesABusyWorkersGrantAfterTheHeartbeatTimeout() {
     remote = new RemoteCandidacy(() -> now, 5 * RemoteCandidacy.FETCH_NANOS);
     remote.assumeBusy();
 
@@ -309,7 +309,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void workIsDeclinedIfNoReplyHasCarriedItsGrant() {
+  void a8_workIsDeclinedIfNoReplyHasCarriedItsGrant() {
     Grant grant = new Grant(1);
     remote.leave(true, Optional.empty(), WorkResult.NONE);
 
@@ -317,7 +317,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void countsSilenceFromTheLastCallThatEarnedValidity() {
+  void a6_countsSilenceFromTheLastCallThatEarnedValidity() {
     now += 100;
     lead(1);
     now += TIMEOUT;
@@ -326,7 +326,7 @@ class RemoteCandidacyTest {
   }
 
   @Test
-  void noOrderOfEventsReleasesUnconfirmedWorkOrOutlastsTheLease() {
+  void a1_a3_noOrderOfEventsReleasesUnconfirmedWorkOrOutlastsTheLease() {
     int releasedAfterWork = 0;
     for (int seed = 0; seed < 2_000; seed++) {
       remote = new RemoteCandidacy(() -> now, TIMEOUT);

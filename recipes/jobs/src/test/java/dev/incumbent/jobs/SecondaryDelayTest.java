@@ -32,7 +32,7 @@ class SecondaryDelayTest extends JobPlanFixture {
   }
 
   @Test
-  void delaysScheduledAndRequestedRuns() {
+  void j6_delaysScheduledAndRequestedRuns() {
     plan = secondary(HOURLY, "a");
 
     assertThat(runAt(hour(1).plusMillis(1_999))).isEmpty();
@@ -147,7 +147,7 @@ class SecondaryDelayTest extends JobPlanFixture {
   @Test
   @Tag("simulation")
   @Tag("ci")
-  void secondariesAloneRecordTheSameHistoryAsOtherReplicas() {
+  void j6_secondariesAloneRecordTheSameHistoryAsOtherReplicas() {
     for (int seed = 0; seed < 200; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       JobDefinition job =

@@ -42,7 +42,7 @@ class LockAdmissionTest extends LockFixture implements Fence {
   }
 
   @Test
-  void aCallerThatLeavesBeforeItsTurnCostsTheStoreNothing() throws Exception {
+  void k13_aCallerThatLeavesBeforeItsTurnCostsTheStoreNothing() throws Exception {
     fillLimit();
 
     assertThatThrownBy(() -> orders.call("late", SHORT, LockFixture::neverRuns))
@@ -95,7 +95,7 @@ class LockAdmissionTest extends LockFixture implements Fence {
   }
 
   @Test
-  void servesACallerThatHoldsAKeyFirstAndThenInOrderOfArrival() throws Exception {
+  void k13_servesACallerThatHoldsAKeyFirstAndThenInOrderOfArrival() throws Exception {
     fillLimit();
     List.of("a", "b", "c").forEach(it -> call(orders, it, LONG).awaitBlocked());
     Semaphore inside = new Semaphore(0);

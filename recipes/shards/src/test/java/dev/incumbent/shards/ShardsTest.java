@@ -217,7 +217,7 @@ class ShardsTest {
   }
 
   @Test
-  void rejectsACallInATransactionFromOutsideTheShard() throws Exception {
+  void h5_rejectsACallInATransactionFromOutsideTheShard() throws Exception {
     JdbcDataSource h2 = new JdbcDataSource();
     h2.setURL("jdbc:h2:mem:" + group + ";DB_CLOSE_DELAY=-1");
     FencedDataSource database = FencedDataSource.of(h2);

@@ -70,7 +70,7 @@ class PerShardTest {
   }
 
   @Test
-  void givesEachShardItsOwnFencedTransaction() {
+  void h1_h5_givesEachShardItsOwnFencedTransaction() {
     try (Replica a = start(List.of(Relay.class), "a", COUNT)) {
       Await.until(() -> a.bean(Shards.class).owned().size() == 4);
       Relay relay = a.bean(Relay.class);
@@ -87,6 +87,17 @@ class PerShardTest {
       assertThatThrownBy(relay::run).isInstanceOf(StaleTokenException.class);
       wake.run();
       assertThat(shardsOf(a, "a")).containsExactly(0, 2, 3);
+    }
+  }
+
+  @Test
+  void h5_anUnfencedTestMayCallInsideItsTransaction() {
+    try (Replica a = start(List.of(Relay.class), "a", COUNT, "incumbent.fenced=false")) {
+      Await.until(() -> a.bean(Shards.class).owned().size() == 4);
+
+      a.bean(TransactionTemplate.class).executeWithoutResult(it -> a.bean(Relay.class).run());
+
+      assertThat(shardsOf(a, "a")).containsExactly(0, 1, 2, 3);
     }
   }
 

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -63,7 +64,7 @@ class AgentApiTest {
   }
 
   @Test
-  void handsOverAfterTheLeaderHasConfirmed() {
+  void a3_handsOverAfterTheLeaderHasConfirmed() {
     String first =
         agent.campaign("{'election':'a/b+c','name':'first','metadata':'ü:1','priority':3}");
     JsonObject leads = agent.await(first, "leading");
@@ -112,7 +113,39 @@ class AgentApiTest {
   }
 
   @Test
-  void repeatedCallsTakeEffectOnce() {
+  void a3_aNewCandidacyOfTheSameNameConfirmsNothing() {
+    String body = "{'election':'again','name':'app'}";
+    String first = agent.campaign(body);
+    JsonObject leads = agent.await(first, "leading");
+    agent.post(first + "/leave", "{}");
+
+    String second = agent.campaign(body);
+    assertThat(agent.get(second + "?while=standby&waitMillis=2000").get("state").getAsString())
+        .isEqualTo("standby");
+
+    agent.post(first + "/stopped", token(leads));
+    agent.await(second, "leading");
+  }
+
+  @Test
+  void a5_aRestartedAgentKnowsNoEarlierCandidacy() throws Exception {
+    String body = "{'election':'restart','requestId':'fedcba9876543210'}";
+    AgentProcess killed = another();
+    String candidacy = killed.campaign(body);
+    JsonObject leads = killed.await(candidacy, "leading");
+    killed.child().signal("KILL");
+    assertThat(killed.child().awaitEnd(Duration.ofMinutes(1))).isTrue();
+
+    AgentProcess restarted = another();
+    assertError(
+        restarted.send("POST", candidacy + "/stopped", token(leads)), 404, "unknown-candidacy");
+    assertThat(restarted.get(restarted.campaign(body)).get("token"))
+        .isNotEqualTo(leads.get("token"));
+    restarted.child().signal("TERM");
+  }
+
+  @Test
+  void a5_repeatedCallsTakeEffectOnce() {
     String body = "{'election':'repeats','requestId':'0123456789abcdef'}";
     String candidacy = agent.campaign(body);
     assertThat(agent.campaign(body)).isEqualTo(candidacy);
@@ -136,7 +169,7 @@ class AgentApiTest {
   }
 
   @Test
-  void claimsAFenceOfItsConfiguration() {
+  void a4_claimsAFenceOfItsConfigurationAndIsSuspectedOnlyIfAllEffectsAreFenced() {
     String body = "{'election':'fenced','fences':['out']}";
     assertThat(agent.await(agent.campaign(body), "lost").toString())
         .contains("\"rejected\"", "incumbent fence create");

@@ -148,7 +148,7 @@ abstract class AgentDatabaseContract {
   }
 
   @Test
-  void aSuccessorEndsAFencedTransactionAndRejectsTheNext() throws Exception {
+  void a7_aSuccessorEndsAFencedTransactionAndRejectsTheNext() throws Exception {
     String election = "100% o'clock? :é $1 $incumbent$ {token}";
     String first = service(agent, election);
     JsonObject old = agent.await(first, "leading");
@@ -172,7 +172,7 @@ abstract class AgentDatabaseContract {
   }
 
   @Test
-  void noWriteCommitsAfterAnAbort() throws Exception {
+  void a7_noWriteCommitsAfterAnAbort() throws Exception {
     JsonObject reply = agent.await(service(agent, "abort"), "leading");
     try (Connection connection = DriverManager.getConnection(url)) {
       execute(connection, "BEGIN");
@@ -283,7 +283,7 @@ abstract class AgentDatabaseContract {
   }
 
   @Test
-  void theFenceRejectsAutocommitAndAMissingRow() throws Exception {
+  void a7_theFenceRejectsAutocommitAndAMissingRow() throws Exception {
     JsonObject reply = agent.await(service(agent, "auto"), "leading");
     try (Connection connection = DriverManager.getConnection(url)) {
       execute(connection, "BEGIN");

@@ -119,7 +119,7 @@ class AgentEndsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void abandonsASilentLeaderWithoutDisturbingAnother(boolean isBuiltIn) throws Exception {
+  void a6_abandonsASilentLeaderWithoutDisturbingAnother(boolean isBuiltIn) throws Exception {
     AgentProcess agent = start(isBuiltIn, "--ttl=8s", "--grace=0s");
     String other = agent.campaign("{'election':'other'}");
     JsonObject before = agent.await(other, "leading");
@@ -141,7 +141,7 @@ class AgentEndsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void sigtermReleasesOnlyWhatWasConfirmed(boolean isBuiltIn) throws Exception {
+  void a3_sigtermReleasesOnlyWhatWasConfirmed(boolean isBuiltIn) throws Exception {
     AgentProcess agent = start(isBuiltIn, "--ttl=60s", "--grace=6s");
     String tidy = agent.campaign("{'election':'tidy'}");
     String stuck = agent.campaign("{'election':'stuck'}");

@@ -75,7 +75,7 @@ final class LeadCredentialAgentTest {
   }
 
   @Test
-  void revokesASilentServiceAndRecordsItsSuccessorsError() {
+  void a6_revokesASilentServiceAndRecordsItsSuccessorsError() {
     command("fence", "create", "--url=" + postgres.url(), "--scope=shop", "--election=shop");
     String campaign = "{'election':'shop','fences':['db'],'allEffectsFenced':true,'announce':true}";
     agent.await(agent.campaign(campaign), "leading");
@@ -88,7 +88,7 @@ final class LeadCredentialAgentTest {
   }
 
   @Test
-  void revokesASilentWorkerAndRepeatsItsRun() throws Exception {
+  void a6_revokesASilentWorkerAndRepeatsItsRun() throws Exception {
     JsonObject silent = agent.await(worker("shop.invoice"), "leading").getAsJsonObject("run");
     String second = worker("shop.invoice");
     JsonObject again = agent.await(second, "leading");

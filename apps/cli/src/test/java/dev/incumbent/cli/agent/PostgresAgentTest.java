@@ -52,7 +52,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
-  void takesSuccessFromTheRowAndNeverFromTheReport() throws Exception {
+  void a8_takesSuccessFromTheRowAndNeverFromTheReport() throws Exception {
     String worker = worker(agent, "committed", TRANSACTIONAL);
     JsonObject run = run(agent, "committed", worker);
     commit(run);
@@ -83,7 +83,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
-  void aJobHasALeaseOf20SecondsUnlessTwoOfThemCouldCostARun() throws Exception {
+  void a2_a9_aJobHasALeaseOf20SecondsUnlessTwoOfThemCouldCostARun() throws Exception {
     AgentProcess own = start("--grace=0s", "--max-candidacies=10");
     String patient = worker(own, "patient", ",'skipAfterMillis':41000");
     assertThat(run(own, "patient", patient).get("validMillis").getAsLong()).isGreaterThan(10_000);
@@ -220,7 +220,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
-  void aCancelledAttemptCannotCommitAndKeepsItsGrantUntilItConfirms() throws Exception {
+  void a9_aCancelledAttemptCannotCommitAndKeepsItsGrantUntilItConfirms() throws Exception {
     String worker = worker(agent, "cancel", TRANSACTIONAL);
     JsonObject run = run(agent, "cancel", worker);
     try (Connection connection = transaction()) {
@@ -245,7 +245,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
-  void abandonsATimedOutAttemptThatNeverConfirms() throws Exception {
+  void a9_abandonsATimedOutAttemptThatNeverConfirms() throws Exception {
     AgentProcess own = start("--ttl=10s", "--grace=1s");
     String worker = worker(own, "slow", TRANSACTIONAL + ",'timeoutMillis':3000");
     JsonObject run = run(own, "slow", worker);
@@ -259,7 +259,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
-  void aDeadWorkerUsesUpNoAttempt() throws Exception {
+  void a8_aDeadWorkerUsesUpNoAttempt() throws Exception {
     String dead = worker(agent, "dead", ",'name':'gone'");
     command("jobs", "run", "dead", "--wait=0s");
     Await.until(() -> agent.output().contains("Job 'dead' is unscheduled"));
@@ -290,7 +290,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
-  void aRunWhoseReplyWasLostGoesToAnotherWorkerOnlyUnderANewGrant() throws Exception {
+  void a8_aRunWhoseReplyWasLostGoesToAnotherWorkerOnlyUnderANewGrant() throws Exception {
     AgentProcess own = start("--ttl=10s", "--grace=10m");
     String options = TRANSACTIONAL + ",'allEffectsFenced':true";
     JsonObject lost = run(own, "lost", worker(own, "lost", options));
@@ -317,7 +317,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
-  void aDeclinedRunIsNotSkipped() {
+  void a8_aDeclinedRunIsNotSkipped() {
     String skip = ",'onUnknownOutcome':'skip'";
     String worker = worker(agent, "declined", skip);
     run(agent, "declined", worker);

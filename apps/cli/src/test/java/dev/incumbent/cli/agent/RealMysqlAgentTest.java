@@ -29,7 +29,7 @@ final class RealMysqlAgentTest extends AgentDatabaseContract {
 
   @ParameterizedTest
   @ValueSource(strings = {"BEGIN", "SET autocommit = 0"})
-  void noWriteCommitsIfTheDriverPreparesTheStatements(String begin) throws Exception {
+  void a7_noWriteCommitsIfTheDriverPreparesTheStatements(String begin) throws Exception {
     JsonObject reply = agent.await(service(agent, "prepared" + begin.length()), "leading");
     try (Connection connection = DriverManager.getConnection(url)) {
       execute(connection, begin);
