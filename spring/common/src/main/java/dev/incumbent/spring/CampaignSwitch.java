@@ -111,6 +111,8 @@ public final class CampaignSwitch {
    * Campaigns again, or for the first time if the replica started with {@code
    * incumbent.campaign=false}. It can wait for the database and the coordinator. Idempotent.
    *
+   * <p>A replica that started switched off catches up like a standby; see {@link LeaderOnly}.
+   *
    * @throws RuntimeException whatever would have failed the start, such as an unreachable job
    *     table. The replica then stays as it was, and you can try again
    */

@@ -43,6 +43,10 @@ import java.lang.annotation.Target;
  * <p>None is added to a mock, to a bean in a circular reference, or to a class that is final or has
  * a superclass, an interface or a {@code synchronized} method. Neither is one added to a class with
  * instance fields that is nested or contains another class.
+ *
+ * <p><b>Startup.</b> A job waits until the {@code ContextRefreshedEvent} listeners have returned.
+ * The wait counts towards {@link #skipAfter}, and ends with a warning after five minutes. Calling
+ * {@code Jobs.runNow} ends it for that job, so startup code can await a run.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -57,6 +57,21 @@ import java.lang.annotation.Target;
  * hand-overs back off from 1 min to 1 h. A replica that is backing off can still win a vacant
  * election.
  *
+ * <p>The runners that catch up are {@code ApplicationRunner} and {@code CommandLineRunner}. The
+ * startup listeners are those of {@code ApplicationReadyEvent}, {@code ApplicationStartedEvent} and
+ * {@code ContextRefreshedEvent}.
+ *
+ * <p><b>Transactions.</b> The method is fenced with any {@code Propagation}, also behind {@code
+ * LazyConnectionDataSourceProxy}. An {@code Async} method is fenced on the executor's thread. If
+ * the method joins its caller's transaction, that transaction is fenced from the call until its
+ * commit. A hand-over waits for the method, but not for its caller's commit, which fails if the
+ * leadership ends first. Use {@code REQUIRES_NEW} to separate the two.
+ *
+ * <p><b>Circular references.</b> With {@code spring.main.allow-circular-references=true}, a bean
+ * that injects itself or is part of a cycle keeps all its advice, also in scheduled methods and
+ * listeners. It is injected as a proxy, so use neither fields nor private methods through that
+ * reference.
+ *
  * @see Unfenced
  */
 @Documented
@@ -66,6 +81,9 @@ public @interface LeaderOnly {
   /**
    * The name of the election. It can contain property placeholders, such as {@code
    * "${jobs.report}"}.
+   *
+   * <p>A replica warns if it finds another application's name in its election. A candidate that has
+   * its own metadata publishes no name.
    */
   String value();
 
@@ -76,6 +94,9 @@ public @interface LeaderOnly {
    *
    * <p>To write through a fence, pass it the leadership from {@link
    * dev.incumbent.election.CurrentLeadership#find}.
+   *
+   * <p>While a fence cannot be claimed, the methods do not run and the replica logs the cause.
+   * Naming a fence does not make failover faster.
    */
   String[] fences() default {};
 

@@ -10,6 +10,9 @@ import java.net.URI;
 /**
  * Provides elections in a MongoDB replica set, for the URI {@code
  * mongodb://[USER@]HOST[:PORT],…[/DATABASE][?OPTIONS]}. Thread-safe.
+ *
+ * <p>Whatever the options say, elections use journaled majority writes, linearizable reads, and a
+ * timeout set by the TTL.
  */
 public final class MongoProvider implements CoordinatorProvider {
   @Override

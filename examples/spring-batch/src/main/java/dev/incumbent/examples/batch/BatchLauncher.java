@@ -15,7 +15,12 @@ import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.step.StepExecution;
 import org.springframework.stereotype.Component;
 
-/** Starts a Batch job once a night. Each attempt continues after the last committed chunk. */
+/**
+ * Starts a Batch job once a night. Each attempt continues after the last committed chunk.
+ *
+ * <p>It is written for Spring Batch 6. With version 5, change the imports, and replace {@code
+ * JobOperator.start} with {@code JobLauncher.run}.
+ */
 @Component
 class BatchLauncher {
   private final JobOperator operator;

@@ -40,6 +40,9 @@ import java.util.stream.Stream;
  * flight, such as a request that was sent, are prevented.
  *
  * <p>Threads: thread-safe. A call blocks until the process has exited or the action times out.
+ *
+ * <p>The action fails for a predecessor in another pod: use {@code incumbent confirm-dead}, or a
+ * {@link CommandAction} that deletes the pod by its uid and waits.
  */
 public final class ProcessKill implements FencingAction {
   private static final long LOOK_MILLIS = 5;

@@ -57,6 +57,8 @@ public final class EtcdFence extends CompareAndSetFence {
    * Returns the fence at {@code key}, without contacting etcd. Its name is {@code etcd:} followed
    * by the key.
    *
+   * <p>If the client has a namespace, include it in the fence's URI on the command line.
+   *
    * @param client the application's client, which the fence never closes. Its namespace also
    *     applies to the fence's key
    */

@@ -40,6 +40,9 @@ import java.util.function.Predicate;
  * <p>If another user's process, such as a run by hand as root, is killed during a write, later
  * claims fail with "permission denied". Give its directory in {@code .incumbent/staging} to the
  * candidates' user with {@code chown}.
+ *
+ * <p>To run candidates as several users, give them a common group, a set-group-ID directory and the
+ * umask 007. Set the directory's group before you create the fence, or new files will not get it.
  */
 public final class FileFence implements ContentFence {
   private record AppenderKey(GrantId grant, Path log) {}

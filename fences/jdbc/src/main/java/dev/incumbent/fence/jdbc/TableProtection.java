@@ -157,6 +157,9 @@ public final class TableProtection {
    * Returns one idempotent statement that protects the table and its partitions, and replaces their
    * earlier protection. Run it as the table's owner, once the fence's table exists.
    *
+   * <p>A repetition that changes nothing takes no lock. If you rename the fence's schema, the table
+   * rejects even its leader until you repeat the statement. {@code incumbent doctor} reports that.
+   *
    * @throws IllegalStateException if no writer is permitted
    */
   public String sql() {

@@ -33,6 +33,9 @@ import java.util.OptionalLong;
  * {@code allkeys-*} eviction policies are rejected.
  *
  * <p>Thread-safe. It has its own connections, which {@link #close} closes.
+ *
+ * <p>The fence stores the server's replication id with each claim, and rejects all writes once that
+ * id has changed.
  */
 public final class RedisFence implements ContentFence {
   private static final int MAX_CONTENT_BYTES = 16 << 20;

@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the contract on all cells together, or on those whose name the property {@code cells} finds.
+ *
+ * <p>After each fault, work resumes, the pool has all its connections, each of them can write, and
+ * no other session was harmed.
  */
 @Tag("pools")
 class CompatibilityTest {
