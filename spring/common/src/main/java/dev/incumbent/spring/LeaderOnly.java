@@ -67,6 +67,11 @@ import java.lang.annotation.Target;
  * commit. A hand-over waits for the method, but not for its caller's commit, which fails if the
  * leadership ends first. Use {@code REQUIRES_NEW} to separate the two.
  *
+ * <p><b>Routing data sources.</b> Until {@code incumbent.data-source} is set, the starter warns of
+ * Spring's {@code AbstractRoutingDataSource}, dynamic-datasource, MyBatis-Flex, ShardingSphere, and
+ * a MySQL or MariaDB {@code replication:} URL in HikariCP. It cannot see {@code
+ * setReadOnlyDataSource}.
+ *
  * <p><b>Circular references.</b> With {@code spring.main.allow-circular-references=true}, a bean
  * that injects itself or is part of a cycle keeps all its advice, also in scheduled methods and
  * listeners. It is injected as a proxy, so use neither fields nor private methods through that

@@ -8,13 +8,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.springframework.util.ClassUtils;
 
-/**
- * Recognizes data sources that can send a leader to a database without its claim.
- *
- * <p>Until {@code incumbent.data-source} is set, the starter warns of Spring's {@code
- * AbstractRoutingDataSource}, dynamic-datasource, MyBatis-Flex, ShardingSphere, and a MySQL or
- * MariaDB {@code replication:} URL in HikariCP. It cannot see {@code setReadOnlyDataSource}.
- */
+/** Recognizes data sources that can send a leader to a database without its claim. */
 final class Routers {
   private static final List<String> TYPES =
       List.of(

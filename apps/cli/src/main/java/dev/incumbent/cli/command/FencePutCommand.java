@@ -109,7 +109,8 @@ public final class FencePutCommand implements Callable<Integer> {
     if (fence.isEmpty()) {
       throw CommandFailedException.badInput(
           "--url is missing: pass the fence's URI. It is optional only under an 'incumbent run'"
-              + " that has exactly one file:, s3: or redis: --fence, with no secret in its URI");
+              + " that has exactly one file:, s3: or redis: --fence, with no user or secret in"
+              + " its URI");
     }
     TokenSpace space = new TokenSpace(id, given.election());
     return new ContentWrite(

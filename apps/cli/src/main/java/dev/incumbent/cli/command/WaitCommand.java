@@ -24,7 +24,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "wait",
     description = "Waits until an election has a leader, and prints the leader's name and token.",
-    footer = "Waits indefinitely by default. Exits with 3 if --timeout expires.")
+    footer = {
+      "A leader whose renewal is overdue does not count.",
+      "Waits indefinitely by default. Exits with 3 if --timeout expires."
+    })
 public final class WaitCommand implements Runnable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
