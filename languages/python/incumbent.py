@@ -1498,6 +1498,9 @@ class Agent:
     or the interpreter's exit, from 0 to a day. `should_stop` is true meanwhile. An attempt that
     still runs then loses its lease, and is awaited for 5 more seconds. Without it, as for services,
     `run` and `stop` wait indefinitely, the exit waits 10 s, and `cancel_after` applies.
+
+    Django's broken and expired connections are closed before and after each service or job, as
+    around a request, also those of `sync_to_async`. That never happens in `lead` or in `atomic`.
     """
 
     def __init__(
@@ -1542,6 +1545,11 @@ class Agent:
 
         Returning ends the leadership, so wait for `should_stop`, and leave nothing running. If it
         raises, the error is reported. Either way, the process campaigns again after a backoff.
+
+        The backoff grows from 1 s to 1 min. If the work was asked to stop, its error is at most a
+        warning. If it still runs 5 s after that request, a warning is logged, and it keeps the
+        leadership until it returns. While the agent is down, the library logs that every minute,
+        and retries. It registers again with an agent that has restarted.
 
         A thread sends the heartbeats, so a function or an event loop that hangs keeps leading.
 

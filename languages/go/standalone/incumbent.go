@@ -1229,6 +1229,11 @@ const (
 // waits for its context, and leaves nothing running. If it fails or panics, the error is reported.
 // Either way, the process campaigns again after a backoff.
 //
+// The backoff grows from 1 s to 1 min. If the work was asked to stop, its error is at most a
+// warning. If it still runs 5 s after that request, a warning is logged, and it keeps the
+// leadership until it returns. While the agent is down, the library logs that every minute, and
+// retries. It registers again with an agent that has restarted.
+//
 // Serve returns nil once ctx has ended, work has returned and its leadership is released, so wait
 // for it before you exit. It returns earlier, with an *Error, only if the campaign is rejected.
 func (c Client) Serve(ctx context.Context, campaign Campaign, work Work) error {

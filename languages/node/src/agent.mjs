@@ -57,6 +57,11 @@ export class Agent {
    * leadership, so wait with `leadership.sleep`, and leave nothing running. If it throws, the error
    * is reported. Either way, the process campaigns again after a backoff.
    *
+   * The backoff grows from 1 s to 1 min. If the work was asked to stop, its error is at most a
+   * warning. If it still runs 5 s after that request, a warning is logged, and it keeps the
+   * leadership until it returns. While the agent is down, the library logs that every minute, and
+   * retries. It registers again with an agent that has restarted.
+   *
    * @param {Campaign} campaign
    * @param {(leadership: Leadership) => unknown} work
    */

@@ -61,6 +61,7 @@ groups:
             Look for a long pause of the former leader, and check that all replicas use one coordinator. See
             docs/operations/troubleshooting.md#rejected-writes.
       # Also reports a body that is still running after its lock was revoked, which the exporter cannot see.
+      # If long holds are normal for a lock, as with a nightly report, silence this alert by its label name.
       - alert: IncumbentLockBodySlow
         expr: incumbent_lock_held_longest_seconds > 60
         for: 1m
@@ -72,6 +73,7 @@ groups:
             Take a thread dump of the holder, which `incumbent show GROUP` names. If it is stuck, use `incumbent
             revoke`.
       # A counter appears at the lock's first call, and increase() would miss its first value.
+      # If timeouts are normal for a lock, as with a wait of zero, silence this alert by its label name.
       - alert: IncumbentLockTimeouts
         expr: >-
           sum without (instance, pod) (

@@ -1,5 +1,6 @@
 # Alert rules for the metrics of `incumbent exporter`. See docs/operations/monitoring.md.
 # The labels cluster, namespace and job tell installations apart.
+# Several alerts with the same error annotation have one cause, such as a read-only server or a full disk.
 groups:
   - name: incumbent-elections
     rules:
@@ -68,6 +69,7 @@ groups:
           summary: 'An attempt of job {{ $labels.election }} has run far longer than its recent successes.'
           description: >-
             Compare the attempt with `incumbent jobs history`. If it is stuck, end it with `incumbent jobs cancel`.
+      # If long holds are normal for a lock, as with a nightly report, silence this alert by its label election.
       - alert: IncumbentLockLongHold
         expr: last:incumbent_election_problem{problem="long-hold"}
         for: 1m

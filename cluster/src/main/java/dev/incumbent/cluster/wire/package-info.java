@@ -15,6 +15,10 @@
  * <p>A hello has the initiator's range of versions, and omits the highest if there is only one. The
  * highest common version is used. If there is none, the connection is rejected, and both sides log
  * the reason.
+ *
+ * <p>The package also provides backpressure through a window of unconsumed messages, a bound on the
+ * send queue, a maximum message size, and pings on idle streams. It distinguishes a close or reset
+ * by the peer from silence and from a local close, which {@code ON_SUSPICION} depends on.
  */
 @ApiStatus.Internal
 @NullMarked

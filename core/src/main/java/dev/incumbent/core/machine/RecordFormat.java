@@ -5,7 +5,8 @@ package dev.incumbent.core.machine;
  *
  * <p>Replicas of all releases share a store, and a release rejects a format that it does not know.
  * Most features therefore use an old field, in a way that earlier releases preserve or ignore. Add
- * each new one here, and explain it in the class that reads it.
+ * each new one here, and explain it in the class that reads it. Put new advisory data into {@link
+ * HolderHints}. {@code MixedVersionsTest} runs each released jar beside the current one.
  *
  * <p>In a record:
  *

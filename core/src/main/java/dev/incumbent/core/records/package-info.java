@@ -18,6 +18,11 @@
  * store is reachable. It reads records for queries, but never writes one: it hands a request to the
  * election's {@code RecordSync}.
  *
+ * <p>{@code LockSweep} frees the locks of dead holders. {@code RecordLength}, in {@code
+ * core.machine}, decides what a full record drops. Sessions with different leases share a store
+ * through the client's {@code SharedStore}. {@code StoreReachability} decides whether the store is
+ * down.
+ *
  * <p>Start with {@link dev.incumbent.core.records.RecordCoordinator#on}. An event first only
  * changes state, and marks the records that it concerns. Then each part <i>settles</i>: it starts
  * whatever has become due.

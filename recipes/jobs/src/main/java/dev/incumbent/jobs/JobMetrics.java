@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: safe for use by any thread.
  */
 public final class JobMetrics implements MeterBinder, AutoCloseable {
-  /** Gauge, seconds: {@link JobInfo#overdue}. */
+  /** Gauge, seconds: {@link JobInfo#overdue}, which includes the wait for a retry. */
   public static final String OVERDUE = "incumbent.job.overdue";
 
   /** Gauge: 1 while {@link JobSummary#overdue}. */

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  * What an election is for, and what is wrong with it. The exporter, the dashboard, {@code list} and
  * {@code show} all report this judgement, and make none of their own.
  *
+ * <p>Only a later promotion clears a failed one. So it does not count as {@code blocked} for an
+ * idle job, a member or a retired shard, and counts for only 30 s for a stripe or a named lock.
+ *
  * @param records the runs that the election itself records
  * @param row what the job table says, if it has a job with this election
  * @param job present for a job, unless its runs are in a table that was not read

@@ -32,6 +32,11 @@ import org.apache.ratis.util.LifeCycle;
  *
  * <p>Neither affects safety: each real vote is still decided and stored by Ratis.
  *
+ * <p>In a cluster of two, a node that stopped voting during a change would block every election.
+ * Such nodes cannot campaign, so in the joint state the leader sends only entries that are on its
+ * own disk: after a power loss, their logs are then never the longest. The transport accepts every
+ * node of the same formation, because a late follower may not know its leader.
+ *
  * <p>Threads: any.
  */
 final class TransitionVoting {

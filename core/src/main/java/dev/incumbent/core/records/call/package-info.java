@@ -8,6 +8,8 @@
  * KnownRecord} and {@code PendingWrite} are the values of a read and a write, which both layers
  * above share.
  *
+ * <p>{@code CarriedRecords} decides when a notification replaces a read.
+ *
  * <p>Start with {@link dev.incumbent.core.records.call.StoreCallTable}.
  */
 @ApiStatus.Internal

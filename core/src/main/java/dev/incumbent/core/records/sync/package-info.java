@@ -9,6 +9,11 @@
  * elections of a client share only its {@code LocalSession}, its {@code AdvertisedLock} and the
  * lower layers.
  *
+ * <p>It also decides whether a write with a lost reply took effect ({@code UnconfirmedWrites}),
+ * whose turn it is ({@code TakeoverOrder}), how a distant client wins a race ({@code
+ * YieldRequests}), who cleans up when no candidate is left ({@code DeadProcessWatch}), and when
+ * another session's quiescent record may be written ({@code HeartbeatGate}).
+ *
  * <p>Start with the state table of {@link dev.incumbent.core.records.sync.RecordSync}, and its
  * method {@code step}.
  */

@@ -20,7 +20,14 @@ import java.util.List;
 import java.util.Properties;
 import javax.sql.DataSource;
 
-/** Appends every change of {@code orders} to {@code order_history}, on one replica at a time. */
+/**
+ * Appends every change of {@code orders} to {@code order_history}, on one replica at a time.
+ *
+ * <p>To try it, you need PostgreSQL 14 or later with {@code wal_level = logical}. Run {@code
+ * setup.sql} as a superuser, start two replicas as the user {@code shop} (see {@code
+ * examples/README.md}), and insert into {@code orders}. Put Debezium's {@code database.password} in
+ * a file {@code debezium.properties}, in the replicas' working directory.
+ */
 public final class OrderHistory {
   private OrderHistory() {}
 

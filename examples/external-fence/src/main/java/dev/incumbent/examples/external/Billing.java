@@ -10,6 +10,10 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 /**
  * Issues numbered invoices, with the profile {@code shedlock} or {@code curator}. Add the profile
  * {@code unfenced} to see the same application without the fence.
+ *
+ * <p>To see a duplicate invoice number, start it twice (see {@code examples/README.md}) with {@code
+ * --spring.profiles.active=shedlock,unfenced}, and pause the holder before its commit. With the
+ * profile {@code curator}, set {@code --zookeeper=HOST:PORT}.
  */
 @SpringBootApplication
 @EnableScheduling

@@ -36,6 +36,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>A holder that pauses after a true answer cannot displace a successor that has claimed,
  * provided that answers are current and the row is not rolled back. If the row is deleted or
  * restored, the next call claims again.
+ *
+ * <p>If calls are nested, both tokens are checked. The same name is reentrant.
  */
 public final class ExternalFence {
   private static final SecureRandom RANDOM = new SecureRandom();

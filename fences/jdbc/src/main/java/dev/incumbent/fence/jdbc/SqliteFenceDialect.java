@@ -22,6 +22,9 @@ import java.util.Set;
  *
  * <p>Source: SQLite's "File Locking And Concurrency", "Write-Ahead Logging", "Savepoints", and
  * "Response To Errors Within A Transaction".
+ *
+ * <p>Because the check holds the file's only lock, only a check in a separate transaction would be
+ * incorrect.
  */
 final class SqliteFenceDialect implements FenceDialect {
   /** Takes the write lock, even if the row does not exist. */

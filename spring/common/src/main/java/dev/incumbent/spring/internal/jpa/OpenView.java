@@ -23,6 +23,10 @@ import org.springframework.util.ClassUtils;
  * The EntityManager that Spring Boot opens for each web request, or Spring for a {@code
  * CallerScope}. This class needs only spring-tx.
  *
+ * <p>It is the entry point of this package, which has all uses of Hibernate. It reports a misuse
+ * for a version outside {@code TESTED_HIBERNATE}. Extend that pattern only after the tests pass on
+ * the new version.
+ *
  * <p>Threads: an instance belongs to one call, on the request's thread.
  */
 public final class OpenView {
