@@ -160,8 +160,14 @@ final class SeenRecords {
   void onRead(ElectionName name, Optional<StoredRecord> stored, Purpose purpose) {
     Seen seen = byElection.computeIfAbsent(name, it -> new Seen());
     RecordState read = check.state(name, stored);
+    Optional<RecordState> before = seen.last;
     if (purpose != Purpose.PING) {
       see(seen, stored, read);
+    }
+    if (purpose == Purpose.MAYBE_A_QUERY
+        && before.filter(it -> isRolledBack(read, it)).isPresent()) {
+      // A late reply can list an entry that the session has since ended. It stays idle.
+      seen.last = before;
     }
     Optional<RecordState> followed = seen.followed;
     if (followed.filter(it -> isRolledBack(read, it)).isPresent()) {
