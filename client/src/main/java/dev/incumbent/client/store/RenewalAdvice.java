@@ -114,7 +114,7 @@ final class RenewalAdvice {
         "%,d elections are renewed separately, with about %,d record writes a day. To renew the"
             + " idle ones with one write, use ClientConfig.withSharedRenewals(), --shared-renewals"
             + " or incumbent.shared-renewals=true. Every replica, command and monitor must first"
-            + " run 0.11.0 or later.",
+            + " run 0.11.0 or later. The setting has no effect behind a PostgreSQL pooler.",
         elections,
         writesADay);
   }

@@ -118,15 +118,25 @@ final class RenewalAdviceTest {
   }
 
   private LeaseStore store(boolean canShare) {
-    LeaseStore store = new InMemoryLeaseStore(records, false);
+    return store(canShare, canShare);
+  }
+
+  /** A store can support the setting and never subscribe, as PostgreSQL behind a pooler. */
+  private LeaseStore store(boolean canShare, boolean subscribes) {
+    LeaseStore store = new InMemoryLeaseStore(records, true);
     return (LeaseStore)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {LeaseStore.class},
-            (proxy, method, args) ->
-                method.getName().equals("sharesRenewalsByPolling")
-                    ? canShare
-                    : method.invoke(store, args));
+            (proxy, method, args) -> {
+              if (!method.getName().equals("onResubscribe")) {
+                return method.invoke(store, args);
+              }
+              if (subscribes) {
+                ((Runnable) args[0]).run();
+              }
+              return canShare;
+            });
   }
 
   private SharedStore client() {
@@ -201,6 +211,15 @@ final class RenewalAdviceTest {
   @CsvSource({"true, true", "false, false", "false, true"})
   void isSilentIfTheSettingIsOnOrCannotWork(boolean canShare, boolean isOn) throws Exception {
     new Session(new SharedStore(store(canShare), isOn)).lead(32, "e", "a");
+
+    renew(55);
+
+    assertThat(advice).isEmpty();
+  }
+
+  @Test
+  void isSilentIfTheSubscriptionNeverStarts() throws Exception {
+    new Session(new SharedStore(store(true, false), false)).lead(32, "e", "a");
 
     renew(55);
 

@@ -13,6 +13,7 @@ import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PgBouncer;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -82,7 +83,7 @@ final class PostgresDoctorTest {
   }
 
   @Test
-  void advisesSharedRenewalsToAHolderOfManyElections() throws Exception {
+  void advisesSharedRenewalsToAHolderOfManyElectionsExceptBehindAPooler() throws Exception {
     assertThat(CommandLineRun.at(server.url(), "doctor").out()).doesNotContain("shared-renewals");
     try (Coordinator holder = Coordinators.connect(server.url(), ClientConfig.of("holder"))) {
       for (int i = 0; i < 32; i++) {
@@ -98,6 +99,12 @@ final class PostgresDoctorTest {
       assertThat(run.out())
           .containsPattern("ok +renewals +32 elections .* 2,764,800 record writes");
       assertThat(run.exitCode()).isZero();
+      try (PgBouncer pooler = PgBouncer.before(server.port())) {
+        String url = server.url().replace(":" + server.port(), ":" + pooler.port());
+        CommandLineRun pooled = CommandLineRun.at(url, "doctor");
+
+        assertThat(pooled.out()).containsPattern("ok +write").doesNotContain("shared-renewals");
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.PgBouncer;
 import dev.incumbent.testing.PostgresServer;
+import dev.incumbent.testing.SharedRenewalsContract;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Shared renewals on PostgreSQL, also through a failover and behind PgBouncer. */
 @Tag("postgresql")
-final class PostgresSharedRenewalsTest extends SqlSharedRenewalsContract {
+final class PostgresSharedRenewalsTest extends SharedRenewalsContract {
   private PostgresServer primary;
 
   @Override
@@ -74,29 +75,12 @@ final class PostgresSharedRenewalsTest extends SqlSharedRenewalsContract {
     assertThat(overlap).isNotDone();
   }
 
+  /** It receives no notifications there, so it could miss a revocation. */
   @Test
-  void s2_holderBehindPgBouncerNoticesThatItsQuiescentRowIsDeleted() throws Exception {
+  void holderBehindPgBouncerRewritesEveryRecord() throws Exception {
     PgBouncer pooler = closedLater(PgBouncer.before(primary.port()));
 
-    assertNoticesADeletedRow(
-        Leading.within(Leading.lead(connect(pooler.port(), true), "holder")), primary.url());
-  }
-
-  @Test
-  void s2_notifiedStandbyTakesOverFromAHolderBehindPgBouncer() throws Exception {
-    PgBouncer pooler = closedLater(PgBouncer.before(primary.port()));
-    TcpProxy holders = closedLater(new TcpProxy(pooler.port()));
-    Leadership leader = Leading.within(Leading.lead(connect(holders.port(), true), "holder"));
-    Coordinator standby = connect(primary.port(), false);
-    CompletableFuture<Duration> overlap = overlapWith(leader, standby);
-    Leading.awaitQueue(standby);
-    awaitQuiescentTtl(leader);
-    assertThat(overlap).isNotDone();
-
-    holders.fallSilent();
-
-    assertThat(Await.answer(overlap)).isZero();
-    holders.mend();
+    assertIsAlwaysRewritten(Leading.within(Leading.lead(connect(pooler.port(), true), "holder")));
   }
 
   @Test

@@ -33,8 +33,7 @@ import java.util.OptionalLong;
  * record has been written ({@code RenewalRounds}).
  *
  * <p>Earlier releases write a quiescent record without ending the chain, and only a notification
- * reveals that. A chain therefore runs only while notifications arrive, unless the holder
- * {@linkplain RecordStep#pollsQuiescentRecords reads its records} instead. It then ignores them.
+ * reveals that. A chain therefore runs only while notifications arrive.
  */
 public final class HeartbeatChain implements HeartbeatSlot.Listener {
   /** A mistake about this age only wakes the other session's records. */
@@ -111,7 +110,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
 
   /**
    * Whether this chain has had an echo, which shows that notifications reach this client. No record
-   * gets the hint before, unless the holder polls.
+   * gets the hint before.
    */
   private boolean wasHeard;
 
@@ -131,11 +130,9 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
     earliestStartNanos = step.nanos();
   }
 
-  /**
-   * The hint for an idle record; empty unless the chain is running, and was notified if it must be.
-   */
+  /** The hint for an idle record; empty unless the chain is running and has been notified. */
   public Optional<QuiescentHint> hint() {
-    return last.filter(it -> isRunning() && (wasHeard || step.pollsQuiescentRecords))
+    return last.filter(it -> isRunning() && wasHeard)
         .map(it -> new QuiescentHint(slot.number(), it.epoch(), ttlMillis));
   }
 
@@ -168,7 +165,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   public void renew(long sessionTtlMillis, boolean hasIdleLeadership) {
     ttlMillis = sessionTtlMillis;
     long waitedNanos = step.nanos() - unheardNanos.orElse(step.nanos());
-    if (waitedNanos > ttlMillis * 1_000_000 / ECHOES_A_LEASE && !step.pollsQuiescentRecords) {
+    if (waitedNanos > ttlMillis * 1_000_000 / ECHOES_A_LEASE) {
       missedEcho();
     } else if (!hasIdleLeadership) {
       stop();

@@ -44,12 +44,6 @@ public final class RecordStep {
   /** Whether heartbeats may renew the session's idle leaderships. Set before the first event. */
   public boolean sharesRenewals;
 
-  /**
-   * Whether the holder's own reads, and not notifications, show it that a quiescent record is
-   * unchanged. It can become true between any two events, and then stays true.
-   */
-  public boolean pollsQuiescentRecords;
-
   public RecordStep(RandomSource random, StoreCapabilities capabilities, ClockReading now) {
     this.random = random;
     this.capabilities = capabilities;

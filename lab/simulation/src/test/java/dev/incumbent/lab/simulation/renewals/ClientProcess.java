@@ -43,9 +43,6 @@ final class ClientProcess implements Surroundings {
   /** While this is positive, a read may be a query's, from which a client learns nothing. */
   int openQueries;
 
-  /** Whether it shares renewals by reading its records, and so depends on no notification. */
-  boolean polls;
-
   boolean wallJumped;
   boolean hasLostLock;
   OptionalLong crashedNanos = OptionalLong.empty();
@@ -103,16 +100,6 @@ final class ClientProcess implements Surroundings {
       hasLostLock = true;
       environment.heldLocks.remove(lock);
     }
-  }
-
-  /** Its adapter opts in. Behind a pooler, that is when its listener has connected. */
-  void startPolling(long afterMillis) {
-    machine.after(
-        afterMillis * Scheduler.MILLI,
-        () -> {
-          polls = true;
-          replica.pollQuiescentRecords();
-        });
   }
 
   void acquireLock() {

@@ -116,14 +116,10 @@ final class EarlierRelease extends URLClassLoader {
     return output;
   }
 
-  /**
-   * Up to 0.11.0, {@code records} is one package, no class checks its invariants, and no holder
-   * polls.
-   */
+  /** Up to 0.11.0, {@code records} is one package, and no class checks its invariants. */
   private static String backported(String source) {
     return source
         .replace(".core.records.step.", ".core.records.")
-        .replace("node.pollQuiescentRecords();", "throw new UnsupportedOperationException();")
         .replaceAll("\\w+\\.checkInvariants\\(\\);", "");
   }
 

@@ -20,14 +20,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs seeds of the {@link IdleSimulation}. Odd seeds have processes of 0.10.0, and even seeds run
- * with and without those of each later release. Each seed also runs on a store that shares renewals
- * by polling. Releases need the git history. A failure leaves the trace of its minimal plan in
- * {@code target}.
+ * with and without those of each later release. Each seed also runs with some processes behind a
+ * pooler. Releases need the git history. A failure leaves the trace of its minimal plan in {@code
+ * target}.
  */
 class IdleSimulationTest {
   private static final long FROM = Long.getLong("seeds.from", 1);
@@ -53,39 +52,25 @@ class IdleSimulationTest {
   @Test
   @Tag("simulation")
   @Tag("ci")
-  void violatesNothingWithoutNotifications() throws IOException {
-    assertPollingViolatesNothing(Optional.empty(), false, "");
+  void violatesNothingPartlyBehindAPooler() throws IOException {
+    assertNoViolation(Plan::partlyPooled, Optional.empty(), false, Reached.QUIESCENCE::equals);
   }
 
   @ParameterizedTest
-  @CsvSource({"V0_10, _BY_0_10", "V0_11, _BY_0_11"})
+  @EnumSource
   @Tag("simulation")
-  void violatesNothingWithoutNotificationsBesideAnEarlierRelease(
-      EarlierRelease.Release release, String suffix) throws Exception {
+  void violatesNothingPartlyBehindAPoolerBesideAnEarlierRelease(EarlierRelease.Release release)
+      throws Exception {
     try (EarlierRelease earlier = EarlierRelease.of(release)) {
-      assertPollingViolatesNothing(Optional.of(earlier), !release.knowsHeartbeats(), suffix);
+      boolean mixed = !release.knowsHeartbeats();
+      assertNoViolation(
+          Plan::partlyPooled, Optional.of(earlier), mixed, Reached.QUIESCENCE::equals);
     }
-  }
-
-  /**
-   * @param suffix ends the names of the situations that need this release
-   */
-  private static void assertPollingViolatesNothing(
-      Optional<EarlierRelease> earlier, boolean mixed, String suffix) throws IOException {
-    assertNoViolation(
-        Plan::polling,
-        earlier,
-        mixed,
-        it ->
-            it.needsPolling()
-                && (!it.name().contains("_BY_")
-                    || (earlier.isPresent() && it.name().endsWith(suffix))));
   }
 
   private static void assertNoViolation(Optional<EarlierRelease> earlier, boolean mixed)
       throws IOException {
-    assertNoViolation(
-        Plan::of, earlier, mixed, it -> !it.needsPolling() && it.needsEarlierRelease() == mixed);
+    assertNoViolation(Plan::of, earlier, mixed, it -> it.needsEarlierRelease() == mixed);
   }
 
   private static void assertNoViolation(

@@ -85,15 +85,13 @@ final class IdleWorld {
     seat.machine().start();
     boolean isReleased =
         member.earlier() || earlier.filter(it -> it.replaces(plan, processes.size())).isPresent();
-    Notifications notifications = plan.notificationsOf(seat);
-    boolean ignoresSetting = plan.polls() && isReleased && notifications == Notifications.OFF;
     Replica.Settings settings =
         new Replica.Settings(
             (isReleased ? "old" : "new") + seat.number() + "." + processes.size(),
             ttlMillis,
             plan.pollMillis(),
-            notifications != Notifications.OFF,
-            member.sharesRenewals() && !ignoresSetting,
+            plan.notifications() != Notifications.OFF,
+            member.sharesRenewals(),
             plan.watches(),
             plan.store() == Plan.Store.HINTS);
     ClientProcess process =
@@ -111,10 +109,6 @@ final class IdleWorld {
     process.replica.start();
     if (plan.prefers() && !isReleased) {
       process.replica.prefer(2 * process.ttlNanos);
-    }
-    if (plan.polls() && !isReleased && notifications != Notifications.ON) {
-      boolean isLate = notifications == Notifications.POOLED && random.chance(30);
-      process.startPolling(isLate ? random.between(0, 2 * ttlMillis) : 0);
     }
     if (plan.elections().stream().anyMatch(it -> it.mode() == Mode.FAST_FAILOVER)) {
       process.acquireLock();

@@ -14,13 +14,13 @@ import java.util.stream.IntStream;
  * idle minutes cost few events.
  *
  * @param ttlMillis the shortest TTL of any process
- * @param polls whether the adapter shares renewals by polling where it has no notifications
+ * @param hasPooler whether every second member is behind a pooler
  */
 record Plan(
     long seed,
     long ttlMillis,
     Notifications notifications,
-    boolean polls,
+    boolean hasPooler,
     Store store,
     List<Election> elections,
     List<Member> members,
@@ -75,8 +75,8 @@ record Plan(
   /** Later kinds are left out, so that a seed keeps its plan. */
   private static final List<Kind> ANY = List.copyOf(EnumSet.range(Kind.CRASH, Kind.HEARTBEAT_NAME));
 
-  /** The changes that only its own read shows to a holder that polls, and other rollbacks. */
-  private static final List<Kind> UNANNOUNCED =
+  /** What can change a record without its holder. */
+  private static final List<Kind> CHANGES =
       List.of(
           Kind.RECORD_LOST,
           Kind.DELETED_AFTER_A_READ,
@@ -166,17 +166,12 @@ record Plan(
   }
 
   /**
-   * The seed's plan on a store that shares renewals by polling: as MySQL, as PostgreSQL behind a
-   * pooler, or with only some processes behind one. It starts with a change of a quiescent record,
-   * often while the holder's reads are late.
+   * The seed's plan with every second member behind a pooler. It starts with a change of a
+   * quiescent record, often while the holder's reads are late.
    */
-  static Plan polling(long seed) {
+  static Plan partlyPooled(long seed) {
     Plan plan = of(seed);
-    SeededRandom random = SeededRandom.of(seed, "polling");
-    Notifications notifications =
-        random.chance(50)
-            ? Notifications.OFF
-            : random.chance(50) ? Notifications.POOLED : Notifications.ON;
+    SeededRandom random = SeededRandom.of(seed, "pooled");
     long ttlMillis = plan.ttlMillis;
     long atMillis = random.between(2 * ttlMillis, 3 * ttlMillis);
     int election = random.index(64);
@@ -186,24 +181,22 @@ record Plan(
       faults.add(
           new Fault(Kind.LATE_READS, Step.NONE, earlierMillis, election, 1 << 10, ttlMillis));
     }
-    Kind kind = UNANNOUNCED.get(random.index(UNANNOUNCED.size()));
+    Kind kind = CHANGES.get(random.index(CHANGES.size()));
     faults.add(new Fault(kind, Step.NONE, atMillis, election, random.index(1 << 12), ttlMillis));
     List<Episode> episodes = new ArrayList<>(plan.episodes);
     episodes.add(0, new Episode(faults, 2 * ttlMillis));
     Store store = plan.watches() ? Store.HINTS : plan.store;
     return new Plan(
-        seed, ttlMillis, notifications, true, store, plan.elections, plan.members, episodes);
+        seed, ttlMillis, Notifications.ON, true, store, plan.elections, plan.members, episodes);
   }
 
-  /** If the store polls and has notifications, every second member is behind a pooler. */
   Notifications notificationsOf(Seat seat) {
-    boolean isPooled = polls && notifications == Notifications.ON && seat.number() % 2 == 1;
-    return isPooled ? Notifications.POOLED : notifications;
+    return hasPooler && seat.number() % 2 == 1 ? Notifications.POOLED : notifications;
   }
 
   /** Whether every notification reaches every process, unless a fault prevents it. */
   boolean notifiesAll() {
-    return notifications == Notifications.ON && !polls;
+    return notifications == Notifications.ON && !hasPooler;
   }
 
   private static Store store(
@@ -317,12 +310,9 @@ record Plan(
     return store == Store.WATCHES;
   }
 
-  /**
-   * How often a client polls without notifications: a second with the default TTL. As on MySQL, a
-   * store that has none and shares renewals is polled several times between two renewals.
-   */
+  /** How often a standby polls without notifications: a second with the default TTL. */
   long pollMillis() {
-    return ttlMillis / (polls && notifications == Notifications.OFF ? 15 : 5);
+    return ttlMillis / 5;
   }
 
   /** The plans that lack one fault, or the last episode. */
@@ -344,6 +334,6 @@ record Plan(
   }
 
   private Plan with(List<Episode> others) {
-    return new Plan(seed, ttlMillis, notifications, polls, store, elections, members, others);
+    return new Plan(seed, ttlMillis, notifications, hasPooler, store, elections, members, others);
   }
 }

@@ -131,9 +131,6 @@ final class QueryJudge {
     Optional<Version> heartbeat = record.slot().map(environment.store::get);
     boolean isAcrossEpochs = heartbeat.filter(it -> !it.hasEpochOf(record)).isPresent();
     journal.reach(Reached.QUERY_OF_A_QUIESCENT_RECORD, heartbeat.isPresent());
-    journal.reach(
-        Reached.POLLED_RECORD_QUERIED_BY_0_11,
-        heartbeat.isPresent() && holder.polls && asked.by().name.startsWith("old"));
     Version whenAsked = environment.store.at(shown.election(), asked.atNanos());
     journal.reach(
         Reached.QUERY_ACROSS_EPOCHS,

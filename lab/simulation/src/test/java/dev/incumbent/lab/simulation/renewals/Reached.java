@@ -58,21 +58,7 @@ enum Reached {
   EARLIER_RELEASE_REVOKED_DURING_A_RESUBSCRIPTION,
   EARLIER_RELEASE_WAITED_TEN_MINUTES,
   /** The holder led for over four minutes after a write whose notification it had missed. */
-  EARLIER_RELEASE_WROTE_UNNOTICED,
-
-  /** These concern the quiescent records of a holder that polls. */
-  POLLED_QUIESCENCE,
-  POLLED_QUIESCENCE_WITH_LATE_READS,
-  POLLED_RECORD_DELETED,
-  POLLED_RECORD_RESTORED,
-  POLLED_RECORD_FAILED_OVER,
-  POLLED_RECORD_REVOKED_BY_0_10,
-  POLLED_RECORD_TAKEN_OVER_BY_0_11,
-  POLLED_RECORD_QUERIED_BY_0_11;
-
-  boolean needsPolling() {
-    return name().startsWith("POLLED");
-  }
+  EARLIER_RELEASE_WROTE_UNNOTICED;
 
   boolean needsEarlierRelease() {
     return name().startsWith("EARLIER_RELEASE");

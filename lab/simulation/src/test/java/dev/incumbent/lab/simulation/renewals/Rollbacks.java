@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * What S-2 no longer promises after a rollback: a lease that the store has lost can overlap with
  * that of a process which never saw it. That ends one TTL later, because the holder's next renewal
  * must notice the rollback. Only the loss of a single quiescent record can stay unnoticed until its
- * periodic rewrite, and only by a holder that does not poll.
+ * periodic rewrite.
  */
 final class Rollbacks {
   /** How long heartbeats alone may renew a record, on the slowest clock. */
@@ -37,13 +37,6 @@ final class Rollbacks {
       if (names.contains(record.name)) {
         boolean isQuiescent = record.hint().isPresent();
         environment.journal.reach(Reached.QUIESCENT_RECORD_ROLLED_BACK, isQuiescent);
-        ClientProcess holder = processes.get(record.holder());
-        if (isQuiescent && holder != null && holder.polls) {
-          boolean isDeleted = kind == Rollback.ONE_RECORD && restored.get(0).row.isEmpty();
-          environment.journal.reach(Reached.POLLED_RECORD_DELETED, isDeleted);
-          environment.journal.reach(Reached.POLLED_RECORD_RESTORED, kind == Rollback.RESTORE);
-          environment.journal.reach(Reached.POLLED_RECORD_FAILED_OVER, kind == Rollback.FAILOVER);
-        }
         lose(record, record, kind == Rollback.FAILOVER, isQuiescent && kind == Rollback.ONE_RECORD);
       } else if (slot.isPresent()) {
         lose(record, environment.store.get(slot.get()), kind == Rollback.FAILOVER, false);
@@ -73,7 +66,7 @@ final class Rollbacks {
                             && it.hasSeen(record.name)
                             && it.ttlNanos >= holder.ttlNanos))
             .toList();
-    long nanos = holder.ttlNanos + (mayGoUnnoticed && !holder.polls ? QUIESCENCE_NANOS : 0);
+    long nanos = holder.ttlNanos + (mayGoUnnoticed ? QUIESCENCE_NANOS : 0);
     losses.add(new Loss(record.name, holder, environment.scheduler.now() + nanos, witnesses));
   }
 

@@ -97,9 +97,9 @@ final class WriteJudge implements VersionedStore.Listener {
 
   private void checkHint(ClientProcess writer, Version after) {
     Notifications notifications = environment.plan.notificationsOf(writer.seat);
-    boolean isNotified = notifications == Notifications.ON || notifications == Notifications.LOSSY;
     if (!writer.seat.member().sharesRenewals()
-        || !(isNotified || writer.polls)
+        || notifications == Notifications.OFF
+        || notifications == Notifications.POOLED
         || after.name.startsWith("job/")) {
       journal.violate("hints", writer + " may not make this quiescent: " + after);
     }
@@ -115,17 +115,10 @@ final class WriteJudge implements VersionedStore.Listener {
   private void checkWriteOfQuiescent(ClientProcess writer, Version before, Version after) {
     Optional<EndReason> end = after.endOf(before.lastToken());
     boolean expires = end.equals(Optional.of(EndReason.EXPIRED));
-    ClientProcess holder = processes.get(before.holder());
-    if (holder != null && holder.polls) {
-      journal.reach(
-          Reached.POLLED_RECORD_REVOKED_BY_0_10, writer.isEarlier() && after.isWithdrawn());
-      journal.reach(
-          Reached.POLLED_RECORD_TAKEN_OVER_BY_0_11,
-          expires && !writer.isEarlier() && writer.name.startsWith("old"));
-    }
     if (writer.isEarlier()) {
       journal.reached.add(Reached.EARLIER_RELEASE_REWROTE_A_QUIESCENT_RECORD);
       journal.reach(Reached.EARLIER_RELEASE_WAITED_TEN_MINUTES, expires);
+      ClientProcess holder = processes.get(before.holder());
       journal.reach(
           Reached.EARLIER_RELEASE_REVOKED_DURING_A_RESUBSCRIPTION,
           after.isWithdrawn() && holder != null && !holder.subscription.isSubscribed());

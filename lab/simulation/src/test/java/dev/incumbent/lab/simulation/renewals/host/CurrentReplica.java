@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Adds what 0.10.0 lacks: shared renewals, and notifications that carry the record. It also runs
- * with 0.11.0, so {@code EarlierRelease} removes each call that this release lacks.
+ * with 0.11.0, so it may use only what that release has.
  */
 public final class CurrentReplica extends ReleasedReplica {
   public CurrentReplica(Settings settings, Surroundings surroundings) {
@@ -30,11 +30,6 @@ public final class CurrentReplica extends ReleasedReplica {
   @Override
   public void onSubscribed() {
     toNode(new StoreEvent.Resubscribed());
-  }
-
-  @Override
-  public void pollQuiescentRecords() {
-    node.pollQuiescentRecords();
   }
 
   @Override

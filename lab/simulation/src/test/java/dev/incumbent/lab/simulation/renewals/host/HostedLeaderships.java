@@ -91,12 +91,11 @@ final class HostedLeaderships {
     }
 
     @Override
-    public boolean isValidIn(long nanos) {
+    public boolean isValid() {
       RenewedLease lease = lease();
-      long wallMillis = surroundings.wallMillis() + nanos / 1_000_000;
       return !lost
           && lease != null
-          && lease.validAt(new ClockReading(surroundings.nanos() + nanos, wallMillis));
+          && lease.validAt(new ClockReading(surroundings.nanos(), surroundings.wallMillis()));
     }
 
     @Nullable RenewedLease lease() {

@@ -90,11 +90,6 @@ public interface Replica {
   /** The subscription has started. Earlier releases are not told. */
   default void onSubscribed() {}
 
-  /** The adapter shares renewals by polling from now on. No release supports that. */
-  default void pollQuiescentRecords() {
-    throw new UnsupportedOperationException();
-  }
-
   void onLockChanged(OptionalLong key, boolean borrowed);
 
   void onProbed(long call, Set<Long> held);
