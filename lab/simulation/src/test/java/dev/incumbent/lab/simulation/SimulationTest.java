@@ -61,6 +61,15 @@ class SimulationTest {
     assertThat(Simulation.run(2_000_005_942).violation()).isEmpty();
   }
 
+  /** After a power loss, the leader has a stream to only one node until its keepalive fails. */
+  @Test
+  void timesACrashOnlyAfterTheDeadStreamsAreReplaced() {
+    SimRun run = Simulation.run(3_469_789_258L);
+
+    assertThat(run.violation()).isEmpty();
+    assertThat(run.tally().of(Exercised.CRASH_TIMED)).isPositive();
+  }
+
   private static SimSoak assertNoViolationIn(long seeds) {
     SimSoak soak = new SimSoak(FROM, seeds, List.of(SimKind.STEADY));
 

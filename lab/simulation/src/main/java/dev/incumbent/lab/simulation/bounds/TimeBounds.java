@@ -13,6 +13,7 @@ import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimLeadership;
 import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.cluster.SimCluster;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.store.SimStore;
@@ -49,6 +50,9 @@ public final class TimeBounds {
 
   /** One probe interval until the lock is found free, and the 120 ms of L-1. */
   private static final long DETECTION_MILLIS = 50 + 120;
+
+  /** A client's keepalive of 8 s, an attempt that times out, and the backoff after it. */
+  private static final long RECONNECT_MILLIS = 12_000;
 
   private final SimWorld world;
   private final SimScenario.Shape shape;
@@ -156,7 +160,8 @@ public final class TimeBounds {
 
   /**
    * On a store, all processes start again first, because a lock that was lost during the faults is
-   * not advertised until its backoff is over.
+   * not advertised until its backoff is over. A cluster needs to see a majority of the streams
+   * close, so the clients must first have replaced those that the faults have silently ended.
    */
   private void crash() {
     if (store().isPresent() && world.scenario.detectsCrashes()) {
@@ -165,6 +170,12 @@ public final class TimeBounds {
       world.processes.forEach(SimProcess::start);
     } else if (store().isPresent() || shape.onSuspicionMask() == 0) {
       return;
+    } else if (world.coordinator instanceof SimCluster cluster) {
+      await(
+          "L-2",
+          "replacing the dead streams",
+          RECONNECT_MILLIS,
+          () -> clients().allMatch(cluster::isConnectedToAll));
     }
     SimLeadership leader = settle();
     if (leader.seen().revocation() != Revocation.ON_SUSPICION) {

@@ -69,6 +69,13 @@ public final class SimCluster implements SimCoordinator {
     return stray.flatMap(it -> it.find(address)).isPresent();
   }
 
+  /** Whether the client has a working stream to every node. */
+  public boolean isConnectedToAll(SimClient client) {
+    return group.members().stream()
+        .map(RaftMember::node)
+        .allMatch(node -> node.streams().stream().anyMatch(it -> it.connects(client)));
+  }
+
   /** The node that a new connection to that address reaches. */
   Optional<SimNode> nodeAt(String address) {
     return stray

@@ -62,6 +62,11 @@ public final class SimStream {
     return node;
   }
 
+  /** Whether it is that client's, and the node would learn of its end. */
+  boolean connects(SimClient other) {
+    return client == other && clientOpen && upstream.isOpen();
+  }
+
   void sendToNode(ClientMessage message) {
     upstream.send(
         () -> {

@@ -61,6 +61,10 @@ public final class SimNetwork {
       }
     }
 
+    public boolean isOpen() {
+      return !closed;
+    }
+
     /** Closes the pipe, and drops the messages in flight. */
     public void close() {
       if (!closed) {
