@@ -84,19 +84,42 @@ class ShardListenerTest {
     try (Replica a = start(List.of(Unstored.class), "a")) {
       Shards shards = a.bean(Shards.class);
       Await.until(() -> shards.owned().size() == 4);
-      Logger root = Logger.getLogger("");
-      List<Handler> handlers = List.of(root.getHandlers());
-      handlers.forEach(root::removeHandler); // as at SIGTERM
-      try {
-        a.stop();
-      } finally {
-        handlers.forEach(root::addHandler);
-      }
+      withoutLogHandlers(a::stop);
 
       assertThat(output.getAll())
           .containsOnlyOnce("onClose of shard 3 of 'tenants' failed")
           .contains("the disk is full");
       assertThat(shards.status().failures()).isEqualTo(4);
+    }
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void logsNoErrorForAnOnCloseThatFailsAfterItsLease(CapturedOutput output) throws Exception {
+    Shard ended;
+    try (Replica a = start(List.of(Idle.class), "a")) {
+      Shards shards = a.bean(Shards.class);
+      Await.until(() -> shards.owned().size() == 4);
+      ended = shards.call(0, Shard::current);
+    }
+
+    withoutLogHandlers(
+        () ->
+            assertThatThrownBy(() -> ShardListeners.close(new Unstored(), ended))
+                .hasMessage("the disk is full"));
+
+    assertThat(output.getAll()).doesNotContain("onClose of shard");
+  }
+
+  /** As at SIGTERM. */
+  private static void withoutLogHandlers(Runnable action) {
+    Logger root = Logger.getLogger("");
+    List<Handler> handlers = List.of(root.getHandlers());
+    handlers.forEach(root::removeHandler);
+    try {
+      action.run();
+    } finally {
+      handlers.forEach(root::addHandler);
     }
   }
 

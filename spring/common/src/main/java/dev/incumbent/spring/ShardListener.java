@@ -7,9 +7,9 @@ import dev.incumbent.shards.Shards;
  * A bean that loads a shard's state when this replica gets the shard, and stores it before the
  * shard moves. A group can have one. It may inject the group's {@link Shards} bean.
  *
- * <p>Guarantees: H-6, as in {@link Shards}. {@link PerShard} methods and {@link Shards#call} run
- * only between the two hooks, which run under the shard's leadership. Both may be
- * {@code @Transactional}.
+ * <p>Guarantees: <a href="{@docRoot}/guarantees.html#H-6">H-6</a>. {@link PerShard} methods and
+ * {@link Shards#call} run only between the two hooks, which run under the shard's leadership. Both
+ * may be {@code @Transactional}.
  *
  * <p>The application fails to start if the group is unknown or has another listener, or if a hook
  * is {@code @Async}, {@link PerShard} or {@link LeaderOnly}.

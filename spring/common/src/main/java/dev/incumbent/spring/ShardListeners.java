@@ -51,13 +51,15 @@ final class ShardListeners implements SmartInitializingSingleton {
 
   /**
    * The group logs a failure through {@code java.util.logging}, whose handlers the JVM removes at
-   * SIGTERM. That is when most shards close, so Spring's own log then reports the loss.
+   * SIGTERM. That is when most shards close, so Spring's own log then reports the loss. After a
+   * lost lease, a failure is expected, because the fence rejects the hook's writes.
    */
-  private static void close(ShardListener listener, Shard shard) throws Exception {
+  static void close(ShardListener listener, Shard shard) throws Exception {
     try {
       listener.onClose(shard);
     } catch (Exception | Error e) {
-      if (Logger.getLogger("").getHandlers().length == 0) {
+      if (Logger.getLogger("").getHandlers().length == 0
+          && !shard.leadership().remaining().isZero()) {
         String lost = "onClose of shard %s of '%s' failed. What it has not stored is lost.";
         new LogAccessor(Shards.class).error(e, lost.formatted(shard.number(), listener.group()));
       }
