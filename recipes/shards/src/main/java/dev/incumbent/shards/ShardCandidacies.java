@@ -172,7 +172,7 @@ final class ShardCandidacies {
     return host.isStore() ? ShardPace.MAX_YOUNG : Shards.MAX_COUNT;
   }
 
-  /** A move lasts until its shard is served. One that nobody opens counts for a drain timeout. */
+  /** A move lasts until its shard is served. If no member opens it, that is a drain timeout. */
   private int countMoves(List<MemberReport> members, long nowNanos) {
     BitSet moves = new BitSet();
     entries.forEach((shard, entry) -> moves.set(shard, entry.isMoving(nowNanos)));

@@ -86,7 +86,9 @@ final class JdbcCalls {
         new Semaphore(dialect.batches().isPresent() ? unreserved : Integer.MAX_VALUE, true);
   }
 
-  /** How many writes may wait for locked rows at once: half of the shared connections, or one. */
+  /**
+   * How many writes may wait for locked rows concurrently: half of the shared connections, or one.
+   */
   int singleWriters() {
     return Math.max(1, unreserved / 2);
   }

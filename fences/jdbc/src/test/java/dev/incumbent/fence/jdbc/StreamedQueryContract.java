@@ -179,7 +179,7 @@ abstract class StreamedQueryContract {
     connection.close();
   }
 
-  /** As after {@code cancel()} or a timeout, the error is among the rows that nobody reads. */
+  /** As after {@code cancel()} or a timeout, the error is among the unread rows. */
   @ParameterizedTest
   @ValueSource(strings = {"close", "execute"})
   final void keepsTheConnectionIfAnAbandonedResultFails(String next) throws Exception {

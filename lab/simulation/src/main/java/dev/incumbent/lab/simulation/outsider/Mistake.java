@@ -12,7 +12,7 @@ enum Mistake {
   TTL_TOO_LONG(7, true),
   /** The same, but it may fall back to a shorter one, as a lock group does. */
   TTL_SHORTENED(10, false),
-  /** It makes more changes at once than may wait. */
+  /** It makes more concurrent changes than may wait. */
   FLOOD(3, false),
   /** It uses more elections than a store's client remembers. */
   MANY_ELECTIONS(4, true),
