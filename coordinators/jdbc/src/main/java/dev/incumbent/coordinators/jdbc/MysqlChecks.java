@@ -26,7 +26,7 @@ final class MysqlChecks {
   private final JdbcAddress address;
   private final boolean isMysql;
 
-  /** The MySQL database of the first connection from the application's pool; empty until then. */
+  /** The MySQL database in which the application's pool first had the tables; empty until then. */
   private final AtomicReference<String> database = new AtomicReference<>("");
 
   private final boolean isUtf8mb3;

@@ -65,14 +65,15 @@ final class StoreIdentity {
       return new PooledConnection(connection, before);
     }
     try {
-      mysql.requireSameDatabase(connection);
       if (cluster.isPresent()) {
+        mysql.requireSameDatabase(connection);
         requireSame(StoreSchema.existingCluster(connection, dialect));
       } else {
         String found =
             createsTables
                 ? StoreSchema.clusterOf(connection, dialect)
                 : StoreSchema.requireCluster(connection, dialect);
+        mysql.requireSameDatabase(connection);
         if (adopt(found)) {
           dialect.inspectTables(connection, address.label());
         }

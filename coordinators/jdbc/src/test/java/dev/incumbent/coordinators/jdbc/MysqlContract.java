@@ -251,6 +251,20 @@ abstract class MysqlContract extends StoreContract {
     }
   }
 
+  @Test
+  final void recoversFromAFirstConnectionInADatabaseThatCannotHaveTheTables() throws Exception {
+    try (HikariDataSource pool = pool(emptyDatabase());
+        JdbcLeaseStore store = open(pool)) {
+      try (Connection other = pool.getConnection();
+          Statement statement = other.createStatement()) {
+        statement.execute("USE information_schema");
+      }
+      assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
+
+      assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
+    }
+  }
+
   /** MariaDB's driver accepts only utf8mb4. */
   @Test
   final void rejectsOnlyFourByteNamesWithUtf8mb3() throws Exception {
