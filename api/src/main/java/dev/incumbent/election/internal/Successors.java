@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class Successors {
   private static final String NONE =
       "election '%s' has no waiting candidate with a priority above -1000, so there is no successor: start another replica first";
-  private static final String SHARD =
+  public static final String SHARD =
       "election '%s' is a shard, and its group assigns its shards: to move them off a replica, drain that replica";
 
   private Successors() {}

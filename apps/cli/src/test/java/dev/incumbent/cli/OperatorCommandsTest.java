@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.election.CampaignConfig;
@@ -96,6 +97,27 @@ class OperatorCommandsTest {
 
       refused(run(node, "handover", shard), ExitCode.NO, "its group assigns its shards");
       refused(run(node, "handover", shard, "--to=b"), ExitCode.NO, "its group assigns its shards");
+    }
+  }
+
+  @Test
+  void theNamedSuccessorOfAShardIsJudgedAsInAnyElection() throws Exception {
+    String shard = "tenants/shard/7";
+    try (Node node = start("node");
+        Incumbent replica = Incumbent.with(node.connect(ClientConfig.of("replica")))) {
+      LeadOptions anna = LeadOptions.defaults().candidate("anna");
+      Candidacy owner = replica.lead(shard, anna, it -> it.stopSignal().await());
+      Await.until(() -> owner.findLeadership().isPresent());
+
+      refused(run(node, "handover", shard, "--to=anna"), ExitCode.BAD_INPUT, "current leader");
+      assertThat(run(node, "handover", shard, "--to=bert", "--json").err())
+          .startsWith("{")
+          .contains("\"value\":\"bert\"");
+
+      LeadOptions lastResort = anna.candidate("bert").priority(-CampaignConfig.MAX_PRIORITY);
+      replica.lead(shard, lastResort, it -> it.stopSignal().await());
+      Await.until(() -> run(node, "show", shard).out().contains("bert"));
+      done(run(node, "handover", shard, "--to=bert"), "bert 2");
     }
   }
 

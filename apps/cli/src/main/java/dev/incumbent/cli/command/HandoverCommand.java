@@ -52,8 +52,7 @@ public final class HandoverCommand implements Runnable {
     try (Coordinator coordinator = options.connectWithoutBound();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
       if (named.isPresent() && ShardName.parse(election).filter(it -> !it.isSlot()).isPresent()) {
-        // For its explanation of why the named replica is not a candidate.
-        read(coordinator).ifPresent(Successors::require);
+        options.output().aside(Successors.SHARD.formatted(name));
       }
       Optional<ElectionView> before = named.isPresent() ? Optional.empty() : read(coordinator);
       CandidateName successor =
