@@ -13,6 +13,7 @@ import dev.incumbent.monitor.format.JobTableOutput;
 import dev.incumbent.periodic.JobSchedule;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -60,7 +61,11 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
     Optional<Instant> instant = Optional.ofNullable(scheduledFor).map(JobArguments::parseInstant);
     JobInfo before = database.read(store -> store.get(job));
     long known = before.lastRun().map(RunRecord::number).orElse(0L);
-    instant.ifPresent(it -> warnOfDuplicate(before, it));
+    if (instant.isPresent() && before.runRequested()) {
+      options.output().aside("a run is already requested, possibly for this instant");
+    } else {
+      instant.ifPresent(this::warnOfDuplicate);
+    }
     boolean isNew =
         database.write(
             store -> instant.isPresent() ? store.runNow(job, instant.get()) : store.runNow(job));
@@ -91,17 +96,20 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
     return ExitCode.DONE;
   }
 
-  private void warnOfDuplicate(JobInfo info, Instant instant) {
-    JobArguments.findDuplicate(database.read(store -> store.history(job, COMPARED_RUNS)), instant)
-        .map(
-            it ->
-                "run %s for this instant %s, so another run may duplicate its effects"
-                    .formatted(
-                        it.number(),
-                        it.state() == RunState.SUCCEEDED ? "has succeeded" : "is still active"))
-        .ifPresent(options.output()::warn);
-    if (info.runRequested()) {
-      options.output().warn("a run is already requested, possibly for this instant");
+  /** This is only advice, so a failed read must not prevent the request. */
+  private void warnOfDuplicate(Instant instant) {
+    try {
+      JobArguments.findDuplicate(database.read(store -> store.history(job, COMPARED_RUNS)), instant)
+          .map(
+              it ->
+                  "run %s for this instant %s, so another run may duplicate its effects"
+                      .formatted(
+                          it.number(),
+                          it.state() == RunState.SUCCEEDED ? "has succeeded" : "is still active"))
+          .ifPresent(options.output()::warn);
+    } catch (CompletionException e) {
+      String cause = Objects.requireNonNullElse(e.getCause(), e).getMessage();
+      options.output().warn("cannot check whether this instant has already run: " + cause);
     }
   }
 

@@ -188,6 +188,7 @@ class JobsCommandTest {
     assertThat(queued.out())
         .isEqualTo("{\"job\":\"invoices\",\"alreadyRequested\":false,\"run\":null}\n");
     assertFails(jobs(repeat + "0"), ExitCode.NO, "a run is already requested");
+    assertThat(jobs(repeat + "0 --json").err()).startsWith("{\"error\":").hasLineCount(1);
 
     mayEnd.countDown();
     Await.until(
@@ -198,6 +199,23 @@ class JobsCommandTest {
     assertThat(jobs(repeat + "60s").err()).contains("run 3 for this instant has succeeded");
     Await.until(() -> runs.get() == 4);
     assertThat(jobs("run invoices --for 2020-03-01T03:00Z --wait 60s").err()).isEmpty();
+  }
+
+  @Test
+  void requestsAnInstantEvenIfTheHistoryCannotBeRead() throws Exception {
+    deploy();
+    jobs("run invoices --wait 60s");
+    jobs("run invoices --wait 60s");
+    try (Connection connection = DriverManager.getConnection(url, "app", PASSWORD);
+        Statement statement = connection.createStatement()) {
+      statement.executeUpdate("UPDATE incumbent_job SET state = 'unreadable' WHERE run = 1");
+    }
+
+    CommandLineRun queued = jobs("run invoices --for 2020-02-29T03:00Z --wait 0");
+
+    assertThat(queued.exitCode()).as(queued.err()).isZero();
+    assertThat(queued.err()).contains("cannot check whether this instant has already run");
+    Await.until(() -> runs.get() == 3);
   }
 
   @Test
