@@ -61,6 +61,10 @@ final class ConnectionPool {
   private final List<Thread> borrowers = new ArrayList<>();
   private final int most;
   private Optional<PooledConnection> lastRenewing = Optional.empty();
+
+  /** Why the last attempt to borrow from the application's pool failed; empty if it succeeded. */
+  private volatile Optional<String> borrowFailure = Optional.empty();
+
   private long replacedNanos;
   private boolean closed;
 
@@ -101,9 +105,11 @@ final class ConnectionPool {
     }
   }
 
+  /** Callers also queue while the application's pool is slow to fail, as Agroal is in an outage. */
   SQLException exhausted() {
+    Optional<String> cause = findFailure().or(() -> borrowFailure.filter(it -> isEmpty()));
     return new SQLException(
-        findFailure().orElse("all of the coordinator's connections are in use"), "08001");
+        cause.orElse("all of the coordinator's connections are in use"), "08001");
   }
 
   /** Empty while there is a connection. Asks outside the lock, because a proxy can block. */
@@ -181,8 +187,10 @@ final class ConnectionPool {
     Optional<PooledConnection> made = Optional.empty();
     try {
       made = Optional.of(opening.open());
+      borrowFailure = Optional.empty();
       attempt.complete(null);
     } catch (SQLException | RuntimeException | Error e) {
+      borrowFailure = Optional.ofNullable(e instanceof SQLException ? e.getMessage() : null);
       attempt.completeExceptionally(e);
     }
     if (!finishBorrowing(made)) {

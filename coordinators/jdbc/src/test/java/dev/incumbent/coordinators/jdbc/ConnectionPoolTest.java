@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +105,27 @@ final class ConnectionPoolTest {
     assertThat(second.get(2, TimeUnit.MINUTES)).isSameAs(only);
     kept.close();
     Await.until("closing ends the wait for the pool", () -> !available.hasQueuedThreads());
+  }
+
+  @Test
+  void blamesTheFailureToBorrowOnlyWhileItHasNoConnection() throws Exception {
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    ConnectionPool.Opening borrowing =
+        () -> {
+          if (isDown.get()) {
+            throw new SQLException("Connection refused");
+          }
+          return open();
+        };
+    var kept = new ConnectionPool(borrowing, Optional::empty, 1, true, Stores.PATIENT, nanos::get);
+
+    assertThatThrownBy(() -> kept.take(false)).hasMessage("Connection refused");
+    assertThat(kept.exhausted().getMessage()).isEqualTo("Connection refused");
+
+    isDown.set(false);
+    PooledConnection unused = kept.take(false);
+    assertThat(kept.exhausted().getMessage()).contains("are in use");
+    kept.close();
   }
 
   /** HikariCP 6 starts a thread to close an evicted connection. */
