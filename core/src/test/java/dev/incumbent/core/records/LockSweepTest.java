@@ -171,6 +171,7 @@ final class LockSweepTest {
   @Tag("simulation")
   @Tag("ci")
   void readsAThousandLiveLocksPerSweepAcrossRanges() {
+    world.checksInvariantsEvery(500);
     StoreClient sweeper = sweeper();
     sweeper.wire().scansAtMost(100);
     holder("a#lock", 1_200);

@@ -40,6 +40,8 @@ final class StoreWorld {
   private boolean away;
   private long notifications;
   private boolean notifies;
+  private long clientEvents;
+  private int eventsPerCheck = 1;
   private Optional<String> server = Optional.empty();
   private StoreCapabilities capabilities =
       new StoreCapabilities(false, Duration.ofMillis(POLL_MILLIS), Duration.ofMillis(500));
@@ -84,6 +86,15 @@ final class StoreWorld {
     capabilities =
         new StoreCapabilities(true, Duration.ofMillis(pollMillis), capabilities.smallestLease());
     notifies(true);
+  }
+
+  /** A check of the invariants visits every record, which is too slow for thousands of them. */
+  void checksInvariantsEvery(int events) {
+    eventsPerCheck = events;
+  }
+
+  boolean isInvariantCheckDue() {
+    return ++clientEvents % eventsPerCheck == 0;
   }
 
   /** Whether notifications arrive. */
