@@ -18,10 +18,8 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -33,6 +31,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @Tag("spring")
 @Isolated
 class ShardListenerTest {
+  @RegisterExtension final ConsoleLog log = new ConsoleLog();
+
   private static final List<Class<?>> TALLY = List.of(Tally.class, Replica.Scheduling.class);
 
   private final TestCoordinator coordinator = TestCoordinator.start();
@@ -79,14 +79,13 @@ class ShardListenerTest {
   }
 
   @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void logsAFailedOnCloseAfterTheJvmHasRemovedItsLogHandlers(CapturedOutput output) {
+  void logsAFailedOnCloseAfterTheJvmHasRemovedItsLogHandlers() {
     try (Replica a = start(List.of(Unstored.class), "a")) {
       Shards shards = a.bean(Shards.class);
       Await.until(() -> shards.owned().size() == 4);
       withoutLogHandlers(a::stop);
 
-      assertThat(output.getAll())
+      assertThat(log.text())
           .containsOnlyOnce("onClose of shard 3 of 'tenants' failed")
           .contains("the disk is full");
       assertThat(shards.status().failures()).isEqualTo(4);
@@ -94,8 +93,7 @@ class ShardListenerTest {
   }
 
   @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void logsNoErrorForAnOnCloseThatFailsAfterItsLease(CapturedOutput output) throws Exception {
+  void logsNoErrorForAnOnCloseThatFailsAfterItsLease() throws Exception {
     Shard ended;
     try (Replica a = start(List.of(Idle.class), "a")) {
       Shards shards = a.bean(Shards.class);
@@ -108,7 +106,7 @@ class ShardListenerTest {
             assertThatThrownBy(() -> ShardListeners.close(new Unstored(), ended))
                 .hasMessage("the disk is full"));
 
-    assertThat(output.getAll()).doesNotContain("onClose of shard");
+    assertThat(log.text()).doesNotContain("onClose of shard");
   }
 
   /** As at SIGTERM. */
