@@ -183,12 +183,14 @@ class RaftLeaderLossTest {
           }
         };
 
+    // Without its peers' reports it also misses crashes, so other seeds violate L-1.
     assertThat(
             LongStream.rangeClosed(1, 100)
                 .mapToObj(seed -> Simulation.run(withFaults(seed), ignoresPeers, false))
                 .flatMap(it -> it.violation().stream())
+                .filter(it -> String.valueOf(it.getMessage()).startsWith("L-3:"))
                 .findFirst())
-        .hasValueSatisfying(it -> assertThat(it).hasMessageStartingWith("L-3:"));
+        .isPresent();
   }
 
   /** Changes of the Raft leader, each just after a fault of a process or of a node. */
