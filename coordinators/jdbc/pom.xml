@@ -84,13 +84,6 @@
       <version>${hikari.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Quarkus' pool. -->
-    <dependency>
-      <groupId>io.agroal</groupId>
-      <artifactId>agroal-pool</artifactId>
-      <version>${agroal-2.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>

@@ -1,6 +1,5 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.coordinators.jdbc.internal.ApplicationPool;
 import dev.incumbent.coordinators.jdbc.internal.DriverConnections;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -8,13 +7,14 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.sql.DataSource;
 
 /**
  * Liveness locks on MySQL and MariaDB. The owner holds a user-level lock on a dedicated connection,
@@ -61,12 +61,11 @@ final class UserLocks extends SessionLocks {
     }
     if (isLent()) {
       dedicated.start(this::hold);
-    } else if (address.pool().filter(UserLocks::isTooSmall).isPresent()) {
+    } else if (address.pool().filter(it -> size(it) < MIN_POOL_SIZE).isPresent()) {
       reportUnavailable(
-          "it keeps one more connection, so the data source must be a HikariCP or Agroal pool of at"
-              + " least "
+          "it keeps one more connection, so the data source must be a HikariCP pool of at least "
               + MIN_POOL_SIZE
-              + " connections. Enlarge the pool, or connect to the elections with a URL");
+              + " connections. Use such a pool, or connect to the elections with a URL");
     } else {
       if (address.pool().isPresent()) {
         LOG.log(Level.INFO, "Fast failover keeps one more connection of the application's pool.");
@@ -166,9 +165,21 @@ final class UserLocks extends SessionLocks {
         .isPresent();
   }
 
-  /** So is one of unknown size, since the lock could take the application's last connection. */
-  private static boolean isTooSmall(DataSource pool) {
-    return ApplicationPool.of(pool).maxSize() < MIN_POOL_SIZE;
+  /** The pool's size; 0 if unknown, since the lock could take the application's last connection. */
+  private static int size(Wrapper pool) {
+    return findNumber(pool, "com.zaxxer.hikari.HikariDataSource", "getMaximumPoolSize")
+        .map(Number::intValue)
+        .orElse(0);
+  }
+
+  /** By reflection, because this module depends on neither the drivers nor the pool. */
+  private static Optional<Number> findNumber(Wrapper wrapper, String className, String getter) {
+    try {
+      Class<?> type = Class.forName(className);
+      return Optional.ofNullable((Number) type.getMethod(getter).invoke(wrapper.unwrap(type)));
+    } catch (ReflectiveOperationException | SQLException | RuntimeException | LinkageError e) {
+      return Optional.empty();
+    }
   }
 
   /** The names are shared by all databases of a server. */

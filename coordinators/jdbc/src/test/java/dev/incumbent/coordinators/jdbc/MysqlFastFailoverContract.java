@@ -14,8 +14,6 @@ import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.MysqlServer;
-import io.agroal.api.AgroalDataSource;
-import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -380,39 +378,19 @@ abstract class MysqlFastFailoverContract {
     }
 
     assertThat(record().holderHint("lock")).isEmpty();
-    assertThat(request(store(pool)).take()).contains("HikariCP or Agroal pool of at least 9");
+    assertThat(request(store(pool)).take()).contains("HikariCP pool of at least 9");
   }
 
   @Test
   final void aPoolOfUnknownSizeKeepsItsConnectionsForTheApplication() throws Exception {
     String url = url().replace("jdbc:mysql:", "jdbc:mariadb:").replace("DISABLED", "disable");
     DataSource pool = closing(new MariaDbPoolDataSource(url + "&maxPoolSize=3"));
-    assertThat(request(store(pool)).take()).contains("HikariCP or Agroal pool of at least 9");
+    assertThat(request(store(pool)).take()).contains("HikariCP pool of at least 9");
   }
 
   @Test
   final void aLargePoolLendsAConnectionAndGetsItBackWithoutTheLock() throws Exception {
-    assertLendsAConnection(pool(UserLocks.MIN_POOL_SIZE));
-  }
-
-  @Test
-  final void anAgroalPoolLendsAConnectionOnlyIfItIsLarge() throws Exception {
-    assertThat(request(store(agroal(UserLocks.MIN_POOL_SIZE - 1))).take()).contains("at least 9");
-
-    assertLendsAConnection(agroal(UserLocks.MIN_POOL_SIZE));
-  }
-
-  private DataSource agroal(int size) throws Exception {
-    String url = url().replace("jdbc:mysql:", "jdbc:mariadb:").replace("DISABLED", "disable");
-    return closing(
-        AgroalDataSource.from(
-            new AgroalDataSourceConfigurationSupplier()
-                .connectionPoolConfiguration(
-                    it -> it.maxSize(size).connectionFactoryConfiguration(c -> c.jdbcUrl(url)))));
-  }
-
-  private void assertLendsAConnection(DataSource pool) throws Exception {
-    leadThrough(pool);
+    leadThrough(pool(UserLocks.MIN_POOL_SIZE));
     String lock = awaitAdvertisedLock();
     assertThat(holder(lock)).isNotEqualTo("null");
 

@@ -82,19 +82,6 @@ public final class ApplicationPool {
         : source;
   }
 
-  /** The maximum number of connections, or 0 if it is unknown. */
-  public int maxSize() {
-    try {
-      return switch (product) {
-        case HIKARI -> (Integer) call(pool, "getMaximumPoolSize");
-        case AGROAL -> (Integer) call(pool, "getConfiguration.connectionPoolConfiguration.maxSize");
-        default -> 0;
-      };
-    } catch (SQLException | RuntimeException e) {
-      return 0;
-    }
-  }
-
   public boolean isKnown() {
     return product != Product.OTHER;
   }
