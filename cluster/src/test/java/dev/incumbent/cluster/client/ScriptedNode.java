@@ -164,18 +164,17 @@ final class ScriptedNode implements AutoCloseable {
     send(new ServerMessage.Leader(1, true, Optional.of(address())));
   }
 
+  /** Like a real node, it replies to a campaign before it sends the grant. */
   private void answer(ClientMessage.Request request) {
-    if (!answers.containsKey(request.sequence())) {
+    boolean isNew = !answers.containsKey(request.sequence());
+    if (isNew) {
       answers.put(
           request.sequence(),
           new ServerMessage.Response(
               request.session(), request.sequence(), apply(request.operation())));
     }
     send(answers.get(request.sequence()));
-  }
-
-  private OperationResult apply(Operation operation) {
-    if (operation instanceof Operation.Campaign campaign && grants) {
+    if (isNew && grants && request.operation() instanceof Operation.Campaign campaign) {
       long token = ++lastToken;
       tell(
           new SessionEvent.Granted(
@@ -185,7 +184,11 @@ final class ScriptedNode implements AutoCloseable {
               new GrantId(token, token),
               fences,
               predecessors));
-    } else if (operation instanceof Operation.Release release) {
+    }
+  }
+
+  private OperationResult apply(Operation operation) {
+    if (operation instanceof Operation.Release release) {
       tell(new SessionEvent.Ended(release.election(), release.token(), release.reason()));
     } else if (operation instanceof Operation.Put) {
       return new OperationResult.Written(1);
