@@ -381,6 +381,10 @@ final class JobInvariants {
         .formatted(run.number(), run.scheduledFor(), run.attempts(), run.token(), run.state());
   }
 
+  long countRunsBefore(Instant instant) {
+    return scheduledRuns.keySet().stream().filter(instant::isAfter).count();
+  }
+
   /** From {@code calm} on, no fault has an effect any more, so every instant must succeed. */
   Coverage finish(JobRow row, Instant healed, Instant calm, Instant end) {
     check(openRequests == 0 && row.request().isEmpty(), "Request: a requested run never started");

@@ -157,6 +157,9 @@ final class JobSimulation {
     after(seconds(120), this::fault);
     after(Duration.between(time, HEALED), this::heal);
     runUntil(END);
+    // After a deployment on a clock that was days behind, the correction looks like an outage
+    // (J-4). Up to 1,000 extra instants then run first, each for at most 10 s.
+    runUntil(END.plusSeconds(10 * invariants.countRunsBefore(START.minus(Duration.ofHours(1)))));
     return invariants.finish(
         read().rows().get(JOB), HEALED, HEALED.plus(Duration.ofMinutes(50)), END);
   }

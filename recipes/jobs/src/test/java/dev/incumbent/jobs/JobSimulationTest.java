@@ -47,6 +47,12 @@ class JobSimulationTest {
     simulate(only == null ? 1 : only, only == null ? 5 : only);
   }
 
+  @Test
+  @Tag("simulation")
+  void j4_aBacklogAfterAClockJumpIsWorkedOff() throws SQLException {
+    assertThat(JobSimulation.violation(3_901_308_310L, Optional.empty())).isEmpty();
+  }
+
   @ParameterizedTest
   @EnumSource
   void scriptedFaultsKeepTheRules(FaultScript script) throws SQLException {
