@@ -8,6 +8,7 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.records.step.StoreAction;
 import dev.incumbent.core.records.step.StoreEvent;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.store.StoredRecord;
 import java.util.Optional;
@@ -91,6 +92,23 @@ final class QueriedLeaseTest {
     query(world, client);
 
     assertThat(millisToLead(client, false)).isBetween(TTL_MILLIS, TTL_MILLIS + 300);
+  }
+
+  @ParameterizedTest(name = "{0} other elections")
+  @CsvSource({"999,true", "1000,false"})
+  void s2_remembersAThousandQueriedElections(int others, boolean waits) {
+    StoreClient client = open("b");
+    StoreClient holder = lead("a");
+    query(world, client);
+    holder.stop();
+    world.put(Optional.empty());
+    for (int i = 0; i < others; i++) {
+      var other = new Query.Election(new ElectionName("other-" + i));
+      client.send(new ClientMessage.Read(2 + i, other, false));
+      world.run(10);
+    }
+
+    assertThat(millisToLead(client, false) >= TTL_MILLIS).isEqualTo(waits);
   }
 
   @Test

@@ -22,16 +22,17 @@ final class MonitorSoakTest {
   private static final List<String> PAGES =
       List.of("/", "/data/attention", "/data/elections", "/data/jobs", "/data/nodes");
 
-  private static final String SEEN = "a client remembers the last tokens of 1,000 elections (S-1)";
+  private static final String SEEN = "a client remembers 1,000 queried elections (S-1, S-2)";
   private static final String FENCE = "a removed job keeps its fence row";
 
-  /** What remains of a cycle's election and job. */
+  /** What remains of a cycle's election and job. A remembered election takes 11 objects. */
   private static final List<Bound> REMOVED =
       List.of(
           Bound.atMost(1_100, ".*: instances of .*\\.(ElectionName|TreeMap\\$Entry)", SEEN),
-          Bound.perCycle(3, ".*: instances of (java.lang.String|\\[B)", SEEN),
-          Bound.perCycle(10, ".*: live objects", SEEN),
-          Bound.perCycle(400, ".*: live bytes", SEEN),
+          Bound.atMost(1_100, ".*: instances of .*\\.(QueriedRecord.*|RecordState\\$Mark)", SEEN),
+          Bound.perCycle(5, ".*: instances of (java.lang.String|\\[B|java.util.Optional)", SEEN),
+          Bound.perCycle(26, ".*: live objects", SEEN),
+          Bound.perCycle(1_000, ".*: live bytes", SEEN),
           Bound.perCycle(1, "database: rows of incumbent_fence", FENCE),
           Bound.perCycle(200, "database: stored bytes of incumbent_fence", FENCE));
 
