@@ -85,12 +85,26 @@ final class DeadlockRival implements AutoCloseable {
     FutureTask<Boolean> waiting =
         new FutureTask<>(
             () -> {
-              execute(connection, OPENING_UPDATE);
+              awaitVictim();
               connection.rollback();
               return true;
             });
     new Thread(waiting).start();
     return waiting;
+  }
+
+  /**
+   * On H2, a waiter spins if the victim has rolled back to a savepoint. Both can then find the
+   * deadlock at once, and this session fails to abort a victim that has just aborted itself.
+   */
+  private void awaitVictim() throws SQLException {
+    try {
+      execute(connection, OPENING_UPDATE);
+    } catch (SQLException e) {
+      if (!e.getMessage().matches("(?s).*illegally transitioned from \\w+ to ROLLING_BACK.*")) {
+        throw e;
+      }
+    }
   }
 
   static void execute(Connection connection, String sql) throws SQLException {
