@@ -39,6 +39,7 @@ final class HttpFenceStandbyTest {
     leader = Leading.connect(uri, Duration.ofMinutes(1));
     standby = Leading.connect(uri, Duration.ofMinutes(1));
     var unused = Await.answer(Leading.lead(leader, "leader"));
+    Await.until("the standby has connected", () -> standby.health().canLead());
   }
 
   @AfterEach
