@@ -10,7 +10,7 @@
   <description>Debezium's embedded engine on the leader, with fenced writes and offsets</description>
 
   <properties>
-    <incumbent.version>0.12.0</incumbent.version>
+    <incumbent.version>0.13.0</incumbent.version>
     <debezium.version>3.7.1.Final</debezium.version>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.install.skip>true</maven.install.skip>

@@ -18,7 +18,7 @@
   <description>A service, a transactional job and a lock, fenced through Micronaut Data</description>
 
   <properties>
-    <incumbent.version>0.12.0</incumbent.version>
+    <incumbent.version>0.13.0</incumbent.version>
     <jdk.version>17</jdk.version>
     <release.version>17</release.version>
     <exec.mainClass>dev.incumbent.examples.micronaut.Application</exec.mainClass>

@@ -17,7 +17,7 @@
   <description>A Spring Boot application whose pods elect a leader through a Kubernetes Lease</description>
 
   <properties>
-    <incumbent.version>0.12.0</incumbent.version>
+    <incumbent.version>0.13.0</incumbent.version>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 

@@ -17,7 +17,7 @@
   <description>A Spring Boot web application that locks an order while it is paid</description>
 
   <properties>
-    <incumbent.version>0.12.0</incumbent.version>
+    <incumbent.version>0.13.0</incumbent.version>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 

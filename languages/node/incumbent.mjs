@@ -1631,4 +1631,4 @@ export class FakeRun extends Run {
 /** A leadership for your tests, with the controls of a FakeRun. */
 export class FakeLeadership extends FakeRun {}
 
-export const VERSION = "0.12.0";
+export const VERSION = "0.13.0";

@@ -17,7 +17,7 @@
   </modules>
 
   <properties>
-    <incumbent.version>0.12.0</incumbent.version>
+    <incumbent.version>0.13.0</incumbent.version>
     <quarkus.version>3.33.2</quarkus.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.compiler.release>17</maven.compiler.release>
