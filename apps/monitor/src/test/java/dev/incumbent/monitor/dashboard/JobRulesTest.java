@@ -48,7 +48,9 @@ class JobRulesTest {
         overdue,
         Optional.empty(),
         failed,
-        Optional.ofNullable(last));
+        Optional.ofNullable(last),
+        false,
+        Optional.empty());
   }
 
   /** A run whose latest attempt started, and unless it is running also ended, so long ago. */
@@ -249,7 +251,8 @@ class JobRulesTest {
             Optional.empty(),
             false,
             run,
-            true);
+            true,
+            Optional.empty());
     assertThat(kinds(slow, election().led(100)))
         .containsExactly(Kind.SLOW)
         .noneMatch(it -> it.critical);

@@ -97,7 +97,8 @@ final class TableProtectionTest {
                   List.of(Operation.values()),
                   List.of(),
                   List.of(),
-                  true));
+                  true,
+                  false));
     }
     assertThat(db.attempt(TableProtection.of("low").unprotectSql())).contains("Name that table");
   }

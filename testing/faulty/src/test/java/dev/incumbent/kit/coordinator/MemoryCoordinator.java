@@ -239,7 +239,9 @@ final class MemoryCoordinator implements Coordinator {
         it.preference(),
         it.onlyIfVacant(),
         it.campaignAgainAfterLoss(),
-        it.lockDelay());
+        it.lockDelay(),
+        it.fastFailover(),
+        it.maxOutage());
   }
 
   @Override
