@@ -1,20 +1,15 @@
 package dev.incumbent.election;
 
 import dev.incumbent.election.internal.LeadershipFrame;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.Collections;
+import dev.incumbent.election.internal.Lineage;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +35,6 @@ import org.jspecify.annotations.Nullable;
  * href="{@docRoot}/guarantees.html#S-3">S-3</a>).
  */
 public final class CurrentLeadership {
-  private static final Logger LOG = System.getLogger(CurrentLeadership.class.getName());
-
-  /** An executor is often wrapped again for each task. */
-  private static final Set<Executor> WARNED_OF =
-      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-
   private CurrentLeadership() {}
 
   /** Returns the calling thread's innermost leadership, or empty if it has none. */
@@ -62,7 +51,8 @@ public final class CurrentLeadership {
       throws Exception {
     LeadershipFrame before = LeadershipFrame.innermost();
     LeadershipFrame.set(new LeadershipFrame(leadership, false, before));
-    try {
+    Lineage.Scope lineage = Lineage.entering(leadership);
+    try (lineage) {
       return work.call();
     } finally {
       LeadershipFrame.set(before);
@@ -89,47 +79,48 @@ public final class CurrentLeadership {
       same = same.outer();
     }
     LeadershipFrame.set(leadership == null ? null : new LeadershipFrame(leadership, true, same));
-    return new Propagation(before);
+    return new Propagation(before, leadership == null ? () -> {} : Lineage.NONE.set());
   }
 
   /**
    * Runs {@code work} on the calling thread without its leaderships, so that the tasks that it
-   * starts inherit none and can outlive a lock or run: {@code runDetached(() -> mail.sendAsync())}.
+   * starts remember none and can outlive their leader: {@code runDetached(() -> mail.sendAsync())}.
    *
    * <p>Not guaranteed: any fencing of {@code work} or its tasks. A stale leader's are stored too.
    */
   public static void runDetached(Runnable work) {
-    bind(null, work).run();
+    Lineage.Scope lineage = Lineage.NONE.set();
+    try (lineage) {
+      bind(null, work).run();
+    }
   }
 
   /**
    * Returns a task that runs {@code work} under the calling thread's current leadership, on
-   * whichever thread executes it.
+   * whichever thread executes it. If the calling thread is itself a task without a leadership, the
+   * result remembers the same work.
    */
   public static Runnable wrap(Runnable work) {
-    return find().map(leadership -> bind(leadership, work)).orElse(work);
+    return find()
+        .map(leadership -> bind(leadership, work))
+        .orElseGet(() -> Lineage.capture().bindScheduled(work, false));
   }
 
   /**
    * Returns an executor that runs each task under the leadership of the thread that submits it.
    *
-   * <p>Not guaranteed: a leadership for a continuation, such as that of {@code thenRunAsync}, which
-   * a timer or I/O thread may submit. Use {@link Leadership#executor} for those. If the executor
-   * was wrapped under a leadership, the first task that has none logs a warning.
+   * <p>A timer or I/O thread may submit a continuation, such as that of {@code thenRunAsync}. If
+   * the executor was wrapped under a leadership, a task whose submitter has none remembers that
+   * one, so its commits are checked.
    */
   public static Executor wrap(Executor executor) {
-    Optional<ElectionName> creator = find().map(Leadership::election);
-    AtomicBoolean mayWarn = new AtomicBoolean(creator.isPresent());
+    Lineage creator = Lineage.capture();
     return work -> {
-      if (find().isEmpty() && mayWarn.getAndSet(false) && WARNED_OF.add(executor)) {
-        LOG.log(
-            Level.WARNING,
-            ("A task is not fenced: the leader of '%s' wrapped its executor with"
-                    + " CurrentLeadership.wrap, but thread '%s', which submitted it, has no"
-                    + " leadership. Use leadership.executor(pool) instead.")
-                .formatted(creator.orElseThrow().value(), Thread.currentThread().getName()));
+      if (find().isPresent()) {
+        executor.execute(wrap(work));
+      } else {
+        Lineage.captureOr(creator).execute(executor, work);
       }
-      executor.execute(wrap(work));
     };
   }
 
@@ -147,12 +138,13 @@ public final class CurrentLeadership {
    */
   public static <T extends @Nullable Object> Callable<T> wrapCallable(Callable<T> work) {
     Leadership leadership = find().orElse(null);
-    if (leadership == null) {
+    Lineage lineage = Lineage.current();
+    if (leadership == null && lineage.isEmpty()) {
       return work;
     }
     return () -> {
-      Propagation propagation = propagate(leadership);
-      try (propagation) {
+      Lineage.Scope scope = leadership == null ? lineage.enter() : propagate(leadership)::close;
+      try (scope) {
         return work.call();
       }
     };
@@ -161,12 +153,13 @@ public final class CurrentLeadership {
   /** Like {@link #wrapCallable}, for methods such as {@code CompletableFuture.supplyAsync}. */
   public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
     Leadership leadership = find().orElse(null);
-    if (leadership == null) {
+    Lineage lineage = Lineage.current();
+    if (leadership == null && lineage.isEmpty()) {
       return work;
     }
     return () -> {
-      Propagation propagation = propagate(leadership);
-      try (propagation) {
+      Lineage.Scope scope = leadership == null ? lineage.enter() : propagate(leadership)::close;
+      try (scope) {
         return work.get();
       }
     };
@@ -185,10 +178,12 @@ public final class CurrentLeadership {
   public static final class Propagation implements AutoCloseable {
     private final Thread thread = Thread.currentThread();
     private final @Nullable LeadershipFrame before;
+    private final Lineage.Scope lineage;
     private boolean closed;
 
-    private Propagation(@Nullable LeadershipFrame before) {
+    private Propagation(@Nullable LeadershipFrame before, Lineage.Scope lineage) {
       this.before = before;
+      this.lineage = lineage;
     }
 
     /**
@@ -205,6 +200,7 @@ public final class CurrentLeadership {
       }
       if (!closed) {
         closed = true;
+        lineage.close();
         LeadershipFrame.set(before);
       }
     }

@@ -44,6 +44,10 @@ final class ClientProblems {
           + " Await the task before returning, or start it in CurrentLeadership.runDetached(...)"
           + " to run it unfenced.";
 
+  private static final String TASK_REJECTED =
+      "A task was rejected, because the work of '%s' that started it has ended or was replaced."
+          + " If the task must outlive that work, start it in CurrentLeadership.runDetached(...).";
+
   private static final String OVERDUE =
       "A request in election '%s' has waited for longer than a lease (unanswered: %s, releases among them: %s)."
           + " Check the coordinator's availability, load and latency.";
@@ -100,12 +104,21 @@ final class ClientProblems {
   }
 
   /** Reports a task that was rejected after its work had finished, and returns the text. */
-  synchronized String outlived(ElectionName election) {
+  String outlived(ElectionName election) {
+    return reportTask(election, OUTLIVED);
+  }
+
+  /** Reports the rejection of a task that only remembers its work, and returns the text. */
+  String taskRejected(ElectionName election) {
+    return reportTask(election, TASK_REJECTED);
+  }
+
+  private synchronized String reportTask(ElectionName election, String text) {
     String name =
         LockNames.parse(election.value())
             .map(stripe -> LockNames.entryName(stripe.group()))
             .orElse(election.value());
-    WorkProblem problem = new WorkProblem(Kind.MISUSE, name, OUTLIVED.formatted(name));
+    WorkProblem problem = new WorkProblem(Kind.MISUSE, name, text.formatted(name));
     expire();
     boolean fits = outlived.size() < MAX_OUTLIVED || outlived.containsKey(name);
     if (fits && outlived.put(name, new DatedProblem(problem, nanos.getAsLong())) == null) {

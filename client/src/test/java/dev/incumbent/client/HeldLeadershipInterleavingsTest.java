@@ -8,10 +8,12 @@ import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.core.session.RenewedLease;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.StartedTasks;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +74,15 @@ class HeldLeadershipInterleavingsTest {
 
     Shipped(SharedLease cell) {
       held =
-          new HeldLeadership(grant(), List.of(), cell, CLOCKS, Runnable::run, why -> {}, why -> {});
+          new HeldLeadership(
+              grant(),
+              List.of(),
+              cell,
+              CLOCKS,
+              Runnable::run,
+              why -> {},
+              why -> {},
+              new StartedTasks(Optional::empty, () -> ""));
     }
 
     @Override

@@ -12,6 +12,8 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.StartedTasks;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
@@ -32,7 +34,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 class HeldLeadershipTest {
@@ -47,7 +48,14 @@ class HeldLeadershipTest {
   private final List<String> givenUp = new ArrayList<>();
   private final HeldLeadership held =
       new HeldLeadership(
-          grant(), List.of(), cell, clocks, Runnable::run, givenUp::add, givenUp::add);
+          grant(),
+          List.of(),
+          cell,
+          clocks,
+          Runnable::run,
+          givenUp::add,
+          givenUp::add,
+          new StartedTasks(Optional::empty, () -> ""));
 
   private static RenewedLease until(long seconds) {
     return new RenewedLease(new ClockReading(0, 0), seconds * SECOND, OptionalLong.of(500));
@@ -289,28 +297,22 @@ class HeldLeadershipTest {
   }
 
   @Test
-  void aWrappedExecutorWarnsOnceOfATaskWithoutALeadership() throws Exception {
-    List<Optional<Leadership>> seen = new ArrayList<>();
-    Runnable task = () -> seen.add(CurrentLeadership.find());
+  void s3_aTaskWhoseSubmitterHasNoLeadershipRemembersTheOneThatWrappedItsExecutor()
+      throws Exception {
+    List<List<Leadership>> seen = new ArrayList<>();
+    Runnable task =
+        () -> {
+          assertThat(CurrentLeadership.find()).isEmpty();
+          seen.add(Lineage.current().leaderships());
+        };
     Executor pool = Runnable::run;
-    List<String> warnings = new ArrayList<>();
-    Logger log = Logger.getLogger(CurrentLeadership.class.getName());
-    log.setFilter(record -> !warnings.add(record.getMessage()));
-    try {
-      CurrentLeadership.wrap(pool).execute(task);
-      Executor wrapped = held.call(() -> CurrentLeadership.wrap(pool));
-      held.executor(pool).execute(() -> wrapped.execute(task));
-      assertThat(warnings).isEmpty();
+    Executor wrapped = held.call(() -> CurrentLeadership.wrap(pool));
 
-      wrapped.execute(task);
-      wrapped.execute(task);
-      held.call(() -> CurrentLeadership.wrap(pool)).execute(task);
-    } finally {
-      log.setFilter(null);
-    }
+    CurrentLeadership.wrap(pool).execute(task);
+    wrapped.execute(task);
+    CurrentLeadership.runDetached(() -> wrapped.execute(task));
 
-    assertThat(warnings).singleElement().asString().contains("'orders'", "leadership.executor");
-    assertThat(seen).hasSize(5).containsOnlyOnce(Optional.of(held));
+    assertThat(seen).containsExactly(List.of(), List.of(held), List.of());
   }
 
   @Test

@@ -8,6 +8,9 @@ public interface FencedLeadership {
   /** Whether the calling thread has an open transaction in one of those fences' stores. */
   boolean isInTransaction();
 
+  /** Returns the tasks that remember this leadership. */
+  StartedTasks tasks();
+
   /** Only sets the stop signal. The lease is still renewed, and no drain bound starts. */
   void signalStop(StopSignal.Cause cause);
 

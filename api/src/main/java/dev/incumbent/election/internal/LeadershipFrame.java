@@ -4,6 +4,8 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.GrantId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -68,6 +70,20 @@ public record LeadershipFrame(
   /** Returns this frame and those further up the stack, innermost first. */
   public Stream<LeadershipFrame> stack() {
     return Stream.iterate(this, Objects::nonNull, LeadershipFrame::outer);
+  }
+
+  /**
+   * Returns the leaderships that work in this frame is checked against, outermost first: its own,
+   * and each entered one that has not opted out.
+   */
+  public List<Leadership> checked() {
+    List<Leadership> all = new ArrayList<>(List.of(leadership));
+    for (LeadershipFrame frame = outer; frame != null; frame = frame.outer) {
+      if (!frame.isPropagated && !FenceOptOut.coversOuter(frame.leadership.grant())) {
+        all.add(0, frame.leadership);
+      }
+    }
+    return all;
   }
 
   /** Replaces the calling thread's stack. */

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.election.internal.FenceOptOut;
 import dev.incumbent.fencing.internal.SqlCommands;
 import dev.incumbent.fencing.internal.StatementObservers;
 import dev.incumbent.fencing.internal.StatementObservers.CommitObserver;

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.election.internal.FenceOptOut;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
-package dev.incumbent.fence.jdbc;
+package dev.incumbent.election.internal;
 
-import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.fencing.GrantId;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,18 +8,23 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread's opt-out from fencing. It covers only the leaderships that the thread had when it
- * began, so that nested work of another election is fenced again, by that election alone.
+ * A thread's opt-out from fencing. It covers only the leaderships that the thread had when it began
+ * or remembered, so that nested work of another election is fenced again, by that election alone.
  *
  * @param isActive false inside {@code withFence}
  * @param origin the thread's innermost frame when it began
  * @param optedOut each leadership that has opted out, and the one that was innermost then
+ * @param hidden what the thread remembered when it opted out under {@code origin}
  */
-record FenceOptOut(
-    boolean isActive, @Nullable LeadershipFrame origin, Map<GrantId, GrantId> optedOut) {
+public record FenceOptOut(
+    boolean isActive,
+    @Nullable LeadershipFrame origin,
+    Map<GrantId, GrantId> optedOut,
+    Lineage hidden) {
   private static final ThreadLocal<@Nullable FenceOptOut> CURRENT = new ThreadLocal<>();
 
-  static <T extends @Nullable Object> T call(boolean optsOut, Callable<T> work) throws Exception {
+  public static <T extends @Nullable Object> T call(boolean optsOut, Callable<T> work)
+      throws Exception {
     FenceOptOut before = CURRENT.get();
     if (before == null && !optsOut) {
       return work.call();
@@ -36,8 +40,13 @@ record FenceOptOut(
         optedOut.values().removeIf(own::equals);
       }
     }
-    CURRENT.set(new FenceOptOut(optsOut, origin, optedOut));
-    try {
+    Lineage remembered = Lineage.current();
+    if (remembered.isEmpty() && before != null && coversThread()) {
+      remembered = before.hidden;
+    }
+    CURRENT.set(new FenceOptOut(optsOut, origin, optedOut, remembered));
+    Lineage.Scope scope = (optsOut ? Lineage.NONE : remembered).set();
+    try (scope) {
       return work.call();
     } finally {
       if (before == null) {
@@ -53,7 +62,7 @@ record FenceOptOut(
    * opt-out is not, so that it is fenced even if its executor runs it on the calling thread.
    */
   @SuppressWarnings("ReferenceEquality") // Two tasks of one leadership have equal frames.
-  static boolean coversThread() {
+  public static boolean coversThread() {
     FenceOptOut optOut = CURRENT.get();
     LeadershipFrame current = LeadershipFrame.innermost();
     return optOut != null
@@ -63,7 +72,7 @@ record FenceOptOut(
   }
 
   /** Whether an outer leadership of the calling thread has opted out. */
-  static boolean coversOuter(GrantId grant) {
+  public static boolean coversOuter(GrantId grant) {
     FenceOptOut optOut = CURRENT.get();
     return optOut != null && optOut.optedOut.containsKey(grant);
   }

@@ -1,0 +1,54 @@
+package dev.incumbent.election.internal;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A task that an orderly end of its {@link Lineage}'s work awaits, until it has run or is
+ * discarded. The task must keep this object reachable: one that is garbage counts as discarded.
+ *
+ * <p>Threads: thread-safe.
+ */
+public final class Submission {
+  /** A task that has run for this long is a loop, which would only delay every hand-over. */
+  private static final long MAX_RUN_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final Lineage lineage;
+  private volatile BooleanSupplier isDiscarded = () -> false;
+  private volatile long startNanos;
+  private volatile boolean hasStarted;
+
+  Submission(Lineage lineage) {
+    this.lineage = lineage;
+    lineage.leaderships().forEach(it -> Lineage.tasks(it).add(this));
+  }
+
+  /** Runs the task on the calling thread until the result is closed, even if it was discarded. */
+  public Lineage.Scope enter() {
+    startNanos = System.nanoTime();
+    hasStarted = true;
+    Lineage.Scope scope = lineage.set();
+    return () -> {
+      scope.close();
+      discard();
+    };
+  }
+
+  /** Ends the wait for a task that was rejected, dropped or cancelled. Idempotent. */
+  public void discard() {
+    lineage.leaderships().forEach(it -> Lineage.tasks(it).remove(this));
+  }
+
+  /**
+   * Ends the wait once the condition holds, such as {@code future::isCancelled}.
+   *
+   * @param condition polled on another thread during the wait; it must neither block nor throw
+   */
+  public void discardWhen(BooleanSupplier condition) {
+    isDiscarded = condition;
+  }
+
+  boolean isAwaited(long nowNanos) {
+    return !isDiscarded.getAsBoolean() && !(hasStarted && nowNanos - startNanos > MAX_RUN_NANOS);
+  }
+}
