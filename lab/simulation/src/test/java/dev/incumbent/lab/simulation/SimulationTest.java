@@ -70,6 +70,15 @@ class SimulationTest {
     assertThat(run.tally().of(Exercised.CRASH_TIMED)).isPositive();
   }
 
+  /** The first waiter polls every 125 ms, so it learns of the leader's lock only after 100 ms. */
+  @Test
+  void timesFastFailoverOnlyAfterEveryWaiterCouldSeeTheLock() {
+    SimRun run = Simulation.run(1_357_002_490L);
+
+    assertThat(run.violation()).isEmpty();
+    assertThat(run.tally().of(Exercised.FAST_FAILOVER_TIMED)).isPositive();
+  }
+
   private static SimSoak assertNoViolationIn(long seeds) {
     SimSoak soak = new SimSoak(FROM, seeds, List.of(SimKind.STEADY));
 

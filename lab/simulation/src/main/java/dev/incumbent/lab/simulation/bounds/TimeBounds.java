@@ -48,8 +48,10 @@ public final class TimeBounds {
    */
   private static final long CONFLICTS_MILLIS = 3 * 75;
 
+  private static final long PROBE_MILLIS = 50;
+
   /** One probe interval until the lock is found free, and the 120 ms of L-1. */
-  private static final long DETECTION_MILLIS = 50 + 120;
+  private static final long DETECTION_MILLIS = PROBE_MILLIS + 120;
 
   /** A client's keepalive of 8 s, an attempt that times out, and the backoff after it. */
   private static final long RECONNECT_MILLIS = 12_000;
@@ -177,7 +179,9 @@ public final class TimeBounds {
           RECONNECT_MILLIS,
           () -> clients().allMatch(cluster::isConnectedToAll));
     }
-    SimLeadership leader = settle();
+    // L-1's bound is for a waiter that has seen the lock held: it must read the grant, and probe.
+    SimLeadership leader =
+        settle(store().isPresent() ? pollMillis() + PROBE_MILLIS + SLACK_MILLIS : 0);
     if (leader.seen().revocation() != Revocation.ON_SUSPICION) {
       return;
     }
@@ -190,12 +194,19 @@ public final class TimeBounds {
     }
   }
 
-  /** Waits for a leader with every other process in the queue, and then for a random time. */
   private SimLeadership settle() {
+    return settle(0);
+  }
+
+  /** Waits for a leader with every other process in the queue, and then for a random time. */
+  private SimLeadership settle(long minMillis) {
     long untilNanos = world.scheduler.now() + (3_000 + 20 * shape.ttlMillis()) * Scheduler.MILLI;
     while (world.scheduler.now() < untilNanos) {
       Optional<SimLeadership> leader = settledLeader();
-      advance(leader.isEmpty() ? 20 : 100 + random.between(0, shape.ttlMillis() / 2));
+      advance(
+          leader.isEmpty()
+              ? 20
+              : Math.max(minMillis, 100 + random.between(0, shape.ttlMillis() / 2)));
       if (leader.isPresent() && leader.equals(settledLeader())) {
         return leader.get();
       }
