@@ -37,7 +37,8 @@ public enum Released {
   V0_8("ad3bf07d"),
   V0_9("502dd70a"),
   V0_10("c8d1979e"),
-  V0_11("1a46070f");
+  V0_11("1a46070f"),
+  V0_12("44f634b7");
 
   private final String commit;
 

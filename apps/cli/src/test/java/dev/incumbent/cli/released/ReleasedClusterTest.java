@@ -109,6 +109,7 @@ final class ReleasedClusterTest {
           case V0_9 -> 7_910_662_773_244L;
           case V0_10 -> 7_931_406_297_244L;
           case V0_11 -> 7_964_456_007_744L;
+          case V0_12 -> 7_988_834_759_244L;
         };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());
@@ -131,7 +132,8 @@ final class ReleasedClusterTest {
         answer.assertStillGivenBy(nodes.uri());
       }
       boolean endsAt9002 =
-          Set.of(Released.V0_3, Released.V0_5, Released.V0_10, Released.V0_11).contains(release);
+          Set.of(Released.V0_3, Released.V0_5, Released.V0_10, Released.V0_11, Released.V0_12)
+              .contains(release);
       assertNextTokenIsAbove(endsAt9002 ? 9_002 : 9_003, nodes.uri());
     }
   }
