@@ -81,10 +81,6 @@ final class ClientProcess implements Surroundings {
     subscription = new Subscription(link, environment.plan.notificationsOf(seat), this::onCarried);
   }
 
-  boolean isEarlier() {
-    return seat.member().earlier();
-  }
-
   boolean isUp() {
     return crashedNanos.isEmpty();
   }

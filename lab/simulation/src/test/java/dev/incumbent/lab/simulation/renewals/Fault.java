@@ -22,8 +22,8 @@ record Fault(Kind kind, Step step, long delayMillis, int election, int detail, l
 
   enum Kind {
     CRASH,
-    /** Every candidate of this version crashes, and those of an earlier release start. */
-    DOWNGRADE,
+    /** Every candidate crashes, and all start again. */
+    CRASH_OF_ALL,
     /** A clean shutdown, and a restart with another TTL. */
     RESTART,
     START,

@@ -52,7 +52,7 @@ final class Faults {
     at(fault.millis(), () -> {});
     switch (fault.kind()) {
       case CRASH -> crash(fault, target);
-      case DOWNGRADE -> downgrade(fault);
+      case CRASH_OF_ALL -> crashAll(fault);
       case RESTART -> restart(fault, target);
       case START -> world.start(stoppedSeat(fault));
       case PAUSE -> pause(target, fault.millis());
@@ -146,7 +146,6 @@ final class Faults {
       target.subscription.restart(20 + fault.millis() / 8);
     }
     List<ClientProcess> running = world.running();
-    // The last process is an earlier release's, if there is one.
     ClientProcess operator =
         pick(running, fault.detail() % 4 > 0 ? running.size() - 1 : fault.detail() >> 2);
     switch (fault.kind()) {
@@ -187,12 +186,10 @@ final class Faults {
     return world.store.get(electionOf(fault).name()).slot().orElse(Version.HEARTBEATS + 0);
   }
 
-  /** A stopped member, an earlier release's if possible. */
+  /** A stopped member, if there is one. */
   private Seat stoppedSeat(Fault fault) {
     List<Seat> stopped = world.seats.stream().filter(it -> !it.machine().isUp()).toList();
-    List<Seat> earlier = stopped.stream().filter(it -> it.member().earlier()).toList();
-    return pick(
-        !earlier.isEmpty() ? earlier : !stopped.isEmpty() ? stopped : world.seats, fault.detail());
+    return pick(stopped.isEmpty() ? world.seats : stopped, fault.detail());
   }
 
   private static boolean mayStop(ClientProcess process) {
@@ -208,17 +205,9 @@ final class Faults {
     }
   }
 
-  private void downgrade(Fault fault) {
-    world.running().stream()
-        .filter(it -> mayStop(it) && !it.isEarlier())
-        .forEach(it -> it.crash(false));
-    boolean mixed = world.plan.isMixed();
-    at(
-        fault.millis(),
-        () ->
-            world.seats.stream()
-                .filter(it -> it.member().earlier() == mixed)
-                .forEach(world::start));
+  private void crashAll(Fault fault) {
+    world.running().stream().filter(Faults::mayStop).forEach(it -> it.crash(false));
+    at(fault.millis(), () -> world.seats.forEach(world::start));
   }
 
   private void restart(Fault fault, ClientProcess target) {
@@ -292,9 +281,7 @@ final class Faults {
   }
 
   private List<ClientProcess> standbysOf(ClientProcess holder) {
-    return world.running().stream()
-        .filter(it -> it != holder && mayStop(it) && !it.isEarlier())
-        .toList();
+    return world.running().stream().filter(it -> it != holder && mayStop(it)).toList();
   }
 
   private void jumpWallClock(ClientProcess target, long millis) {

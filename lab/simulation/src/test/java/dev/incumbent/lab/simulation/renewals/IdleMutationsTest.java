@@ -23,18 +23,14 @@ class IdleMutationsTest {
   public static final class Search implements BiPredicate<long[], String> {
     @Override
     public boolean test(long[] seeds, String rule) {
-      try (EarlierRelease earlier = EarlierRelease.of(EarlierRelease.Release.V0_10)) {
-        for (long seed : seeds) {
-          Journal journal = IdleSimulation.run(Plan.of(seed), Optional.of(earlier), false);
-          if (journal.violations.containsKey(rule)) {
-            System.out.println("seed " + seed + ", " + rule + ": " + journal.violations.get(rule));
-            return true;
-          }
+      for (long seed : seeds) {
+        Journal journal = IdleSimulation.run(Plan.of(seed), Optional.empty(), false);
+        if (journal.violations.containsKey(rule)) {
+          System.out.println("seed " + seed + ", " + rule + ": " + journal.violations.get(rule));
+          return true;
         }
-        return false;
-      } catch (Exception e) {
-        throw new IllegalStateException(e);
       }
+      return false;
     }
   }
 
@@ -48,16 +44,6 @@ class IdleMutationsTest {
           .as("%s is violated in %d seeds", rule, MAX_SEEDS)
           .isTrue();
     }
-  }
-
-  @Test
-  void s2_detectsAQuiescentRecordThatStoresTheRealTtl() throws Exception {
-    assertDetected(
-        33,
-        "I7",
-        "machine/RecordMachine",
-        "isQuiescent ? QuiescentHint.STORED_TTL_MILLIS : writer.ttlMillis()",
-        "writer.ttlMillis()");
   }
 
   /** Fixed in 0.12.0. */

@@ -9,30 +9,21 @@ public final class IdleSeeds {
 
   /** Runs seeds 1 to {@code count}, and calls {@code afterEach} after each one. */
   public static void run(long count, Runnable afterEach) {
-    try (EarlierRelease earlier = EarlierRelease.of(EarlierRelease.Release.V0_10)) {
-      for (long seed = 1; seed <= count; seed++) {
-        IdleSimulation.run(Plan.of(seed), Optional.of(earlier), false);
-        afterEach.run();
-      }
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
+    for (long seed = 1; seed <= count; seed++) {
+      IdleSimulation.run(Plan.of(seed), Optional.empty(), false);
+      afterEach.run();
     }
   }
 
-  /**
-   * The digests of a range of seeds. Mixed plans run beside 0.10.0, and half of the rest 0.11.0.
-   */
+  /** The digests of a range of seeds. The odd ones run beside the last release. */
   public static long[] digests(long from, long count) {
-    try (EarlierRelease v10 = EarlierRelease.of(EarlierRelease.Release.V0_10);
-        EarlierRelease v11 = EarlierRelease.of(EarlierRelease.Release.V0_11)) {
+    try (LastRelease release = LastRelease.load()) {
       return LongStream.range(from, from + count)
-          .mapToObj(Plan::of)
-          .mapToLong(
-              plan -> {
-                Optional<EarlierRelease> earlier =
-                    Optional.of(plan.isMixed() ? v10 : v11).filter(it -> plan.seed() % 4 != 0);
-                return IdleSimulation.run(plan, earlier, true).digest();
-              })
+          .map(
+              seed ->
+                  IdleSimulation.run(
+                          Plan.of(seed), Optional.of(release).filter(it -> seed % 2 != 0), true)
+                      .digest())
           .toArray();
     } catch (Exception e) {
       throw new IllegalStateException(e);

@@ -16,12 +16,6 @@ import java.util.stream.IntStream;
  * crashes, and must be replaced in time (L-1).
  */
 final class IdleSimulation {
-  /** An earlier release waits for the stored TTL, and again after a rollback. */
-  private static final long EARLIER_RELEASE_MILLIS = 21 * 60_000;
-
-  /** With a shorter TTL, that wait costs too many events, so a candidate of this version starts. */
-  private static final long LEAST_TTL_FOR_LONG_WAITS_MILLIS = 45_000;
-
   private final IdleWorld world;
   private final Plan plan;
   private final Faults faults;
@@ -38,8 +32,8 @@ final class IdleSimulation {
   }
 
   /** Runs a plan, and reports an exception of the protocol as a violation. */
-  static Journal run(Plan plan, Optional<EarlierRelease> earlier, boolean traces) {
-    IdleWorld world = new IdleWorld(plan, earlier, traces);
+  static Journal run(Plan plan, Optional<LastRelease> release, boolean traces) {
+    IdleWorld world = new IdleWorld(plan, release, traces);
     try {
       new IdleSimulation(world).run();
     } catch (RuntimeException e) {
@@ -51,11 +45,11 @@ final class IdleSimulation {
   }
 
   /** Removes faults from a failing plan for as long as it still violates that rule. */
-  static Plan shrink(Plan plan, Optional<EarlierRelease> earlier, String rule) {
+  static Plan shrink(Plan plan, Optional<LastRelease> release, String rule) {
     return plan.smaller().stream()
-        .filter(it -> run(it, earlier, false).violations.containsKey(rule))
+        .filter(it -> run(it, release, false).violations.containsKey(rule))
         .findFirst()
-        .map(it -> shrink(it, earlier, rule))
+        .map(it -> shrink(it, release, rule))
         .orElse(plan);
   }
 
@@ -123,13 +117,7 @@ final class IdleSimulation {
       }
       long waitedMillis = (world.scheduler.now() - startNanos) / Scheduler.MILLI;
       for (int election : leaderless) {
-        boolean onlyEarlier = candidatesOf(election).stream().allMatch(ClientProcess::isEarlier);
-        if (onlyEarlier
-            && plan.ttlMillis() < LEAST_TTL_FOR_LONG_WAITS_MILLIS
-            && waitedMillis == 0) {
-          world.seats.forEach(world::start);
-        } else if (waitedMillis
-            > 2 * longestTtlMillis() + (onlyEarlier ? EARLIER_RELEASE_MILLIS : 0)) {
+        if (waitedMillis > 2 * longestTtlMillis()) {
           Version record = world.store.get(plan.elections().get(election).name());
           world.journal.violate("I11", "no leader after the faults: " + record);
           return;
@@ -156,8 +144,8 @@ final class IdleSimulation {
 
   /**
    * Whatever has happened, an idle record becomes quiescent again unless it may not. Then it costs
-   * at most one periodic rewrite in that time, which each candidate of this version reads. A
-   * standby with a preference also reads it once per interval.
+   * at most one periodic rewrite in that time, which each candidate reads. A standby with a
+   * preference also reads it once per interval.
    */
   private void checkIdleCost(long millis) {
     long idleSinceNanos = world.scheduler.now() - 3 * longestTtlMillis() * Scheduler.MILLI;
@@ -167,7 +155,6 @@ final class IdleSimulation {
       Optional<ClientProcess> holder = world.leases.leader(record.name);
       if (holder.filter(it -> it.seat.member().sharesRenewals()).isPresent()
           && !record.name.startsWith("job/")
-          && record.waiters().stream().noneMatch(it -> world.processes.get(it).isEarlier())
           && world
               .store
               .at(record.name, idleSinceNanos)
@@ -196,7 +183,7 @@ final class IdleSimulation {
   /** A monitor's session reads some record in place of every second ping, so it is left out. */
   private long callsFor(String record) {
     return world.running().stream()
-        .filter(it -> !it.isEarlier() && !it.seat.member().campaigns().isEmpty())
+        .filter(it -> !it.seat.member().campaigns().isEmpty())
         .mapToLong(it -> it.calls.count(record))
         .sum();
   }

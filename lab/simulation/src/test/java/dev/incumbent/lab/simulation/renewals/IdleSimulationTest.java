@@ -19,33 +19,29 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs seeds of the {@link IdleSimulation}. Odd seeds have processes of 0.10.0, and even seeds run
- * with and without those of each later release. Each seed also runs with some processes behind a
- * pooler. Releases need the git history. A failure leaves the trace of its minimal plan in {@code
- * target}.
+ * Runs seeds of the {@link IdleSimulation}, with and without processes of the last release, which
+ * needs the git history. Each seed also runs with some processes behind a pooler. A failure leaves
+ * the trace of its minimal plan in {@code target}.
  */
 class IdleSimulationTest {
   private static final long FROM = Long.getLong("seeds.from", 1);
-  private static final long SEEDS = Long.getLong("seeds.count", 400);
+  private static final long SEEDS = Long.getLong("seeds.count", 200);
   private static final int TRACED_FAILURES = 3;
 
   @Test
   @Tag("simulation")
   @Tag("ci")
   void violatesNothingInThisVersion() throws IOException {
-    assertNoViolation(Optional.empty(), false);
+    assertNoViolation(Plan::of, Optional.empty(), it -> true);
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @Test
   @Tag("simulation")
-  void violatesNothingBesideAnEarlierRelease(EarlierRelease.Release release) throws Exception {
-    try (EarlierRelease earlier = EarlierRelease.of(release)) {
-      assertNoViolation(Optional.of(earlier), !release.knowsHeartbeats());
+  void violatesNothingBesideTheLastRelease() throws Exception {
+    try (LastRelease release = LastRelease.load()) {
+      assertNoViolation(Plan::of, Optional.of(release), it -> true);
     }
   }
 
@@ -53,43 +49,29 @@ class IdleSimulationTest {
   @Tag("simulation")
   @Tag("ci")
   void violatesNothingPartlyBehindAPooler() throws IOException {
-    assertNoViolation(Plan::partlyPooled, Optional.empty(), false, Reached.QUIESCENCE::equals);
+    assertNoViolation(Plan::partlyPooled, Optional.empty(), Reached.QUIESCENCE::equals);
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @Test
   @Tag("simulation")
-  void violatesNothingPartlyBehindAPoolerBesideAnEarlierRelease(EarlierRelease.Release release)
-      throws Exception {
-    try (EarlierRelease earlier = EarlierRelease.of(release)) {
-      boolean mixed = !release.knowsHeartbeats();
-      assertNoViolation(
-          Plan::partlyPooled, Optional.of(earlier), mixed, Reached.QUIESCENCE::equals);
+  void violatesNothingPartlyBehindAPoolerBesideTheLastRelease() throws Exception {
+    try (LastRelease release = LastRelease.load()) {
+      assertNoViolation(Plan::partlyPooled, Optional.of(release), Reached.QUIESCENCE::equals);
     }
   }
 
-  private static void assertNoViolation(Optional<EarlierRelease> earlier, boolean mixed)
-      throws IOException {
-    assertNoViolation(Plan::of, earlier, mixed, it -> it.needsEarlierRelease() == mixed);
-  }
-
   private static void assertNoViolation(
-      LongFunction<Plan> plans,
-      Optional<EarlierRelease> earlier,
-      boolean mixed,
-      Predicate<Reached> required)
+      LongFunction<Plan> plans, Optional<LastRelease> release, Predicate<Reached> required)
       throws IOException {
     Map<Reached, Integer> reached = new EnumMap<>(Reached.class);
     List<String> failures = new ArrayList<>();
     for (long seed : LongStream.range(FROM, FROM + SEEDS).toArray()) {
       Plan plan = plans.apply(seed);
-      if (plan.isMixed() == mixed) {
-        Journal journal = IdleSimulation.run(plan, earlier, false);
-        journal.reached.forEach(it -> reached.merge(it, 1, Integer::sum));
-        for (String rule : journal.violations.keySet()) {
-          String trace = failures.size() < TRACED_FAILURES ? trace(plan, earlier, rule) : "";
-          failures.add("seed " + seed + ", " + rule + ": " + journal.violations.get(rule) + trace);
-        }
+      Journal journal = IdleSimulation.run(plan, release, false);
+      journal.reached.forEach(it -> reached.merge(it, 1, Integer::sum));
+      for (String rule : journal.violations.keySet()) {
+        String trace = failures.size() < TRACED_FAILURES ? trace(plan, release, rule) : "";
+        failures.add("seed " + seed + ", " + rule + ": " + journal.violations.get(rule) + trace);
       }
     }
 
@@ -102,11 +84,11 @@ class IdleSimulationTest {
     }
   }
 
-  private static String trace(Plan plan, Optional<EarlierRelease> earlier, String rule)
+  private static String trace(Plan plan, Optional<LastRelease> release, String rule)
       throws IOException {
     Path file = Path.of("target", "idle-simulation-" + plan.seed() + ".log").toAbsolutePath();
     Files.write(
-        file, IdleSimulation.run(IdleSimulation.shrink(plan, earlier, rule), earlier, true).lines);
+        file, IdleSimulation.run(IdleSimulation.shrink(plan, release, rule), release, true).lines);
     return " (trace: " + file + ")";
   }
 
@@ -137,8 +119,8 @@ class IdleSimulationTest {
   /** The calls of three replicas in one idle minute, with the default TTL. */
   private static long idleCalls(int elections, boolean sharesRenewals, boolean watches) {
     List<Integer> all = IntStream.range(0, elections).boxed().toList();
-    Plan.Member first = new Plan.Member(false, sharesRenewals, 5_000, all, true);
-    Plan.Member later = new Plan.Member(false, sharesRenewals, 5_000, all, false);
+    Plan.Member first = new Plan.Member(sharesRenewals, 5_000, all, true);
+    Plan.Member later = new Plan.Member(sharesRenewals, 5_000, all, false);
     Plan plan =
         new Plan(
             0,

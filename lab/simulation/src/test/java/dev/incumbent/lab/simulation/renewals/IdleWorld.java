@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.renewals;
 
 import dev.incumbent.lab.simulation.renewals.Plan.Notifications;
-import dev.incumbent.lab.simulation.renewals.host.CurrentReplica;
+import dev.incumbent.lab.simulation.renewals.host.HostedReplica;
 import dev.incumbent.lab.simulation.renewals.port.Mode;
 import dev.incumbent.lab.simulation.renewals.port.Replica;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
@@ -28,13 +28,13 @@ final class IdleWorld {
   /** Every process that has ever run, by name. */
   final TreeMap<String, ClientProcess> processes = new TreeMap<>();
 
-  private final Optional<EarlierRelease> earlier;
+  private final Optional<LastRelease> release;
   private final TreeMap<Integer, ClientProcess> latest = new TreeMap<>();
   private final SeededRandom random;
 
-  IdleWorld(Plan plan, Optional<EarlierRelease> earlier, boolean traces) {
+  IdleWorld(Plan plan, Optional<LastRelease> release, boolean traces) {
     this.plan = plan;
-    this.earlier = earlier;
+    this.release = release;
     environment = new Environment(plan, traces);
     scheduler = environment.scheduler;
     store = environment.store;
@@ -83,8 +83,7 @@ final class IdleWorld {
     }
     Plan.Member member = seat.member();
     seat.machine().start();
-    boolean isReleased =
-        member.earlier() || earlier.filter(it -> it.replaces(plan, processes.size())).isPresent();
+    boolean isReleased = release.isPresent() && LastRelease.runsIn(plan, processes.size());
     Replica.Settings settings =
         new Replica.Settings(
             (isReleased ? "old" : "new") + seat.number() + "." + processes.size(),
@@ -99,7 +98,7 @@ final class IdleWorld {
             environment,
             seat,
             settings,
-            isReleased ? earlier.orElseThrow()::newReplica : CurrentReplica::new,
+            isReleased ? release.orElseThrow()::newReplica : HostedReplica::new,
             leases);
     processes.put(process.name, process);
     latest.put(seat.number(), process);
@@ -107,7 +106,7 @@ final class IdleWorld {
     store.subscribe(process.subscription);
     process.subscription.restart(random.between(1, 20));
     process.replica.start();
-    if (plan.prefers() && !isReleased) {
+    if (plan.prefers()) {
       process.replica.prefer(2 * process.ttlNanos);
     }
     if (plan.elections().stream().anyMatch(it -> it.mode() == Mode.FAST_FAILOVER)) {

@@ -174,7 +174,7 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
           checkEnd(it, writer, before, after);
         }
         if (!it.isIn(after) || (after.isWithdrawn() && !before.isWithdrawn())) {
-          awaitEnd(it, writer.isEarlier() && before.hint().isPresent());
+          awaitEnd(it);
         }
       }
     }
@@ -184,7 +184,7 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
     Mode mode = modeOf(after.name);
     EndReason reason = after.endOf(ended.belief.token()).orElse(EndReason.RESTORED);
     if (reason == EndReason.RESTORED && rollbacks.happenedSince(after.name, 0)) {
-      rollbacks.onRepair(before, writer.isEarlier() && before.hint().isPresent());
+      rollbacks.onRepair(before);
     } else if (reason == EndReason.CRASHED && !ended.process.hasLostLock) {
       journal.violate("L-1", writer + " ends " + ended + " as crashed, but its lock is held");
     } else if (ended.isValid() && !rollbacks.excuses(after.name, ended.process, writer)) {
@@ -195,26 +195,11 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
     }
   }
 
-  /**
-   * No later renewal extends a leadership that was ended or withdrawn. An earlier release does not
-   * end the chain, so its write reaches a quiescent holder only by a notification, or by the lack
-   * of one.
-   */
-  private void awaitEnd(Held superseded, boolean needsNotification) {
+  /** No later renewal extends a leadership that was ended or withdrawn. */
+  private void awaitEnd(Held superseded) {
     long sinceNanos = environment.scheduler.now();
-    long ttlNanos = superseded.process.ttlNanos;
-    String election = superseded.belief.election();
-    Runnable check = () -> checkEnded(superseded, sinceNanos);
     environment.scheduler.after(
-        needsNotification ? 2 * ttlNanos : ttlNanos,
-        () -> {
-          if (needsNotification
-              && superseded.process.subscription.lostUnnoticed(election, sinceNanos)) {
-            environment.scheduler.after(Rollbacks.QUIESCENCE_NANOS, check);
-          } else {
-            check.run();
-          }
-        });
+        superseded.process.ttlNanos, () -> checkEnded(superseded, sinceNanos));
   }
 
   private void checkEnded(Held superseded, long sinceNanos) {

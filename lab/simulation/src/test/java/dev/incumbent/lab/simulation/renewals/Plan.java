@@ -61,17 +61,6 @@ record Plan(
           Kind.HEARTBEAT_READS_FAIL,
           Kind.HEARTBEATS_HIDDEN);
 
-  private static final List<Kind> FREQUENT_IF_MIXED =
-      List.of(
-          Kind.UNNOTICED_JOIN,
-          Kind.UNNOTICED_JOIN,
-          Kind.REVOCATION_DURING_RESUBSCRIPTION,
-          Kind.UNNOTICED_REVOCATION,
-          Kind.UNNOTICED_REVOCATION,
-          Kind.REVOCATION_DURING_RESUBSCRIPTION,
-          Kind.DOWNGRADE,
-          Kind.START);
-
   /** Later kinds are left out, so that a seed keeps its plan. */
   private static final List<Kind> ANY = List.copyOf(EnumSet.range(Kind.CRASH, Kind.HEARTBEAT_NAME));
 
@@ -109,22 +98,15 @@ record Plan(
   /**
    * A process, across its restarts.
    *
-   * @param earlier whether it runs an earlier release
    * @param campaigns the indexes of its elections; empty for a monitor
    */
   record Member(
-      boolean earlier,
-      boolean sharesRenewals,
-      long ttlMillis,
-      List<Integer> campaigns,
-      boolean startsAtOnce) {}
+      boolean sharesRenewals, long ttlMillis, List<Integer> campaigns, boolean startsAtOnce) {}
 
   /** Some faults at about the same time, and the quiet phase that follows the recovery. */
   record Episode(List<Fault> faults, long quietMillis) {}
 
-  /** In odd seeds, some processes run an earlier release. */
   static Plan of(long seed) {
-    boolean mixed = seed % 2 != 0;
     SeededRandom random = SeededRandom.of(seed, "plan");
     long ttlMillis = 1_000 * (random.chance(30) ? random.between(2, 4) : random.between(30, 60));
     int count = (int) (random.chance(92) ? random.between(1, 3) : random.between(4, 6));
@@ -137,19 +119,13 @@ record Plan(
     List<Election> elections = elections(random, isAimed ? Math.max(2, count) : count, ttlMillis);
     List<Episode> episodes = new ArrayList<>();
     boolean mayBeLong = ttlMillis >= 45_000 && count <= 6;
-    if (isAimed && mixed && mayBeLong && random.chance(50)) {
-      Fault join = aimedFault(random, Kind.UNNOTICED_JOIN, ttlMillis);
-      episodes.add(new Episode(List.of(join), LONG_QUIET_MILLIS));
-      mayBeLong = false;
-    } else if (isAimed) {
+    if (isAimed) {
       episodes.add(
           new Episode(List.of(aimedFault(random, aimedKind(random, elections), ttlMillis)), 0));
     }
     for (long i = isAimed ? 1 : random.between(1, 2); i > 0; i--) {
-      List<Fault> faults = faults(random, ttlMillis, mixed);
-      boolean staysUnnoticed =
-          mixed && faults.stream().anyMatch(it -> it.kind() == Kind.UNNOTICED_JOIN);
-      boolean isLong = mayBeLong && random.chance(staysUnnoticed ? 90 : 20);
+      List<Fault> faults = faults(random, ttlMillis);
+      boolean isLong = mayBeLong && random.chance(20);
       mayBeLong &= !isLong;
       long quietMillis = isLong ? LONG_QUIET_MILLIS : random.between(0, ttlMillis);
       episodes.add(new Episode(faults, quietMillis));
@@ -161,7 +137,7 @@ record Plan(
         false,
         store(random, notifications, elections),
         elections,
-        members(random, elections.size(), ttlMillis, mixed, isAimed),
+        members(random, elections.size(), ttlMillis, isAimed),
         episodes);
   }
 
@@ -221,20 +197,17 @@ record Plan(
   }
 
   private static List<Member> members(
-      SeededRandom random, int elections, long ttlMillis, boolean mixed, boolean isAimed) {
+      SeededRandom random, int elections, long ttlMillis, boolean isAimed) {
     List<Member> members = new ArrayList<>();
-    members.add(new Member(false, random.chance(50), ttlMillis, List.of(), true));
+    members.add(new Member(random.chance(50), ttlMillis, List.of(), true));
     boolean sameTtl = !isAimed && random.chance(70);
-    long current = isAimed ? 3 : random.between(mixed ? 1 : 2, mixed ? 2 : 3);
-    long earlier = mixed ? random.between(1, 2) : 0;
-    for (int i = 0; i < current + earlier; i++) {
-      boolean isEarlier = i >= current;
-      int percent = i == 0 ? 100 : isEarlier ? 60 : 85;
+    long count = isAimed ? 3 : random.between(2, 3);
+    for (int i = 0; i < count; i++) {
+      int percent = i == 0 ? 100 : 85;
       int always = random.index(elections);
       members.add(
           new Member(
-              isEarlier,
-              !isEarlier && (i == 0 || random.chance(85)),
+              i == 0 || random.chance(85),
               sameTtl || (isAimed && i == 0)
                   ? ttlMillis
                   : longerTtl(ttlMillis, isAimed ? 1 : random.index(3)),
@@ -242,10 +215,7 @@ record Plan(
                   .filter(it -> it == always || random.chance(percent))
                   .boxed()
                   .toList(),
-              i == 0 || random.chance(isEarlier ? 15 : 90)));
-    }
-    if (mixed) {
-      members.add(new Member(true, false, ttlMillis, List.of(), true));
+              i == 0 || random.chance(90)));
     }
     return members;
   }
@@ -265,14 +235,13 @@ record Plan(
         random.between(ttlMillis, 2 * ttlMillis));
   }
 
-  private static List<Fault> faults(SeededRandom random, long ttlMillis, boolean mixed) {
+  private static List<Fault> faults(SeededRandom random, long ttlMillis) {
     List<Fault> faults = new ArrayList<>();
     int election = random.index(64);
     long spreadMillis = random.chance(50) ? ttlMillis / 4 : 2 * ttlMillis;
     for (long i = random.between(1, 5); i > 0; i--) {
       List<Kind> kinds = ANY;
       kinds = random.chance(30) ? FREQUENT : kinds;
-      kinds = mixed && random.chance(35) ? FREQUENT_IF_MIXED : kinds;
       Step step = random.chance(20) ? Step.values()[1 + random.index(4)] : Step.NONE;
       kinds = step == Step.NONE ? kinds : AT_A_STEP;
       long afterStepMillis =
@@ -294,13 +263,9 @@ record Plan(
     return Math.min(60_000, ttlMillis * (2 + variant % 3) / 2);
   }
 
-  boolean isMixed() {
-    return members.stream().anyMatch(Member::earlier);
-  }
-
   /**
-   * Whether the candidates of this version have a preference, with an interval of two of their
-   * TTLs. All priorities are equal, so they never have anything to ask for.
+   * Whether the candidates have a preference, with an interval of two of their TTLs. All priorities
+   * are equal, so they never have anything to ask for.
    */
   boolean prefers() {
     return seed % 3 == 2;

@@ -75,15 +75,12 @@ final class QueryJudge {
     if (election.isPresent()) {
       checkFreshness(asked, election.get(), result);
     } else if (environment.store.get(Version.HEARTBEATS + 0).heartbeat().isPresent()) {
-      journal.reached.add(
-          asked.by().isEarlier()
-              ? Reached.EARLIER_RELEASE_LISTED_HEARTBEATS
-              : Reached.HEARTBEATS_LISTED);
+      journal.reached.add(Reached.HEARTBEATS_LISTED);
     }
     for (Shown shown : result.elections()) {
       checkIsElection(asked.by(), shown.election());
       ClientProcess holder = processes.get(shown.holder());
-      if (holder != null && !asked.by().isEarlier()) {
+      if (holder != null) {
         if (shown.ttlMillis() * Scheduler.MILLI != holder.ttlNanos) {
           journal.violate("L-6", asked.by() + " shows the wrong TTL: " + shown);
         }

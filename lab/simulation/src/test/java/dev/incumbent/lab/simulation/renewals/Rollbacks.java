@@ -45,8 +45,8 @@ final class Rollbacks {
   }
 
   /** A client repaired a rolled-back record, and so removed a lease that was granted meanwhile. */
-  void onRepair(Version replaced, boolean mayGoUnnoticed) {
-    lose(replaced, replaced, false, mayGoUnnoticed);
+  void onRepair(Version replaced) {
+    lose(replaced, replaced, false, false);
   }
 
   /**

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Crashes a leader while nothing else is wrong, and times the takeover of each of its elections
- * (L-1). Earlier releases' candidates are not timed, because they may wait for the stored TTL.
+ * (L-1).
  */
 final class TakeoverJudge {
   /** Covers the calls of a takeover, and the drift of clocks during one. */
@@ -33,12 +33,12 @@ final class TakeoverJudge {
     world.runFor(lastMillis);
   }
 
-  /** Returns the time that it may take, or 0 if no candidate of this version waits. */
+  /** Returns the time that it may take, or 0 if no candidate waits. */
   private long expectTakeover(ClientProcess holder, Plan.Election election) {
     Version record = world.store.get(election.name());
     List<ClientProcess> waiters =
         world.running().stream()
-            .filter(it -> it != holder && !it.isEarlier() && record.waiters().contains(it.name))
+            .filter(it -> it != holder && record.waiters().contains(it.name))
             .toList();
     if (waiters.isEmpty()) {
       return 0;

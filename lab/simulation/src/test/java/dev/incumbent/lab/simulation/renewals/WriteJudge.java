@@ -51,23 +51,15 @@ final class WriteJudge implements VersionedStore.Listener {
     if (writer == null) {
       throw new IllegalStateException("unknown writer of " + after);
     }
-    if (after.heartbeat().isPresent() && !writer.isEarlier()) {
+    if (after.heartbeat().isPresent()) {
       checkHeartbeat(writer, before, after);
     } else if (after.holder().equals(after.writer) && after.hint().isPresent()) {
       checkHint(writer, after);
       journal.reach(
           Reached.PERIODIC_REWRITE, after.sentNanos - before.sentNanos > FOUR_MINUTES_NANOS);
     }
-    if (before.hint().isPresent()) {
-      if (!before.holder().equals(after.writer)) {
-        checkWriteOfQuiescent(writer, before, after);
-      } else if (!before.writer.equals(after.writer)) {
-        journal.reach(
-            Reached.EARLIER_RELEASE_WROTE_UNNOTICED,
-            after.sentNanos - before.sentNanos > FOUR_MINUTES_NANOS
-                && processes.containsKey(before.writer)
-                && processes.get(before.writer).isEarlier());
-      }
+    if (before.hint().isPresent() && !before.holder().equals(after.writer)) {
+      checkWriteOfQuiescent(writer, before, after);
     }
   }
 
@@ -111,25 +103,9 @@ final class WriteJudge implements VersionedStore.Listener {
     return rollbacks.happenedSince(slot, sentNanos - ttlNanos);
   }
 
-  /** A client of this version writes another's quiescent record only after its chain is over. */
+  /** A client writes another's quiescent record only after its chain is over. */
   private void checkWriteOfQuiescent(ClientProcess writer, Version before, Version after) {
     Optional<EndReason> end = after.endOf(before.lastToken());
-    boolean expires = end.equals(Optional.of(EndReason.EXPIRED));
-    if (writer.isEarlier()) {
-      journal.reached.add(Reached.EARLIER_RELEASE_REWROTE_A_QUIESCENT_RECORD);
-      journal.reach(Reached.EARLIER_RELEASE_WAITED_TEN_MINUTES, expires);
-      ClientProcess holder = processes.get(before.holder());
-      journal.reach(
-          Reached.EARLIER_RELEASE_REVOKED_DURING_A_RESUBSCRIPTION,
-          after.isWithdrawn() && holder != null && !holder.subscription.isSubscribed());
-      if (after.holder().equals(before.holder())
-          && after.lastToken() == before.lastToken()
-          && !after.hint().equals(before.hint())
-          && !rollbacks.happenedSince(after.name, 0)) {
-        journal.violate("hints", writer + " replaces " + before + " with " + after);
-      }
-      return;
-    }
     journal.reach(
         Reached.QUIESCENT_FAILOVER_BY_A_BORROWED_LOCK,
         end.equals(Optional.of(EndReason.CRASHED)) && environment.plan.watches());

@@ -1,6 +1,6 @@
 /**
  * The simulation of idle elections: shared renewals, and notifications that carry the record. Its
- * clients lead many elections for minutes, and some of them run an earlier release's classes.
+ * clients lead many elections for minutes, and some of them run the last release's classes.
  *
  * <p>A seed determines a {@link Plan}, and {@link IdleSimulation} runs it in an {@link IdleWorld}.
  * {@link LeaseJudge} and {@link QueryJudge} compare what the clients believe with what the {@link

@@ -1,4 +1,4 @@
-/** Runs the production client. These classes are loaded again for each earlier release. */
+/** Runs the production client. These classes are loaded again for the last release. */
 @NullMarked
 package dev.incumbent.lab.simulation.renewals.host;
 

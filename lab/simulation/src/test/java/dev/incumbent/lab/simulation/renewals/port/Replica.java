@@ -83,12 +83,10 @@ public interface Replica {
   void onChanged(String election);
 
   /** A notification that carries the record. Only a replica that watches the key gets one. */
-  default void onCarried(String election, Row row, String server) {
-    throw new UnsupportedOperationException();
-  }
+  void onCarried(String election, Row row, String server);
 
-  /** The subscription has started. Earlier releases are not told. */
-  default void onSubscribed() {}
+  /** The subscription has started. */
+  void onSubscribed();
 
   void onLockChanged(OptionalLong key, boolean borrowed);
 

@@ -28,6 +28,7 @@ import dev.incumbent.lab.simulation.renewals.port.Row;
 import dev.incumbent.lab.simulation.renewals.port.Surroundings;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.store.LivenessLocks;
+import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
 import java.nio.ByteBuffer;
@@ -43,18 +44,18 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Hosts a {@link ClientProtocol} and its {@link RecordCoordinator}. It is also compiled against
- * each earlier release, with that release's imports, so it may use only what they all have. That
- * rules out the visitors, which gain methods.
+ * Hosts a {@link ClientProtocol} and its {@link RecordCoordinator}. It is also compiled against the
+ * last release, so it may use only what both versions have. That rules out the visitors, which gain
+ * methods.
  */
-public class ReleasedReplica implements Replica {
+public final class HostedReplica implements Replica {
   private static final String CLUSTER_ID = "00000000000000000000000000000001";
   private static final int MAX_EVENTS_PER_INSTANT = 100_000;
 
   private record Candidacy(String election, Mode mode, boolean once) {}
 
-  final Surroundings surroundings;
-  final RecordCoordinator node;
+  private final Surroundings surroundings;
+  private final RecordCoordinator node;
   private final Settings settings;
   private final ClientProtocol client;
   private final HostedLeaderships leaderships;
@@ -70,7 +71,7 @@ public class ReleasedReplica implements Replica {
   private boolean draining;
   private boolean closing;
 
-  public ReleasedReplica(Settings settings, Surroundings surroundings) {
+  public HostedReplica(Settings settings, Surroundings surroundings) {
     this.settings = settings;
     this.surroundings = surroundings;
     Duration ttl = Duration.ofMillis(settings.ttlMillis());
@@ -83,6 +84,10 @@ public class ReleasedReplica implements Replica {
         new RecordCoordinator(
             "store", capabilities, ttl.dividedBy(4), surroundings::nextRandom, now);
     node.useHints(settings.usesHints());
+    node.useWatches(settings.watches());
+    if (settings.sharesRenewals()) {
+      node.shareRenewals();
+    }
     ClientSettings clientSettings =
         new ClientSettings(
             timings,
@@ -211,10 +216,10 @@ public class ReleasedReplica implements Replica {
 
   @Override
   public void onRead(long call, Optional<Row> row, String server) {
-    toNode(new StoreEvent.Read(call, row.map(ReleasedReplica::stored), Optional.of(server)));
+    toNode(new StoreEvent.Read(call, row.map(HostedReplica::stored), Optional.of(server)));
   }
 
-  static StoredRecord stored(Row row) {
+  private static StoredRecord stored(Row row) {
     Bytes body = Bytes.copyOf(row.body().array());
     return new StoredRecord(row.version(), row.token(), row.holder(), body);
   }
@@ -245,6 +250,17 @@ public class ReleasedReplica implements Replica {
   }
 
   @Override
+  public void onCarried(String election, Row row, String server) {
+    Sighting carried = new Sighting(Optional.of(stored(row)), Optional.of(server));
+    toNode(new StoreEvent.Changed(new ElectionName(election), Optional.of(carried)));
+  }
+
+  @Override
+  public void onSubscribed() {
+    toNode(new StoreEvent.Resubscribed());
+  }
+
+  @Override
   public void onLockChanged(OptionalLong key, boolean borrowed) {
     toNode(new StoreEvent.LockChanged(key, Optional.empty(), borrowed));
   }
@@ -254,7 +270,7 @@ public class ReleasedReplica implements Replica {
     toNode(new StoreEvent.LocksProbed(call, Optional.of(new LivenessLocks.Probe("locks", held))));
   }
 
-  final void toNode(StoreEvent event) {
+  private void toNode(StoreEvent event) {
     run(
         () -> {
           List<StoreAction> actions = node.on(event, now());
@@ -298,7 +314,7 @@ public class ReleasedReplica implements Replica {
   }
 
   /** This store does not deliver requests to yield, which only locks use. */
-  void perform(StoreAction action) {
+  private void perform(StoreAction action) {
     if (action instanceof StoreAction.Send it) {
       if (connections.contains(it.connection())) {
         toClient(new ClientEvent.Received(it.connection(), it.message()));
@@ -313,6 +329,8 @@ public class ReleasedReplica implements Replica {
           it.call(), it.election().value(), it.ifVersion(), row, it.server(), it.hints().quiet());
     } else if (action instanceof StoreAction.ListNames it) {
       surroundings.list(it.call(), it.prefix(), it.after(), it.ping() ? 0 : it.limit());
+    } else if (action instanceof StoreAction.Watch it) {
+      surroundings.watch(it.election().value(), it.on());
     } else if (action instanceof StoreAction.ProbeLocks it) {
       surroundings.probe(it.call(), it.keys());
     } else if (action instanceof StoreAction.Identify it) {
