@@ -21,8 +21,6 @@
     <module.name>dev.incumbent.coordinators.run</module.name>
     <!-- Its tests start real servers and processes, and mostly wait for leases: on one JDK, all side by side. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <!-- The soak tests use ReleasedJar. They resolve this jar even with -Pjar, which leaves it empty. -->
-    <tests.jar.phase>package</tests.jar.phase>
   </properties>
 
   <dependencies>

@@ -65,14 +65,6 @@
       <artifactId>incumbent-cluster</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- ReleasedJar. -->
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinators-test</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-test-support</artifactId>

@@ -13,7 +13,6 @@
     <module>database</module>
     <module>no-database</module>
     <module>hibernate</module>
-    <module>glue</module>
   </modules>
 
   <properties>

@@ -24,13 +24,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs this package as it was in 0.11.0, compiled from the git history, beside today's. */
+/**
+ * Runs this package as it was in the last release, compiled from the git history, beside today's.
+ */
 @Tag("client")
 class ReleasedShardsTest {
-  private static final String COMMIT = "1a46070f";
+  private static final String COMMIT = "44f634b7";
 
   @Test
-  void aMemberOf0110SharesAGroupWithOneThatHasHooks(@TempDir Path classes) throws Exception {
+  void aReleasedMemberSharesAGroupWithOneThatHasHooks(@TempDir Path classes) throws Exception {
     compile(classes);
     CountDownLatch opened = new CountDownLatch(1);
     try (Release release = new Release(classes);
@@ -48,14 +50,13 @@ class ReleasedShardsTest {
       next.publishError(Optional.of("no broker"));
       next.join();
 
-      // It reads an opening shard as owned, and the address behind the new field.
-      Await.until(() -> owned(old) == 4 && ownerOf(old, 7).endsWith(" at http://new]"));
-      Await.until(() -> call(old, "status").toString().contains("members=2, owned=4, unowned=0"));
+      Await.until(() -> owned(old) == 4 && next.ownerOf(0).isPresent());
+      assertThat(ownerOf(old, 7)).as("of a shard that is opening").doesNotContain("http://new");
       assertThat(next.owned()).isEmpty();
-      assertThat(next.ownerOf(0)).isPresent();
 
       opened.countDown();
-      Await.until(() -> next.owned().size() == 4);
+      Await.until(() -> next.owned().size() == 4 && ownerOf(old, 7).endsWith(" at http://new]"));
+      Await.until(() -> call(old, "status").toString().contains("members=2, owned=4, unowned=0"));
       next.close();
       Await.until(() -> owned(old) == 8);
       call(old, "close");
@@ -106,7 +107,7 @@ class ReleasedShardsTest {
 
     Object start(Incumbent incumbent) throws Exception {
       Class<?> shards = loadClass(Shards.class.getName());
-      assertThat(shards.getMethods()).noneMatch(it -> it.getName().equals("awaitOwner"));
+      assertThat(shards).isNotEqualTo(Shards.class);
       Object builder =
           shards.getMethod("of", Incumbent.class, String.class).invoke(null, incumbent, "g");
       return call(builder.getClass().getMethod("count", int.class).invoke(builder, 8), "start");

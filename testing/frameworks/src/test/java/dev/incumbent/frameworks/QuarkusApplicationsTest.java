@@ -15,7 +15,7 @@ final class QuarkusApplicationsTest {
   @Timeout(3_600)
   void theApplicationsPassTheirTests(String version) throws Exception {
     assertThat(ExampleBuild.test("quarkus", "-Dquarkus.version=" + version))
-        .contains("powered by Quarkus " + version, "shop.AnnotationsTest", "shop.CopiedGlueTest")
+        .contains("powered by Quarkus " + version, "shop.AnnotationsTest")
         .doesNotContain("Failed to index");
   }
 }

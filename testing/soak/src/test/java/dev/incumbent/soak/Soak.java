@@ -87,12 +87,8 @@ final class Soak implements AutoCloseable {
 
   /** Starts the command line. The words are split at spaces, and the arguments are not. */
   Subject incumbent(String name, String words, String... arguments) throws IOException {
-    return incumbent(JAR, name, words, arguments);
-  }
-
-  Subject incumbent(Path jar, String name, String words, String... arguments) throws IOException {
-    assertThat(jar).as("packed by ./verify and `mvn package`").isRegularFile();
-    List<String> command = java(name, "-jar", jar.toAbsolutePath().toString());
+    assertThat(JAR).as("packed by ./verify and `mvn package`").isRegularFile();
+    List<String> command = java(name, "-jar", JAR.toAbsolutePath().toString());
     command.addAll(List.of(words.split(" ")));
     command.addAll(List.of(arguments));
     return start(name, new ProcessBuilder(command), false);

@@ -35,11 +35,23 @@ class ClientBasicsTest {
     check(program.install(directory));
   }
 
-  /** The files in {@code released} are those of version 0.4, which users have copied. */
+  /** Users have copied the one-file clients of the last release. It needs the git history. */
   @ParameterizedTest
   @EnumSource
   void aCopyOfTheReleasedClientKeepsWorking(ClientPrograms program) throws Exception {
-    check(program.install(directory, ClientPrograms.APPS.resolve("released")));
+    Path released = Files.createDirectory(directory.resolve("released"));
+    String archive = released.resolve("clients.tar").toString();
+    ClientPrograms.run(
+        directory,
+        "git",
+        "-C",
+        ClientPrograms.CLIENTS.toString(),
+        "archive",
+        "--output=" + archive,
+        "44f634b7");
+    ClientPrograms.run(released, "tar", "-xf", archive);
+
+    check(program.install(directory, released));
   }
 
   @ParameterizedTest

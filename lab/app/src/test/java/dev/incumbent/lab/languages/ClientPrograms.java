@@ -28,12 +28,13 @@ enum ClientPrograms {
 
   /** Installs the program in that directory, and returns the command that runs it from there. */
   List<String> install(Path directory) throws Exception {
-    Path library = CLIENTS.resolve(name().toLowerCase(Locale.ROOT));
-    return install(directory, this == GO ? library.resolve("standalone") : library);
+    return install(directory, CLIENTS);
   }
 
-  /** Installs it beside a copy of the one-file client in {@code source}. */
-  List<String> install(Path directory, Path source) throws Exception {
+  /** Installs it beside its one-file client from {@code clients}, a copy of {@link #CLIENTS}. */
+  List<String> install(Path directory, Path clients) throws Exception {
+    Path library = clients.resolve(name().toLowerCase(Locale.ROOT));
+    Path source = this == GO ? library.resolve("standalone") : library;
     String extension =
         switch (this) {
           case PYTHON -> ".py";

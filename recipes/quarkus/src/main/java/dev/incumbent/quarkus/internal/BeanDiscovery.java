@@ -176,7 +176,7 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
       // Quarkus would report an error only after the ambiguity, which names no remedy.
       throw new IllegalStateException(
           bean.declaringClass().name()
-              + " produces a FencedDataSource, but incumbent-quarkus has its own. Delete the classes that you copied from the guide, and quarkus.hibernate-orm.multitenant=DATABASE.");
+              + " produces a FencedDataSource, but incumbent-quarkus has its own. Delete that producer, and inject the FencedDataSource instead.");
     } else if (bean.isProducerMethod()
         && bean.producerMethod().returnType() instanceof ClassType produced
         && hasAnnotatedMethods(produced.declaration())) {

@@ -16,40 +16,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two of the four processes run a release, so a holder of each version is paused and replaced. */
+/**
+ * Two of the four processes run the last release, so a holder of each version is paused and
+ * replaced.
+ */
 @Tag("postgresql")
 @ParameterizedClass
-@CsvSource({
-  "V0_6, false",
-  "V0_7, false",
-  "V0_7, true",
-  "V0_8, false",
-  "V0_8, true",
-  "V0_9, false",
-  "V0_9, true",
-  "V0_10, false",
-  "V0_10, true",
-  "V0_11, false",
-  "V0_11, true"
-})
+@ValueSource(booleans = {false, true})
 final class MixedLockedCountersTest extends PostgresLockedCountersTest {
   /** Has no class of this version but the program. */
   private static String released = "";
 
-  @Parameter(0)
-  ReleasedJar release;
-
-  @Parameter(1)
-  boolean wide;
+  @Parameter boolean wide;
 
   @BeforeParameterizedClassInvocation
-  static void buildRelease(ReleasedJar release) throws Exception {
+  static void buildRelease() throws Exception {
     released =
         String.join(
             File.pathSeparator,
-            release.path().toString(),
+            ReleasedJar.path().toString(),
             locationOf(CounterProgram.class),
             locationOf(HikariDataSource.class));
   }

@@ -23,29 +23,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.PGConnection;
 
-/** A waiter and an observer of a release, beside a holder that omits notifications (K-14). */
+/**
+ * A waiter and an observer of the last release, beside a holder that omits notifications (K-14).
+ */
 @Tag("postgresql")
-@ParameterizedClass
-@EnumSource(
-    value = ReleasedJar.class,
-    names = {"V0_7", "V0_11"})
 final class MixedQuietLocksTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static String released = "";
 
   private final List<String> printed = new CopyOnWriteArrayList<>();
   private final Watchdog watchdog = new Watchdog();
-  @Parameter ReleasedJar release;
   @TempDir Path directory;
   private PostgresServer server;
   private Connection listener;
@@ -53,10 +47,10 @@ final class MixedQuietLocksTest {
   private Locks locks;
   private ChildProcess older;
 
-  @BeforeParameterizedClassInvocation
-  static void buildRelease(ReleasedJar release) throws Exception {
+  @BeforeAll
+  static void buildRelease() throws Exception {
     var program = ObservingProgram.class.getProtectionDomain().getCodeSource().getLocation();
-    released = release.path() + File.pathSeparator + Path.of(program.toURI());
+    released = ReleasedJar.path() + File.pathSeparator + Path.of(program.toURI());
   }
 
   @BeforeEach

@@ -11,11 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** L-11 beside a standby of a release. Version 0.8.0 does not know the option. */
+/** L-11 beside a standby of the last release. */
 @Tag("postgresql")
 final class MixedOutageTest extends OutageFixture {
   private static final String STANDBY =
@@ -41,12 +40,11 @@ final class MixedOutageTest extends OutageFixture {
 
   @BeforeAll
   static void buildReleasedJar() throws Exception {
-    ReleasedJar.buildFrom(ReleasedJar.V0_8);
+    ReleasedJar.path();
   }
 
-  @ParameterizedTest
-  @EnumSource(from = "V0_8")
-  void l11_itWaitsDuringAnOutageAndReplacesAnIsolatedLeader(ReleasedJar release) throws Exception {
+  @Test
+  void l11_itWaitsDuringAnOutageAndReplacesAnIsolatedLeader() throws Exception {
     Replica leader = leader();
     Path log = directory.resolve("standby.log");
     Process standby =
@@ -54,7 +52,7 @@ final class MixedOutageTest extends OutageFixture {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                release.path().toString(),
+                ReleasedJar.path().toString(),
                 Files.writeString(directory.resolve("Standby.java"), STANDBY).toString(),
                 elections.url(),
                 database.url())

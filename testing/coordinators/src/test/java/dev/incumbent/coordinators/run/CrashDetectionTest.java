@@ -56,9 +56,8 @@ final class CrashDetectionTest extends CrashFixture {
   @TempDir Path directory;
 
   @BeforeAll
-  static void buildReleasedJars() throws Exception {
-    ReleasedJar.V0_9.path();
-    ReleasedJar.V0_11.path();
+  static void buildReleasedJar() throws Exception {
+    ReleasedJar.path();
   }
 
   private Member candidate(String name, boolean survives) throws Exception {
@@ -84,8 +83,9 @@ final class CrashDetectionTest extends CrashFixture {
     return closeLater(group(name, databasePort, survives).start(jar, name));
   }
 
-  private CrashProcess released(String name, boolean survives) throws Exception {
-    return process(ReleasedJar.V0_9.path(), name, database.port(), survives);
+  /** A process of the last release that does not detect crashes. */
+  private CrashProcess undetecting(String name, boolean survives) throws Exception {
+    return process(ReleasedJar.path(), name, database.port(), survives);
   }
 
   private void assertDetectionResumes(Member leader, Member standby) throws Exception {
@@ -328,9 +328,9 @@ final class CrashDetectionTest extends CrashFixture {
   }
 
   @BothModes
-  void aReleasedStandbyOrLeaderCostsALease(boolean survives) throws Exception {
+  void aStandbyOrLeaderWithoutDetectionCostsALease(boolean survives) throws Exception {
     Member leader = leader(survives);
-    CrashProcess old = released("old", survives);
+    CrashProcess old = undetecting("old", survives);
     awaitWaiters(1);
     leader.crash();
     old.await("leads after");
@@ -346,8 +346,7 @@ final class CrashDetectionTest extends CrashFixture {
       throws Exception {
     Member leader = leader(survives);
     CrashProcess old =
-        closeLater(
-            group("old", database.port(), survives).start(ReleasedJar.V0_11.path(), "old", true));
+        closeLater(group("old", database.port(), survives).start(ReleasedJar.path(), "old", true));
     old.await("is probing");
     leader.crash();
     old.await("leads after");
@@ -358,32 +357,14 @@ final class CrashDetectionTest extends CrashFixture {
   }
 
   @BothModes
-  void aReleasedStandbyIsPassedOverAndRejoins(boolean survives) throws Exception {
+  void aStandbyWithoutDetectionIsPassedOverAndRejoins(boolean survives) throws Exception {
     Member leader = leader(survives);
-    released("old", survives);
+    undetecting("old", survives);
     awaitWaiters(1);
     Member standby = standby(survives);
     leader.crash();
     standby.assertSucceedsAfter(CRASHED);
     awaitWaiters(1);
-  }
-
-  @BothModes
-  void l4_aNamesakeDropsADeadWaiterButALiveReleasedOneRejoins(boolean survives) throws Exception {
-    Member leader = leader(survives);
-    released("standby", survives);
-    awaitWaiters(1);
-    var live = view(election).queue().get(0);
-    CrashProcess dead = process(RunnableJar.JAR, "standby", database.port(), survives);
-    Await.until("it rejoins last", () -> view(election).queue().indexOf(live) == 1);
-
-    dead.close();
-    CrashProcess restarted = process(RunnableJar.JAR, "standby", database.port(), survives);
-    restarted.await("is probing");
-    Await.until("it rejoins again", () -> view(election).queue().contains(live));
-    assertThat(view(election).queue()).hasSize(2).endsWith(live);
-    leader.crash();
-    assertThat(restarted.await("leads after")).contains("[CRASHED]");
   }
 
   @BothModes

@@ -26,12 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * L-1 on MariaDB beside a release: 0.5.0 and later have the same liveness lock, and 0.4 has none.
- */
+/** L-1 on MariaDB beside the last release. */
 @Tag("mariadb")
 final class MixedFastFailoverTest {
   private static final String REPLICA =
@@ -59,8 +55,8 @@ final class MixedFastFailoverTest {
   private MysqlServer server;
 
   @BeforeAll
-  static void buildReleasedJars() throws Exception {
-    ReleasedJar.buildFrom(ReleasedJar.V0_4);
+  static void buildReleasedJar() throws Exception {
+    ReleasedJar.path();
   }
 
   @BeforeEach
@@ -78,29 +74,14 @@ final class MixedFastFailoverTest {
   }
 
   @Test
-  void l1_aLeaderIsReplacedEarlyOnlyIfItAndTheStandbyAreNew() throws Exception {
-    start(ReleasedJar.V0_4.path());
-    awaitLeader(1);
-    assertThat(killForSuccessor(1, RunnableJar.JAR)).contains(EndReason.EXPIRED);
-
-    Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
-    assertThat(killForSuccessor(2, RunnableJar.JAR)).contains(EndReason.CRASHED);
-
-    Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
-    assertThat(killForSuccessor(3, ReleasedJar.V0_4.path())).contains(EndReason.EXPIRED);
-    assertThat(record().holderHint("lock")).as("of the old version's leader").isEmpty();
-  }
-
-  @ParameterizedTest
-  @EnumSource(from = "V0_5")
-  void l1_thisVersionAndAReleaseReplaceEachOtherEarly(ReleasedJar release) throws Exception {
-    start(release.path());
+  void l1_thisVersionAndAReleaseReplaceEachOtherEarly() throws Exception {
+    start(ReleasedJar.path());
     awaitLeader(1);
     Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
     assertThat(killForSuccessor(1, RunnableJar.JAR)).contains(EndReason.CRASHED);
 
     Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
-    assertThat(killForSuccessor(2, release.path())).contains(EndReason.CRASHED);
+    assertThat(killForSuccessor(2, ReleasedJar.path())).contains(EndReason.CRASHED);
   }
 
   /** Returns why the leadership with that token has ended. */

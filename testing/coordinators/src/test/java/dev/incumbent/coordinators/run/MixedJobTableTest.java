@@ -14,8 +14,6 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,10 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** A replica of the released version obeys this version's controls, and shares its table. */
+/** A replica of the last release obeys this version's controls, and shares its table. */
 @Tag("postgresql")
 @Timeout(900)
 final class MixedJobTableTest {
@@ -64,8 +60,8 @@ final class MixedJobTableTest {
   private String url = "";
 
   @BeforeAll
-  static void buildReleasedJars() throws Exception {
-    ReleasedJar.buildAll();
+  static void buildReleasedJar() throws Exception {
+    ReleasedJar.path();
   }
 
   @BeforeEach
@@ -86,11 +82,9 @@ final class MixedJobTableTest {
     server.stop();
   }
 
-  @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_2")
-  void j5_anOldReplicaObeysCancellationsAndSkipsAndRunsBesideANewOne(ReleasedJar release)
-      throws Exception {
-    start("old", release.path(), REPLICA.formatted("", ""));
+  @Test
+  void j5_anOldReplicaObeysCancellationsAndSkipsAndRunsBesideANewOne() throws Exception {
+    start("old", ReleasedJar.path(), REPLICA.formatted("", ""));
     cancelsARun();
     skipsInstants();
 
@@ -101,49 +95,10 @@ final class MixedJobTableTest {
 
     awaitTickAfter(System.currentTimeMillis());
     assertThat(effects("tick")).doesNotHaveDuplicates();
-    assertThat(jobs(release.path(), "list")).containsPattern("night .*cron '30 2 29 2 \\*' CET");
-    assertThat(jobs(release.path(), "history slow")).contains("Cancelled by an operator");
+    assertThat(jobs(ReleasedJar.path(), "list"))
+        .containsPattern("night .*cron '30 2 29 2 \\*' CET");
+    assertThat(jobs(ReleasedJar.path(), "history slow")).contains("Cancelled by an operator");
     assertThat(Files.readString(directory.resolve("old.log"))).doesNotContain("No job starts");
-  }
-
-  @Test
-  void j1_jointClaimsAlternateWithTheSeparateClaimsOfARelease() throws Exception {
-    Path release = ReleasedJar.V0_8.path();
-    Process old = start("old", release, REPLICA.formatted("", ""));
-    awaitTickAfter(0);
-    Process current = start("new", RunnableJar.JAR, REPLICA.formatted("", ""));
-    sql(
-        """
-        CREATE TABLE joint (token bigint);
-        CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-          INSERT INTO joint SELECT token FROM incumbent_fence
-           WHERE scope = NEW.election AND xmin = pg_current_xact_id()::xid; RETURN NULL; END $$;
-        CREATE TRIGGER log AFTER UPDATE ON incumbent_election FOR EACH ROW EXECUTE FUNCTION log()""");
-
-    old.destroyForcibly().waitFor();
-    Await.until(
-        () -> sql("SELECT FROM joint JOIN incumbent_job USING (token) WHERE state = 'succeeded'"));
-    start("restarted", release, REPLICA.formatted("", ""));
-    current.destroyForcibly().waitFor();
-    awaitTickAfter(System.currentTimeMillis());
-
-    assertThat(effects("tick")).doesNotHaveDuplicates();
-    assertThat(sql("SELECT FROM incumbent_job WHERE run > 0 AND state IN ('failed', 'missed')"))
-        .isFalse();
-  }
-
-  @Test
-  void j7_aReleaseWithoutHReadsWhatHResolvesTo() throws Exception {
-    String source =
-        REPLICA
-            .formatted("", "")
-            .replace("\"night\", \"30 2 29 2 *", "\"invoices\", \"H H H/7 * *");
-    start("new", RunnableJar.JAR, source).destroyForcibly().waitFor();
-
-    String stored = "invoices .*(cron '54 12 7-28/7 \\* \\*' CET.*next run \\S+)";
-    Matcher own = Pattern.compile(stored).matcher(jobs(RunnableJar.JAR, "list"));
-    assertThat(own.find()).isTrue();
-    assertThat(jobs(ReleasedJar.V0_5.path(), "list")).contains(own.group(1));
   }
 
   private void cancelsARun() throws Exception {
@@ -199,14 +154,6 @@ final class MixedJobTableTest {
     RunnableJar.Answer answer = RunnableJar.run(jar, directory, List.of(), arguments);
     assertThat(answer.exitCode()).as(answer.text()).isZero();
     return answer.text();
-  }
-
-  /** Returns whether it has returned a row. */
-  private boolean sql(String sql) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement()) {
-      return statement.execute(sql) && statement.getResultSet().next();
-    }
   }
 
   private List<Long> effects(String job) throws SQLException {

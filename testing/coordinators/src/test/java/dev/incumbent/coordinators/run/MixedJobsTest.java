@@ -11,10 +11,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Hosts and nodes of the released version read and preserve the outcomes of a job. */
+/** Hosts and nodes of the last release read and preserve the outcomes of a job. */
 @Tag("postgresql")
 final class MixedJobsTest {
   /** On a busy machine, a new JVM can need more than the default 5 s to connect. */
@@ -24,26 +22,23 @@ final class MixedJobsTest {
   private String uri = "";
 
   @BeforeAll
-  static void buildReleasedJars() throws Exception {
-    ReleasedJar.V0_2.path();
-    ReleasedJar.V0_11.path();
+  static void buildReleasedJar() throws Exception {
+    ReleasedJar.path();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V0_2", "V0_11"})
-  void oldHostsShareAJobInADatabase(ReleasedJar release) throws Exception {
+  @Test
+  void oldHostsShareAJobInADatabase() throws Exception {
     PostgresServer server = PostgresServer.begin();
     try {
       uri = server.url(server.port());
-      shareAJob(release);
+      shareAJob();
     } finally {
       server.stop();
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V0_2", "V0_11"})
-  void anOldNodeKeepsTheOutcomes(ReleasedJar release) throws Exception {
+  @Test
+  void anOldNodeKeepsTheOutcomes() throws Exception {
     String address;
     int raftPort;
     try (ServerSocket one = new ServerSocket(0);
@@ -56,14 +51,14 @@ final class MixedJobsTest {
         "server --bootstrap --listen " + address + " --raft-port " + raftPort + " --data data";
     Process node =
         new ProcessBuilder(
-                RunnableJar.line(release.path(), List.of(), List.of(words.split(" ", -1))))
+                RunnableJar.line(ReleasedJar.path(), List.of(), List.of(words.split(" ", -1))))
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("node.log").toFile())
             .start();
     try {
       command(RunnableJar.JAR, 0, "status --wait");
-      shareAJob(release);
+      shareAJob();
     } finally {
       node.destroyForcibly().waitFor();
     }
@@ -81,24 +76,19 @@ final class MixedJobsTest {
     }
   }
 
-  private void shareAJob(ReleasedJar release) throws Exception {
-    Path old = release.path();
-    boolean knowsSchedules = release != ReleasedJar.V0_2;
+  private void shareAJob() throws Exception {
+    Path old = ReleasedJar.path();
     command(RunnableJar.JAR, 1, "run job --as new-1 --at 02:00 --zone UTC -- false");
     command(old, 0, "run job --as old-1 --every 24h -- true");
     assertThat(command(RunnableJar.JAR, 0, SHOW))
         .contains(
-            knowsSchedules ? "schedule   every 1d\n" : "every 1d at 02:00 UTC",
-            "on old-1, succeeded",
-            "on new-1, failed with exit code 1")
+            "schedule   every 1d\n", "on old-1, succeeded", "on new-1, failed with exit code 1")
         .doesNotContain("FAILED");
 
     command(RunnableJar.JAR, 0, "run job --as new-2 --at 02:00 --zone UTC --force -- true");
-    assertThat(command(old, 0, "run job --every 24h -- false"))
-        .containsPattern("the next (run )?is due");
+    assertThat(command(old, 0, "run job --every 24h -- false")).contains("the next run is due");
     command(old, 1, "run job --as old-2 -- false");
-    assertThat(command(old, 0, SHOW))
-        .contains("new-2", knowsSchedules ? "succeeded after" : "[job every=86400000");
+    assertThat(command(old, 0, SHOW)).contains("new-2", "succeeded after");
     assertThat(command(RunnableJar.JAR, 0, SHOW)).contains("on new-2, succeeded after");
   }
 

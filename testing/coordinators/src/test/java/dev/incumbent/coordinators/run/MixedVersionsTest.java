@@ -11,15 +11,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Replicas of a released version and of this one share an election in a store. */
+/** Replicas of the last release and of this version share an election in a store. */
 @Tag("postgresql")
+@Tag("ci")
 @Timeout(900)
 @EnabledOnOs(OS.LINUX)
 final class MixedVersionsTest {
@@ -30,8 +30,8 @@ final class MixedVersionsTest {
   private JobLog jobs;
 
   @BeforeAll
-  static void buildReleasedJars() throws Exception {
-    ReleasedJar.buildAll();
+  static void buildReleasedJar() throws Exception {
+    ReleasedJar.path();
   }
 
   @BeforeEach
@@ -75,24 +75,19 @@ final class MixedVersionsTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void electOneLeaderAmongThemThroughCrashesAndHandOvers(ReleasedJar release) throws Exception {
-    Path released = release.path();
+  @Test
+  void electOneLeaderAmongThemThroughCrashesAndHandOvers() throws Exception {
+    Path released = ReleasedJar.path();
     Replica first = start(released, "old-1");
     jobs.awaitLeader(replicas);
-    String list = command(RunnableJar.JAR, "list");
-    assertThat(list).contains("led by old-1");
-    assertThat(list.contains("last renewal unknown"))
-        .as(list)
-        .isEqualTo(release == ReleasedJar.V0_2);
+    assertThat(command(RunnableJar.JAR, "list"))
+        .contains("led by old-1")
+        .doesNotContain("last renewal unknown");
 
     Replica second = standby(RunnableJar.JAR, "new-1");
     first.signal("KILL");
     jobs.awaitTakeoverFrom(first);
-    assertThat(command(RunnableJar.JAR, "show", "nightly"))
-        .as("an old holder advertises no liveness lock")
-        .contains("expired");
+    assertThat(command(RunnableJar.JAR, "show", "nightly")).contains("expired");
 
     // The old version rewrites the record, and with it the new holder's timestamp.
     // No standby yet: it would take over if these commands outlasted the lease.
@@ -114,11 +109,9 @@ final class MixedVersionsTest {
     jobs.assertOneAtATime();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void oldClientJoinsAnElectionThatNewClientsWroteWhileItWasAway(ReleasedJar release)
-      throws Exception {
-    Path released = release.path();
+  @Test
+  void oldClientJoinsAnElectionThatNewClientsWroteWhileItWasAway() throws Exception {
+    Path released = ReleasedJar.path();
     command(released, "run", "nightly", "--", "true");
     command(RunnableJar.JAR, "run", "nightly", "--every", "1h", "--", "true");
     Replica holder = start(RunnableJar.JAR, "new-1");

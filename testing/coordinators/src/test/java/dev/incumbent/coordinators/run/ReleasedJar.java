@@ -9,100 +9,54 @@ import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The runnable jar of a released commit, built from the git history and cached under {@code
- * target/}. A variable such as {@code INCUMBENT_JAR_d789940a} names a ready jar instead. From 0.6.0
- * on, it also contains the classes of {@code incumbent-locks}.
+ * The runnable jar of the last release, built from the git history and cached under {@code
+ * target/}. It also contains the classes of {@code incumbent-locks}. The variable {@code
+ * INCUMBENT_JAR_<commit>} names a ready jar instead.
  */
-public enum ReleasedJar {
-  V0_2("7e80856c"),
-  V0_3("d789940a"),
-  V0_4("65062365"),
-  V0_5("2f0aa298"),
-  V0_6("1c662c70"),
-  V0_7("7c66c5f7"),
-  V0_8("ad3bf07d"),
-  V0_9("502dd70a"),
-  V0_10("c8d1979e"),
-  V0_11("1a46070f");
-
+public final class ReleasedJar {
+  private static final String COMMIT = "44f634b7";
+  private static final String VARIABLE = "INCUMBENT_JAR_" + COMMIT;
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  private static final Path CACHE = ROOT.resolve("testing/coordinators/target/released-" + COMMIT);
   private static final long BUILD_MINUTES = 15;
 
-  private final String commit;
+  private ReleasedJar() {}
 
-  ReleasedJar(String commit) {
-    this.commit = commit;
-  }
-
-  /** Call it from {@code BeforeAll}, so that a build does not count against a test's timeout. */
-  static void buildAll() throws IOException, InterruptedException {
-    buildFrom(V0_2);
-  }
-
-  /** The same for one release and all later ones. */
-  public static void buildFrom(ReleasedJar oldest) throws IOException, InterruptedException {
-    for (ReleasedJar release : values()) {
-      if (release.compareTo(oldest) >= 0) {
-        release.path();
-      }
-    }
-  }
-
-  private String variable() {
-    return "INCUMBENT_JAR_" + commit;
-  }
-
-  /** The soak tests share it. */
-  private Path cache() {
-    return ROOT.resolve("testing/coordinators/target/released-" + commit);
-  }
-
-  public synchronized Path path() throws IOException, InterruptedException {
-    String ready = System.getenv().getOrDefault(variable(), "");
+  /** Call it from {@code BeforeAll} first, so that a build does not count against a timeout. */
+  public static synchronized Path path() throws IOException, InterruptedException {
+    String ready = System.getenv().getOrDefault(VARIABLE, "");
     if (!ready.isEmpty()) {
       Path given = ROOT.resolve(ready);
-      assertThat(given).as(variable()).isRegularFile();
+      assertThat(given).as(VARIABLE).isRegularFile();
       return given;
     }
-    Path jar = cache().resolve("incumbent.jar");
+    Path jar = CACHE.resolve("incumbent.jar");
     if (!Files.exists(jar)) {
-      Path source = Files.createDirectories(cache().resolve("source"));
-      String archive = cache().resolve("source.tar").toString();
-      run(ROOT, "git", "archive", "--output", archive, commit);
+      Path source = Files.createDirectories(CACHE.resolve("source"));
+      String archive = CACHE.resolve("source.tar").toString();
+      run(ROOT, "git", "archive", "--output", archive, COMMIT);
       run(source, "tar", "-xf", archive);
-      boolean hasLocks = Files.exists(source.resolve("recipes/locks"));
+      run(source, "mvn", "-B", "-q", "-Pjar", "-pl", "apps/cli,recipes/locks", "-am", "package");
+      String tool = Path.of(System.getProperty("java.home"), "bin", "jar").toString();
       run(
           source,
-          "mvn",
-          "-B",
-          "-q",
-          "-Pjar",
-          "-Dlint.sources=-proc:none",
-          "-pl",
-          hasLocks ? "apps/cli,recipes/locks" : "apps/cli",
-          "-am",
-          "package");
-      if (hasLocks) {
-        String tool = Path.of(System.getProperty("java.home"), "bin", "jar").toString();
-        run(
-            source,
-            tool,
-            "-uf",
-            "apps/cli/target/incumbent.jar",
-            "-C",
-            "recipes/locks/target/classes",
-            "dev");
-      }
+          tool,
+          "-uf",
+          "apps/cli/target/incumbent.jar",
+          "-C",
+          "recipes/locks/target/classes",
+          "dev");
       Files.move(
           source.resolve("apps/cli/target/incumbent.jar"), jar, StandardCopyOption.ATOMIC_MOVE);
       // The gates must not take the old sources for the project's.
-      run(cache(), "rm", "-r", "source", "source.tar");
+      run(CACHE, "rm", "-r", "source", "source.tar");
     }
     return jar;
   }
 
-  private void run(Path directory, String... command) throws IOException, InterruptedException {
-    Path log = cache().resolve("build.log");
+  private static void run(Path directory, String... command)
+      throws IOException, InterruptedException {
+    Path log = CACHE.resolve("build.log");
     Process process =
         new ProcessBuilder(command)
             .directory(directory.toFile())
@@ -115,7 +69,7 @@ public enum ReleasedJar {
       assertThat(succeeded)
           .withFailMessage(
               "Cannot build %s: '%s' failed. Fetch the full git history, or set %s to its jar.%n%s",
-              commit, String.join(" ", command), variable(), Files.readString(log))
+              COMMIT, String.join(" ", command), VARIABLE, Files.readString(log))
           .isTrue();
     } finally {
       process.destroyForcibly();

@@ -41,11 +41,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** The built-in cluster is upgraded from the released version, and rolled back, node by node. */
+/** The built-in cluster is upgraded from the last release, and rolled back, node by node. */
 @Tag("cluster")
+@Tag("ci")
 @EnabledOnOs(OS.LINUX)
 final class RollingUpgradeTest {
   private static final int NODES = 3;
@@ -62,8 +61,8 @@ final class RollingUpgradeTest {
   private final HttpClient http = HttpClient.newHttpClient();
 
   @BeforeAll
-  static void buildReleasedJars() throws Exception {
-    ReleasedJar.buildAll();
+  static void buildReleasedJar() throws Exception {
+    ReleasedJar.path();
   }
 
   @AfterEach
@@ -75,11 +74,10 @@ final class RollingUpgradeTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(ReleasedJar.class)
+  @Test
   @Timeout(1_500)
-  void losesNoAcknowledgedWriteAndNoLeadership(ReleasedJar release) throws Exception {
-    Path released = release.path();
+  void losesNoAcknowledgedWriteAndNoLeadership() throws Exception {
+    Path released = ReleasedJar.path();
     for (int node = 0; node < NODES; node++) {
       startNode(released, node, "--bootstrap");
     }
@@ -109,39 +107,6 @@ final class RollingUpgradeTest {
     }
   }
 
-  @Test
-  @Timeout(600)
-  void membersChangeOnlyOnceEveryNodeIsUpgradedAndThenNoneRollsBack() throws Exception {
-    Path released = ReleasedJar.V0_2.path();
-    startNode(released, 0, "--bootstrap");
-    startNode(RunnableJar.JAR, 1, "--bootstrap");
-    startNode(RunnableJar.JAR, 2, "--bootstrap");
-    IntStream.range(0, NODES).forEach(this::awaitReady);
-    // A released leader answers no membership request at all.
-    assertThat(removeLastNode()).as(log("member")).isIn(2, 3);
-    assertThat(log("member")).contains("Upgrade every node first");
-    assertThat(metric(1, "format_level")).isEqualTo(1);
-    processes.get("node0").destroy();
-    processes.get("node0").waitFor();
-    startNode(RunnableJar.JAR, 0);
-    awaitReady(0);
-
-    assertThat(removeLastNode()).as(log("member")).isZero();
-
-    assertThat(processes.get("node2").waitFor()).isZero();
-    assertThat(metric(0, "format_level")).isEqualTo(2);
-    processes.get("node0").destroy();
-    processes.get("node0").waitFor();
-    startNode(released, 0);
-    assertThat(processes.get("node0").waitFor()).isEqualTo(2);
-    assertThat(log("node0")).contains("format version 3");
-  }
-
-  private int removeLastNode() throws IOException, InterruptedException {
-    start("member", RunnableJar.JAR, "member", "remove", address(NODES - 1), uri());
-    return processes.get("member").waitFor();
-  }
-
   /** The documented procedure: stop a node, start it with the other jar, wait for /ready. */
   private void roll(Path jar) throws Exception {
     for (int node = 0; node < NODES; node++) {
@@ -152,11 +117,7 @@ final class RollingUpgradeTest {
       long committed = metric((node + 1) % NODES, "committed_index");
       startNode(jar, node);
       awaitReady(node);
-      if (jar.equals(RunnableJar.JAR)) {
-        assertThat(metric(node, "applied_index"))
-            .as("once ready")
-            .isGreaterThanOrEqualTo(committed);
-      }
+      assertThat(metric(node, "applied_index")).as("once ready").isGreaterThanOrEqualTo(committed);
       awaitWrites();
     }
   }

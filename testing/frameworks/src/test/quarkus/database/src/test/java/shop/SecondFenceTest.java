@@ -11,8 +11,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The application has added the module, and kept the beans that it once copied. */
-public class LeftoverGlueTest {
+/** The application produces a fence of its own, beside that of the module. */
+public class SecondFenceTest {
   @RegisterExtension
   static final QuarkusUnitTest APPLICATION =
       Applications.failing("IncumbentBeans produces a FencedDataSource", "");
