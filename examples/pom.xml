@@ -19,7 +19,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.examples</module.name>
-    <lint.deprecation>deprecation</lint.deprecation>
   </properties>
 
   <dependencies>

@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.spring.boot3</module.name>
-    <lint.deprecation>deprecation</lint.deprecation>
     <!-- The tests' lock keys name parameters. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>

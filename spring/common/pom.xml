@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.spring</module.name>
-    <lint.deprecation>deprecation</lint.deprecation>
     <!-- The actuator binds the parameters of an endpoint by name. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>

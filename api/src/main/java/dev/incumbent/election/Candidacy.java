@@ -1,11 +1,8 @@
 package dev.incumbent.election;
 
 import dev.incumbent.codec.Bytes;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -42,12 +39,9 @@ public interface Candidacy extends AutoCloseable {
    * <p>It fails in a paused election, and while the coordinator is unavailable.
    *
    * @return a stage like that of {@link #handOver}. It fails with the code {@code NOT_FOUND} if
-   *     there is no successor, and in the default implementation with {@code REJECTED}
+   *     there is no successor
    */
-  default CompletionStage<Void> stepDown() {
-    String why = "this candidacy does not support stepDown(): call handOver() with a successor";
-    return CompletableFuture.failedStage(Failure.of(FailureCode.REJECTED, why).toException());
-  }
+  CompletionStage<Void> stepDown();
 
   /**
    * Schedules a {@link #handOver} after a delay, for example ahead of a maintenance window. The
@@ -63,11 +57,11 @@ public interface Candidacy extends AutoCloseable {
    * Keeps this candidate's {@link Preference} from requesting a hand-over for the given time, for
    * example before you hand over because its work keeps failing. It remains a candidate with its
    * priority, so it is still elected if the election becomes vacant. A later call never shortens
-   * the time. It has no effect without a preference, or in the default implementation.
+   * the time. It has no effect without a preference.
    *
    * @param delay 0 to 365 days, on the client's monotonic clock
    */
-  default void deferPreference(Duration delay) {}
+  void deferPreference(Duration delay);
 
   /**
    * Replaces the metadata that observers see for this candidate, whether it is waiting or leading,

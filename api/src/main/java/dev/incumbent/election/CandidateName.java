@@ -1,8 +1,8 @@
 package dev.incumbent.election;
 
 /**
- * The name of a candidate. It must satisfy the rule in {@link Names}. Immutable, and ordered as
- * text.
+ * The name of a candidate. It must satisfy the rule in {@link ElectionName}. Immutable, and ordered
+ * as text.
  */
 public record CandidateName(String value) implements Comparable<CandidateName> {
   public CandidateName {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * A client's connection to the service that holds the elections. Its session is opened on first
@@ -41,37 +40,7 @@ public interface Coordinator extends AutoCloseable {
    * @throws dev.incumbent.error.RejectedException also for a fifth different TTL besides 10 s and
    *     20 s
    */
-  default Candidacy campaign(CampaignConfig config, LeaderTask task, Duration longerTtl) {
-    return campaign(config, task);
-  }
-
-  /**
-   * Reserves the session in which candidacies with this TTL campaign. Never blocks.
-   *
-   * @throws IllegalArgumentException if this client would ignore that TTL
-   * @throws dev.incumbent.error.RejectedException for a fifth different TTL besides 10 s and 20 s
-   */
-  default void requireTtl(Duration longerTtl) {
-    throw new IllegalArgumentException("This client supports only its own TTL. Remove the lease.");
-  }
-
-  /** The TTL that candidacies with this longer one ask for; empty if unknown. Never blocks. */
-  default Optional<Duration> findTtl(Duration longerTtl) {
-    return Optional.empty();
-  }
-
-  /** Like {@link #elections()}, but stale reads return what the session with that TTL knows. */
-  default Elections electionsWithTtl(Duration longerTtl) {
-    return elections();
-  }
-
-  /**
-   * Returns the shortest interval at which periodic reads should be repeated. It is a fifth of the
-   * TTL if the store bills each request, and zero otherwise. Never blocks.
-   */
-  default Duration minPollInterval() {
-    return Duration.ZERO;
-  }
+  Candidacy campaign(CampaignConfig config, LeaderTask task, Duration longerTtl);
 
   /** Returns the interface for reading, observing and administering elections. */
   Elections elections();
@@ -85,41 +54,11 @@ public interface Coordinator extends AutoCloseable {
   /** Returns the features that this kind of coordinator supports. Never blocks. */
   CoordinatorCapabilities capabilities();
 
-  /** Returns whether it supports wide lock groups, as SQL stores do. Never blocks. */
-  default boolean supportsWideLocks() {
-    return false;
-  }
-
-  /**
-   * Makes this client free the locks of dead holders in the background, until it is closed (K-6).
-   * It does nothing unless the store can list its held elections. Idempotent, and never blocks.
-   */
-  default void sweepLocks() {}
-
   /** Returns the coordinator's current availability to this client. Never blocks. */
   CoordinatorHealth health();
 
-  /**
-   * Reports in this client's {@link #health} that the job of an election is overdue. Nothing is
-   * stored in the coordinator. Never blocks.
-   *
-   * @param why one sentence that names the job; empty when the job is no longer overdue
-   */
-  default void reportOverdue(ElectionName election, Optional<String> why) {}
-
   /** Returns why services, jobs or shards of this client are not working (L-6). Never blocks. */
-  default List<WorkProblem> problems() {
-    return List.of();
-  }
-
-  /**
-   * Adds a source to {@link #problems} until the result is closed.
-   *
-   * @param source called on each query's thread; must not block or throw
-   */
-  default Observation reportProblems(Supplier<List<WorkProblem>> source) {
-    return () -> {};
-  }
+  List<WorkProblem> problems();
 
   /**
    * Passes the coordinator's health to {@code observer} immediately and after every change. The
@@ -134,15 +73,11 @@ public interface Coordinator extends AutoCloseable {
   List<NodeReport> nodes();
 
   /**
-   * Logs in to the backend and reads its durability settings, for {@code incumbent doctor}. Blocks
-   * for a few round trips and changes no election. For the built-in cluster, it makes no request.
-   *
-   * @throws dev.incumbent.error.StoreDeniedException if the backend rejects the login
-   * @throws dev.incumbent.error.IncumbentException if the backend cannot be reached or used
+   * Returns the implementation as the given type, if it has that type. Incumbent's modules find
+   * their internal hooks this way, so a decorator must forward the call. An independent
+   * implementation returns empty. Never blocks.
    */
-  default BackendReport inspect() {
-    return BackendReport.unknown("");
-  }
+  <T> Optional<T> unwrap(Class<T> type);
 
   /**
    * Closes every candidacy, stopping its work before releasing it (S-5), and then closes the

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The name of an election. It must satisfy the rule in {@link Names}. Immutable, and ordered as
- * text.
+ * The name of an election. It has 1 to 255 bytes of UTF-8, no control characters, and no leading or
+ * trailing space. Immutable, and ordered as text.
  *
  * <p>Names that look the same can consist of different Unicode characters: the last letter of
  * "Café" is one character on Linux, and two in a file name on macOS. Such names are not equal, but

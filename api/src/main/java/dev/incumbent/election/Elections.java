@@ -1,8 +1,6 @@
 package dev.incumbent.election;
 
 import dev.incumbent.codec.Bytes;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import java.time.Instant;
 import java.util.List;
@@ -61,15 +59,7 @@ public interface Elections {
    * @return a future that completes when the action is logged and applied. It fails with {@code
    *     NOT_FOUND} if the election, or the target of the action, does not exist
    */
-  default CompletableFuture<Void> operate(ElectionName election, OperatorAct act) {
-    return CompletableFuture.failedFuture(
-        new Failure(
-                FailureCode.REJECTED,
-                "this coordinator does not support operator actions",
-                act.getClass().getSimpleName(),
-                "none")
-            .toException());
-  }
+  CompletableFuture<Void> operate(ElectionName election, OperatorAct act);
 
   /**
    * Permanently removes an election that has no candidates. Its history and its predecessors are
@@ -87,15 +77,7 @@ public interface Elections {
    *     while the election has a candidate, a leader or a running lock delay, and with {@code
    *     NOT_FOUND} if it does not exist
    */
-  default CompletableFuture<Void> remove(ElectionName election) {
-    return CompletableFuture.failedFuture(
-        new Failure(
-                FailureCode.REJECTED,
-                "this coordinator does not support removing elections",
-                election.value(),
-                "none")
-            .toException());
-  }
+  CompletableFuture<Void> remove(ElectionName election);
 
   /**
    * Records that a leader has completed a run of periodic work. {@link ElectionView#lastRun} then
@@ -108,15 +90,7 @@ public interface Elections {
    *     if the leadership has ended, and with {@code REJECTED} if the election has candidates of an
    *     older release that could not read the record
    */
-  default CompletableFuture<Void> recordRun(Leadership leadership, Instant began) {
-    return CompletableFuture.failedFuture(
-        new Failure(
-                FailureCode.REJECTED,
-                "this coordinator does not record completed runs",
-                began.toString(),
-                "none")
-            .toException());
-  }
+  CompletableFuture<Void> recordRun(Leadership leadership, Instant began);
 
   /**
    * Lists the elections that need an operator's attention, in order of name: those that are paused,
@@ -125,10 +99,7 @@ public interface Elections {
    *
    * @param limit 1 to 1,000
    */
-  default CompletableFuture<Read<Page>> notable(int limit, Freshness freshness) {
-    return CompletableFuture.completedFuture(
-        new Read<>(new Page(List.of(), false), 0, false, OptionalLong.empty()));
-  }
+  CompletableFuture<Read<Page>> notable(int limit, Freshness freshness);
 
   /** Returns the entire replicated state as the contents of a backup file. */
   CompletableFuture<Bytes> backup();

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Guarantees: <a href="{@docRoot}/guarantees.html#S-3">S-3</a>, S-8, S-9, S-10. A key belongs to
  * the election that first wrote it, and a write from another election is {@code REJECTED}. Keys
- * follow the rule in {@link Names}. Values are limited to 64 KiB.
+ * follow the rule in {@link ElectionName}. Values are limited to 64 KiB.
  *
  * <p>Errors: a future fails with an {@code IncumbentException}. With the code {@code
  * OUTCOME_UNKNOWN}, the change was applied either once or not at all. With these codes it was

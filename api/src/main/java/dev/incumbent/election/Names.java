@@ -2,11 +2,13 @@ package dev.incumbent.election;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Validates the names of elections, candidates, nodes and fences. A name has 1 to 255 bytes of
  * UTF-8, no control characters, and no leading or trailing space.
  */
+@ApiStatus.Internal
 public final class Names {
   /** The maximum length of a name, in bytes of UTF-8. */
   public static final int MAX_BYTES = 255;

@@ -1,6 +1,9 @@
 package dev.incumbent.fencing;
 
+import org.jetbrains.annotations.ApiStatus;
+
 /** The token comparison of S-3, shared by all fences. */
+@ApiStatus.Internal
 public final class FenceRule {
   private FenceRule() {}
 

@@ -62,7 +62,7 @@ class ChildJvmTest {
 
   static final class AsksTwice {
     /** Each failed lookup yields another string object. */
-    @SuppressWarnings({"deprecation", "ReferenceEquality"})
+    @SuppressWarnings("ReferenceEquality")
     public static void main(String[] args) {
       String first = ThisHost.name();
       System.out.println("cached: " + (first == ThisHost.name()));

@@ -367,7 +367,6 @@ class HeldLeadershipTest {
 
   /** Spring's methods and jobs with a time limit write through such a view. */
   @Test
-  @SuppressWarnings("deprecation")
   void s3_appliesTheDrainBoundToAViewOfTheLeadership() {
     var view =
         new ForwardingLeadership(held) {

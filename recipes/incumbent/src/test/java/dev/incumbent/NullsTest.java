@@ -14,6 +14,7 @@ import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.spi.ClientConfig;
 import java.lang.reflect.Array;
@@ -79,6 +80,7 @@ final class NullsTest {
       check(accepted, Incumbent.class, replica);
       check(accepted, LeadOptions.class, LeadOptions.defaults());
       check(accepted, Coordinator.class, coordinator);
+      check(accepted, CoordinatorWiring.class, CoordinatorWiring.of(coordinator));
       check(accepted, Elections.class, coordinator.elections());
       check(accepted, Candidacy.class, lasting);
       check(accepted, Candidacy.class, coordinator.campaign(campaign(), work));

@@ -30,8 +30,7 @@ class SourceRulesTest {
   @Test
   void letsAMethodOfTheAllowedLengthPassWhateverItsHeadTakes() {
     assertThat(
-            faults(
-                "class A {\n @Deprecated\n void m(\n int a,\n int b) {\n" + lines(48) + " }\n}\n"))
+            faults("class A {\n @Override\n void m(\n int a,\n int b) {\n" + lines(48) + " }\n}\n"))
         .isEmpty();
   }
 

@@ -18,7 +18,6 @@ public record TimeLeft(Leadership leadership) implements Supplier<Duration>, Lon
    * Offers {@link FencedLeadership#drainWaitNanos} to {@code WriteDeadline}, which knows only the
    * JDK.
    */
-  @SuppressWarnings("deprecation") // ForwardingLeadership is deprecated only for applications.
   @Override
   public long applyAsLong(long waitedNanos) {
     return ForwardingLeadership.unwrap(leadership) instanceof FencedLeadership held

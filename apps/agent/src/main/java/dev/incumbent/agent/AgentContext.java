@@ -1,6 +1,7 @@
 package dev.incumbent.agent;
 
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.output.Output;
 import dev.incumbent.spi.Secrets;
@@ -36,7 +37,9 @@ record AgentContext(
   static AgentContext of(
       Coordinator coordinator, LeaseTimings timings, Duration grace, Output output) {
     AgentRejections rejections = new AgentRejections();
-    var unused = coordinator.reportProblems(() -> rejections.problems(coordinator.health()));
+    var unused =
+        CoordinatorWiring.of(coordinator)
+            .reportProblems(() -> rejections.problems(coordinator.health()));
     return new AgentContext(
         coordinator,
         timings,

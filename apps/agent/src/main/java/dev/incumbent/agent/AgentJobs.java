@@ -2,6 +2,7 @@ package dev.incumbent.agent;
 
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.threads.internal.Daemon;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ final class AgentJobs {
   AgentJobs(AgentContext agent, AgentFences.Database database) {
     this.agent = agent;
     this.database = database;
-    var unused = agent.coordinator().reportProblems(this::problems);
+    var unused = CoordinatorWiring.of(agent.coordinator()).reportProblems(this::problems);
     // Also if no attempt fails, because only the agent's own claims find no connection.
     var unusedCheck =
         thread.scheduleWithFixedDelay(

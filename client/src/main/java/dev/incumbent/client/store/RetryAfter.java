@@ -4,8 +4,10 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import org.jetbrains.annotations.ApiStatus;
 
 /** Parses HTTP's {@code Retry-After} header, for adapters of stores that speak HTTP. */
+@ApiStatus.Internal
 public final class RetryAfter {
   private static final Duration SHORTEST = Duration.ofSeconds(1);
   private static final Duration LONGEST = Duration.ofMinutes(1);

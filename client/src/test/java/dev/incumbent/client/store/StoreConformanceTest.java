@@ -3,7 +3,6 @@ package dev.incumbent.client.store;
 import dev.incumbent.kit.coordinator.CoordinatorKit;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest;
 import dev.incumbent.kit.coordinator.SideBySide;
-import dev.incumbent.kit.store.CuttableStores;
 import dev.incumbent.kit.store.MemoryRecords;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -14,6 +14,7 @@ import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.StoreDeniedException;
@@ -182,7 +183,7 @@ final class StoreDenialTest {
           }
         };
     try (Coordinator client = connect()) {
-      client.sweepLocks();
+      CoordinatorWiring.of(client).sweepLocks();
       Await.until(() -> client.problems().toString().contains("too slow"));
     }
   }

@@ -7,6 +7,7 @@ import dev.incumbent.cluster.members.ClusterMembers;
 import dev.incumbent.cluster.tls.TransportSecurity;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.session.NodeView;
 import dev.incumbent.spi.ClientConfig;
@@ -162,7 +163,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
             runtime.members().stream().map(Address::toString).toList(),
             Objects.requireNonNull(clientConfig, "config"),
             runtime.security());
-    var unused = client.reportProblems(() -> problems);
+    var unused = CoordinatorWiring.of(client).reportProblems(() -> problems);
     return client;
   }
 

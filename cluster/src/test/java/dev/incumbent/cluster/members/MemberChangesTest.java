@@ -3,7 +3,6 @@ package dev.incumbent.cluster.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.cluster.node.AuditLog;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.cluster.node.Restore;
@@ -323,7 +322,7 @@ class MemberChangesTest {
   @Test
   void rejectsNodesThatCannotJoinAndAuditsEachRequest() throws Exception {
     List<String> lines = new CopyOnWriteArrayList<>();
-    Logger audit = Logger.getLogger(AuditLog.LOGGER);
+    Logger audit = Logger.getLogger("dev.incumbent.audit");
     Handler handler =
         new StreamHandler() {
           @Override

@@ -1,10 +1,8 @@
 package dev.incumbent.core.access;
 
 import dev.incumbent.core.protocol.Operation;
-import org.jetbrains.annotations.ApiStatus;
 
 /** The permission that each operation requires. A new kind does not compile until it is listed. */
-@ApiStatus.Internal
 public final class OperationPermissions implements Operation.Cases<Permission> {
   private static final OperationPermissions INSTANCE = new OperationPermissions();
 

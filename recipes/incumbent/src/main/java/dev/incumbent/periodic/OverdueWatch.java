@@ -4,6 +4,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -108,7 +109,7 @@ public final class OverdueWatch implements AutoCloseable {
       why.ifPresent(log);
     }
     overdue = why.isPresent();
-    coordinator.reportOverdue(election, why);
+    CoordinatorWiring.of(coordinator).reportOverdue(election, why);
   }
 
   private String describe(JobStatus status) {
@@ -132,6 +133,6 @@ public final class OverdueWatch implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     cancel();
-    coordinator.reportOverdue(election, Optional.empty());
+    CoordinatorWiring.of(coordinator).reportOverdue(election, Optional.empty());
   }
 }

@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.jobs.JobTable.Reading;
 import dev.incumbent.periodic.JobSchedule;
 import java.lang.System.Logger;
@@ -38,7 +39,7 @@ final class JobDeployment {
     Reading reading = settings.store().autoCommit(this::store);
     Optional<CronSchedule> schedule = plan.job().schedule();
     JobInfo info = JobPlan.info(schedule, reading.row(name).orElseThrow(), reading.now());
-    Optional<Duration> lease = settings.coordinator().findTtl(longerTtl);
+    Optional<Duration> lease = CoordinatorWiring.of(settings.coordinator()).findTtl(longerTtl);
     String next =
         JobSummary.of(info, reading.now(), Duration.ZERO)
             .nextRun()

@@ -32,10 +32,13 @@ public final class JobMetrics implements MeterBinder, AutoCloseable {
   /** Gauge, seconds: {@link JobInfo#overdue}, which includes the wait for a retry. */
   public static final String OVERDUE = "incumbent.job.overdue";
 
-  /** Gauge: 1 while {@link JobSummary#overdue}. */
+  /** Gauge: 1 while a run is so late that an operator should act. */
   public static final String LATE = "incumbent.job.late";
 
-  /** Gauge, epoch seconds: {@link JobSummary#nextRun}; 0 if there is none. */
+  /**
+   * Gauge, epoch seconds: the next start, of a waiting retry or else by the schedule; 0 if there is
+   * none.
+   */
   public static final String NEXT_RUN = "incumbent.job.next.run";
 
   /** Gauge: 1 while a replica is running the job. */

@@ -3,6 +3,7 @@ package dev.incumbent.jobs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * The status of a job, in the same terms for every kind of job. Use it for monitoring, as the
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param failed whether a run has failed, and none has succeeded since
  * @param overdue whether a run is so late that an operator should act
  */
+@ApiStatus.Internal
 public record JobSummary(
     String schedule,
     Optional<Instant> nextRun,

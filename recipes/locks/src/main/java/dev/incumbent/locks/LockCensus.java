@@ -2,6 +2,7 @@ package dev.incumbent.locks;
 
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.LockNames;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
@@ -36,7 +37,7 @@ final class LockCensus {
       WorkProblem misuse = new WorkProblem(WorkProblem.Kind.MISUSE, "locks", cause);
       System.getLogger(Locks.class.getName()).log(Level.WARNING, misuse.cause());
       if (names.size() > limit) {
-        var unused = client.reportProblems(() -> List.of(misuse));
+        var unused = CoordinatorWiring.of(client).reportProblems(() -> List.of(misuse));
       }
     }
   }

@@ -9,6 +9,7 @@ import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.election.internal.LockNames;
@@ -61,7 +62,8 @@ record LockConfig(
   CompletableFuture<Read<Optional<Elections.Listed>>> find(
       ElectionName election, Freshness freshness) {
     return CompletableFuture.completedFuture(lease)
-        .thenCompose(it -> coordinator.electionsWithTtl(it).find(election, freshness));
+        .thenCompose(
+            it -> CoordinatorWiring.of(coordinator).electionsWithTtl(it).find(election, freshness));
   }
 
   boolean isClosed() {

@@ -2,6 +2,7 @@ package dev.incumbent.locks;
 
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Elections;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -34,7 +35,7 @@ final class LockWidth {
 
   /** A client's callers share the first answer, which also decides between their own widths. */
   void requireUnambiguous(LockConfig config, long deadlineNanos) throws InterruptedException {
-    while (config.coordinator().supportsWideLocks()) {
+    while (CoordinatorWiring.of(config.coordinator()).supportsWideLocks()) {
       if (checks.size() > MAX_NAMES) {
         checks.clear();
       }

@@ -9,9 +9,11 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.testing.Await;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Locks on a coordinator that has its own type of leadership, as a tracing decorator does. */
@@ -53,6 +55,33 @@ class DecoratedCoordinatorTest extends LockFixture {
 
     assertThatThrownBy(() -> orders.call(1, SHORT, LockFixture::neverRuns))
         .isInstanceOf(LockTimeoutException.class);
+  }
+
+  @Test
+  void keepsTheWiring() {
+    Coordinator decorated = decorate(Coordinator.class, replica.coordinator());
+
+    assertThat(CoordinatorWiring.of(decorated).supportsWideLocks()).isTrue();
+  }
+
+  @Test
+  void locksOnACoordinatorWithoutWiring() throws Exception {
+    InvocationHandler independent =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "unwrap" -> Optional.empty();
+              case "equals" -> proxy == arguments[0];
+              default -> method.invoke(replica.coordinator(), arguments);
+            };
+    Class<?>[] types = {Coordinator.class};
+    var other = (Coordinator) Proxy.newProxyInstance(types[0].getClassLoader(), types, independent);
+    Locks locks = orders(Incumbent.with(other));
+    Locks rival = orders(coordinator.connect());
+    Holder holder = hold(locks, 1);
+
+    assertThatThrownBy(() -> rival.call(1, SHORT, LockFixture::neverRuns))
+        .isInstanceOf(LockTimeoutException.class);
+    assertThat(holder.finish()).isEqualTo("done");
   }
 
   private void revoke(Leadership lock) throws Exception {

@@ -12,6 +12,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.kit.store.InMemoryLeaseStore;
@@ -74,11 +75,11 @@ class LockSettingsTest extends LockFixture {
 
   @Test
   void k12_theDefaultLeasesOfLocksAndJobsAreNotAmongTheFourLongerOnes() throws Exception {
-    one.incumbent.coordinator().requireTtl(ofSeconds(20));
+    CoordinatorWiring.of(one.incumbent.coordinator()).requireTtl(ofSeconds(20));
     assertThat(leaseOf(one.locks("before"))).isEqualTo(10_000);
     for (int seconds = 11; seconds <= 14; seconds++) {
-      one.incumbent.coordinator().requireTtl(ofSeconds(seconds));
-      two.incumbent.coordinator().requireTtl(ofSeconds(seconds));
+      CoordinatorWiring.of(one.incumbent.coordinator()).requireTtl(ofSeconds(seconds));
+      CoordinatorWiring.of(two.incumbent.coordinator()).requireTtl(ofSeconds(seconds));
     }
     assertThat(leaseOf(two.locks("after"))).isEqualTo(10_000);
     assertThat(leaseOf(two.locks("job").lease(ofSeconds(20)))).isEqualTo(20_000);

@@ -13,6 +13,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.session.SessionId;
@@ -71,7 +72,8 @@ class IncumbentMetricsTest {
         IncumbentMetrics metrics = new IncumbentMetrics(incumbent)) {
       metrics.bindTo(registry);
       WorkProblem slow = new WorkProblem(WorkProblem.Kind.SLOW, "outbox", "A call waits.");
-      Observation reported = incumbent.coordinator().reportProblems(() -> List.of(slow));
+      Observation reported =
+          CoordinatorWiring.of(incumbent.coordinator()).reportProblems(() -> List.of(slow));
       Gauge count = registry.get(IncumbentMetrics.PROBLEMS).tag("problem", "slow").gauge();
 
       assertThat(List.of(count.value(), count.value())).containsOnly(1.0);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.locks.LockTimeoutException;
 import dev.incumbent.locks.Locks;
 import io.micrometer.core.instrument.Counter;
@@ -93,7 +94,7 @@ class LockMetricsTest {
           IntStream.range(0, 256)
               .mapToObj(n -> new WorkProblem(WorkProblem.Kind.SLOW, "orders/lock/" + n, "waits"))
               .toList();
-      var unused = incumbent.coordinator().reportProblems(() -> problems);
+      var unused = CoordinatorWiring.of(incumbent.coordinator()).reportProblems(() -> problems);
 
       assertThat(registry.get(IncumbentMetrics.PROBLEMS).tag("problem", "slow").gauge().value())
           .isOne();

@@ -18,6 +18,7 @@ import dev.incumbent.election.HealthConfig;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.Read;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.fencing.Claim;
@@ -172,7 +173,7 @@ final class LiveShardHost implements ShardHost {
 
   @Override
   public long minPollNanos() {
-    return incumbent.coordinator().minPollInterval().toNanos();
+    return CoordinatorWiring.of(incumbent.coordinator()).minPollInterval().toNanos();
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -73,7 +74,8 @@ public final class Shards implements AutoCloseable {
     config = builder.config();
     host = new LiveShardHost(builder.incumbent, config, builder.fencedOptions());
     member = new ShardMember(config, host, work);
-    Observation reporting = builder.incumbent.coordinator().reportProblems(this::problems);
+    Observation reporting =
+        CoordinatorWiring.of(builder.incumbent.coordinator()).reportProblems(this::problems);
     var unused = member.stopped().thenRun(reporting::close);
   }
 

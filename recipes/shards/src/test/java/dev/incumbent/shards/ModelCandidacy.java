@@ -190,6 +190,16 @@ final class ModelCandidacy implements Candidacy {
   }
 
   @Override
+  public CompletionStage<Void> stepDown() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void deferPreference(Duration delay) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public void close() {
     closing = true;
     process.send(() -> election.leave(this));

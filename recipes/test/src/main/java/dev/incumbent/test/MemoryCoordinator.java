@@ -13,10 +13,12 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.kit.store.InMemoryLeaseStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -28,7 +30,7 @@ import java.util.function.Supplier;
  *
  * <p>Threads: thread-safe.
  */
-final class MemoryCoordinator implements Coordinator {
+final class MemoryCoordinator implements Coordinator, CoordinatorWiring {
   private final Coordinator client;
   private final InMemoryLeaseStore way;
   private final Consumer<MemoryCoordinator> left;
@@ -81,7 +83,17 @@ final class MemoryCoordinator implements Coordinator {
 
   /** The test chooses the TTL, whichever lease the code under test asks for. */
   @Override
+  public Candidacy campaign(CampaignConfig config, LeaderTask task, Duration longerTtl) {
+    return campaign(config, task);
+  }
+
+  @Override
   public void requireTtl(Duration longerTtl) {}
+
+  @Override
+  public Elections electionsWithTtl(Duration longerTtl) {
+    return elections();
+  }
 
   @Override
   public Elections elections() {
@@ -100,12 +112,12 @@ final class MemoryCoordinator implements Coordinator {
 
   @Override
   public boolean supportsWideLocks() {
-    return client.supportsWideLocks();
+    return CoordinatorWiring.of(client).supportsWideLocks();
   }
 
   @Override
   public void sweepLocks() {
-    client.sweepLocks();
+    CoordinatorWiring.of(client).sweepLocks();
   }
 
   @Override
@@ -115,7 +127,7 @@ final class MemoryCoordinator implements Coordinator {
 
   @Override
   public void reportOverdue(ElectionName election, Optional<String> why) {
-    client.reportOverdue(election, why);
+    CoordinatorWiring.of(client).reportOverdue(election, why);
   }
 
   @Override
@@ -125,7 +137,7 @@ final class MemoryCoordinator implements Coordinator {
 
   @Override
   public Observation reportProblems(Supplier<List<WorkProblem>> source) {
-    return client.reportProblems(source);
+    return CoordinatorWiring.of(client).reportProblems(source);
   }
 
   @Override
@@ -136,6 +148,12 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public List<NodeReport> nodes() {
     return client.nodes();
+  }
+
+  @Override
+  public <T> Optional<T> unwrap(Class<T> type) {
+    Objects.requireNonNull(type, "type");
+    return Optional.of(this).filter(type::isInstance).map(type::cast);
   }
 
   @Override

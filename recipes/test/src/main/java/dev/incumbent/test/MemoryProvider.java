@@ -4,6 +4,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Provides in-memory elections for the URI {@code mem:NAME}. All clients in this process that use
@@ -13,6 +14,7 @@ import java.net.URI;
  *
  * <p>Threads: thread-safe.
  */
+@ApiStatus.Internal
 public final class MemoryProvider implements CoordinatorProvider {
   static final String SCHEME = "mem";
 

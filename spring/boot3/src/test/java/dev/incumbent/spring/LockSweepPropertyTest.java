@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,11 +26,15 @@ class LockSweepPropertyTest {
       InvocationHandler recorder =
           (proxy, method, arguments) -> {
             called.add(method.getName());
-            return method.invoke(real.coordinator(), arguments);
+            return method.getName().equals("unwrap")
+                ? Optional.of(proxy)
+                : method.invoke(real.coordinator(), arguments);
           };
       Object recorded =
           Proxy.newProxyInstance(
-              getClass().getClassLoader(), new Class<?>[] {Coordinator.class}, recorder);
+              getClass().getClassLoader(),
+              new Class<?>[] {Coordinator.class, CoordinatorWiring.class},
+              recorder);
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
           .withPropertyValues("incumbent.coordinator=" + uri, "incumbent.fenced=false", property)

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.testing.Await;
@@ -257,7 +258,8 @@ class StartupTest {
   static class Reporter {
     Reporter(Incumbent incumbent) {
       WorkProblem problem = new WorkProblem(WorkProblem.Kind.FAILING, "early", "it fails");
-      var unused = incumbent.coordinator().reportProblems(() -> List.of(problem));
+      var unused =
+          CoordinatorWiring.of(incumbent.coordinator()).reportProblems(() -> List.of(problem));
     }
   }
 

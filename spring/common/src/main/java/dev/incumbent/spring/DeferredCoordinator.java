@@ -6,6 +6,7 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.CoordinatorHealth.State;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.lang.reflect.Method;
@@ -13,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +67,7 @@ final class DeferredCoordinator {
   }
 
   Coordinator proxy() {
-    Class<?>[] types = {Coordinator.class};
+    Class<?>[] types = {Coordinator.class, CoordinatorWiring.class};
     return (Coordinator) Proxy.newProxyInstance(types[0].getClassLoader(), types, this::invoke);
   }
 
@@ -84,16 +86,21 @@ final class DeferredCoordinator {
       }
       case "health" -> connected.isCancelled() ? CLOSED : get().health();
       case "reportProblems" -> reportProblems((Supplier<List<WorkProblem>>) arguments[0]);
+      case "unwrap" -> Optional.of(proxy).filter(((Class<?>) arguments[0])::isInstance);
       case "equals" -> proxy == arguments[0];
       case "hashCode", "toString" -> method.invoke(this);
-      default -> AopUtils.invokeJoinpointUsingReflection(get(), method, arguments);
+      default -> {
+        boolean isWiring = method.getDeclaringClass() == CoordinatorWiring.class;
+        Object target = isWiring ? CoordinatorWiring.of(get()) : get();
+        yield AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+      }
     };
   }
 
   /** Does not connect, because a shard group calls it when its bean is created. */
   private Observation reportProblems(Supplier<List<WorkProblem>> source) {
     CompletableFuture<Observation> added =
-        connected.thenApply(it -> it.coordinator().reportProblems(source));
+        connected.thenApply(it -> CoordinatorWiring.of(it.coordinator()).reportProblems(source));
     return () -> {
       var unused = added.thenAccept(Observation::close);
     };

@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threads: thread-safe.
  */
-@SuppressWarnings("deprecation") // ForwardingLeadership is deprecated only for applications.
 final class StoppableLeadership extends ForwardingLeadership {
   private final Signal signal = new Signal();
   private final CompletableFuture<StopSignal.Cause> stage = new CompletableFuture<>();

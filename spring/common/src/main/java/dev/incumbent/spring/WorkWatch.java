@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
 import dev.incumbent.spring.SuspensionPolicy.MethodProgress;
@@ -106,7 +107,9 @@ final class WorkWatch {
   synchronized void start(Coordinator coordinator, ScheduledExecutorService timer) {
     if (onStop.isEmpty()) {
       this.coordinator = coordinator;
-      onStop.add(coordinator.reportProblems(() -> problems(System.nanoTime()))::close);
+      onStop.add(
+          CoordinatorWiring.of(coordinator).reportProblems(() -> problems(System.nanoTime()))
+              ::close);
       cancelOnStop(timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS));
     }
   }

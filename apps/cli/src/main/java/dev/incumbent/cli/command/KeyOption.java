@@ -3,6 +3,7 @@ package dev.incumbent.cli.command;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.LockNames;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class KeyOption {
     String group = LockNames.requireGroup(group(name.value()));
     ElectionName narrow = LockNames.stripeOf(group, LockNames.keyText(key), false).election();
     ElectionName wide = LockNames.stripeOf(group, key, true).election();
-    if (!coordinator.supportsWideLocks()
+    if (!CoordinatorWiring.of(coordinator).supportsWideLocks()
         || !Waiting.on(LockNames.isUsed(coordinator.elections(), group, true))) {
       return narrow;
     }

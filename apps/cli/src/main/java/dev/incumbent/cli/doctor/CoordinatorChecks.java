@@ -9,6 +9,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.NodeReport;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -95,7 +96,7 @@ final class CoordinatorChecks {
                     .anyMatch(TlsStatus::required)
                 ? "the credential is accepted"
                 : "this cluster requires none"));
-    findings.accept(durability(coordinator.inspect()));
+    findings.accept(durability(CoordinatorWiring.of(coordinator).inspect()));
     checkElection().ifPresent(won -> clockAhead = won.clockAhead());
   }
 
@@ -109,7 +110,7 @@ final class CoordinatorChecks {
     Instant before = Instant.now();
     BackendReport report;
     try {
-      report = coordinator.inspect();
+      report = CoordinatorWiring.of(coordinator).inspect();
     } catch (StoreDeniedException e) {
       findings.accept(Finding.ok(Check.REACHABLE, label));
       findings.accept(

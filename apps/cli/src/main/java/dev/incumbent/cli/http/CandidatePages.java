@@ -19,6 +19,7 @@ import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Observation;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.output.CandidateJson;
 import dev.incumbent.output.HttpPage;
 import dev.incumbent.output.Output;
@@ -206,6 +207,13 @@ final class CandidatePages implements Coordinator {
     return begun;
   }
 
+  @Override
+  public synchronized Candidacy campaign(
+      CampaignConfig config, LeaderTask task, Duration longerTtl) {
+    candidacy = Optional.of(coordinator.campaign(config, new CountedTask(task), longerTtl));
+    return candidacy.orElseThrow();
+  }
+
   private synchronized void granted() {
     grants++;
   }
@@ -266,8 +274,8 @@ final class CandidatePages implements Coordinator {
   }
 
   @Override
-  public void reportOverdue(ElectionName election, Optional<String> why) {
-    coordinator.reportOverdue(election, why);
+  public List<WorkProblem> problems() {
+    return coordinator.problems();
   }
 
   @Override
@@ -278,6 +286,11 @@ final class CandidatePages implements Coordinator {
   @Override
   public List<NodeReport> nodes() {
     return coordinator.nodes();
+  }
+
+  @Override
+  public <T> Optional<T> unwrap(Class<T> type) {
+    return coordinator.unwrap(type);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Provides elections in Consul's key-value store, for the URI {@code
@@ -15,6 +16,7 @@ import java.net.URI;
  *
  * <p>Threads: thread-safe.
  */
+@ApiStatus.Internal
 public final class ConsulProvider implements CoordinatorProvider {
   /** The environment variable from which Consul's own tools also read the token. */
   static final String TOKEN = "CONSUL_HTTP_TOKEN";

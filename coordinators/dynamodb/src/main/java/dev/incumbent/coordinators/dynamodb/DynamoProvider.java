@@ -6,11 +6,13 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
 import java.time.Duration;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Provides elections in a DynamoDB table, for the URI {@code
  * dynamodb://TABLE[/PREFIX][?region=REGION][&endpoint=URL]}. Thread-safe.
  */
+@ApiStatus.Internal
 public final class DynamoProvider implements CoordinatorProvider {
   private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
   private static final int POLLS_PER_TTL = 10;

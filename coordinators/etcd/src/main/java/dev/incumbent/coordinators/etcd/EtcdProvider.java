@@ -5,6 +5,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Provides elections in an etcd cluster, for the URI {@code etcd://HOST:PORT,HOST:PORT/PREFIX}.
@@ -14,6 +15,7 @@ import java.net.URI;
  *
  * <p>Threads: thread-safe.
  */
+@ApiStatus.Internal
 public final class EtcdProvider implements CoordinatorProvider {
   /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */
   static final String PASSWORD = "INCUMBENT_ETCD_PASSWORD";

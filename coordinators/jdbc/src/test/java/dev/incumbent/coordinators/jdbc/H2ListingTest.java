@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import java.time.Duration;
@@ -20,7 +21,7 @@ final class H2ListingTest {
       // After a wide name, it uses both queries.
       var page = client.elections().list("", "g/lock/000000", 1, Freshness.LINEARIZABLE);
       assertThat(Await.answer(page).value().elections()).isEmpty();
-      assertThat(client.supportsWideLocks()).isTrue();
+      assertThat(CoordinatorWiring.of(client).supportsWideLocks()).isTrue();
     }
   }
 

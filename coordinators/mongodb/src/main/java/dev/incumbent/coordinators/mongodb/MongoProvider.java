@@ -6,6 +6,7 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Provides elections in a MongoDB replica set, for the URI {@code
@@ -14,6 +15,7 @@ import java.net.URI;
  * <p>Whatever the options say, elections use journaled majority writes, linearizable reads, and a
  * timeout set by the TTL.
  */
+@ApiStatus.Internal
 public final class MongoProvider implements CoordinatorProvider {
   @Override
   public String scheme() {

@@ -7,6 +7,7 @@ import dev.incumbent.spi.CoordinatorProvider;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.store.LeaseStore;
 import java.net.URI;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Holds elections in Redis or Valkey, at {@code
@@ -18,6 +19,7 @@ import java.net.URI;
  *
  * <p>Thread-safe.
  */
+@ApiStatus.Internal
 public sealed class RedisProvider implements CoordinatorProvider {
   /** The provider for {@code rediss:}, which is Redis over TLS. */
   public static final class RedissProvider extends RedisProvider {

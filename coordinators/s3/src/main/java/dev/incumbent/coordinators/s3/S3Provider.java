@@ -7,6 +7,7 @@ import dev.incumbent.spi.CoordinatorProvider;
 import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
 import java.time.Duration;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Provides elections in an S3 bucket, for the URI {@code
@@ -16,6 +17,7 @@ import java.time.Duration;
  *
  * <p>Thread-safe.
  */
+@ApiStatus.Internal
 public final class S3Provider implements CoordinatorProvider {
   private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
   private static final int POLLS_PER_TTL = 10;

@@ -5,6 +5,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Provides elections in a ZooKeeper ensemble, for the URI {@code
@@ -15,6 +16,7 @@ import java.net.URI;
  *
  * <p>Threads: thread-safe.
  */
+@ApiStatus.Internal
 public final class ZooKeeperProvider implements CoordinatorProvider {
   /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */
   static final String PASSWORD = "INCUMBENT_ZOOKEEPER_PASSWORD";

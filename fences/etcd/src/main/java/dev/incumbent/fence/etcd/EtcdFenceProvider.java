@@ -6,11 +6,13 @@ import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceProvider;
 import dev.incumbent.spi.FenceSettings;
 import java.util.Set;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Opens an {@link EtcdFence} by a URI of the etcd coordinator's form, whose path is the fence's
  * key. It has no options.
  */
+@ApiStatus.Internal
 public final class EtcdFenceProvider implements FenceProvider {
   @Override
   public Set<String> schemes() {

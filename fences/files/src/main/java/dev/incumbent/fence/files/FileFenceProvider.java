@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jetbrains.annotations.ApiStatus;
 
 /** Opens a {@link FileFence} by a URI of the form {@code file:///DIRECTORY}. It has no options. */
+@ApiStatus.Internal
 public final class FileFenceProvider implements FenceProvider {
   private static final Pattern ABSOLUTE = Pattern.compile("file:(?://)?(/(?!/)[^?#]*)");
 

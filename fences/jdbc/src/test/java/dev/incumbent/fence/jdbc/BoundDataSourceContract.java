@@ -228,7 +228,6 @@ abstract class BoundDataSourceContract {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Jobs use it to abandon a run.
   final void losesItsConnectionsWhenTheWorkIsAbandoned() throws Exception {
     LeaderConnections tracked = LeaderConnections.track(leadership);
     FutureTask<Connection> borrowed = new FutureTask<>(bound::getConnection);

@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ResourceLock("Atomikos")
 @Timeout(240)
-@SuppressWarnings("deprecation") // LeaderConnections is deprecated only for applications.
 abstract class ReturnedConnectionContract {
   /** What happens to the leadership under which the connection was borrowed. */
   enum Work {

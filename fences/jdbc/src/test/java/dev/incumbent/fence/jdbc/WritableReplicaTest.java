@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated("it reads the log")
 final class WritableReplicaTest {
   @Test
-  @SuppressWarnings("deprecation")
   void findsTheReplicaInTheBackgroundAndSkipsItUntilItIsPromoted(@TempDir Path directory)
       throws Exception {
     List<String> logged = new CopyOnWriteArrayList<>();
@@ -70,7 +69,6 @@ final class WritableReplicaTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mariadb://%s/db?connectTimeout=200", "mysql://%s/db?socketTimeout=200"})
-  @SuppressWarnings("deprecation")
   void waitsForALimitedLoginNoLongerThanTheUrlAllows(String form) throws Exception {
     // Like a stalled server, it accepts connections and sends nothing.
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {

@@ -18,12 +18,14 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Opens a {@link KafkaFence} by the URI {@code kafka://HOST:PORT[,HOST:PORT…]/TOPIC[?config=FILE]}.
  * The file has the client's properties, such as those for TLS and SASL, and is read again for each
  * new client.
  */
+@ApiStatus.Internal
 public final class KafkaFenceProvider implements FenceProvider {
   private static final String BROKER = "(?:[\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}";
   private static final Pattern FORM =

@@ -6,8 +6,10 @@ import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceProvider;
 import dev.incumbent.spi.FenceSettings;
 import java.util.Set;
+import org.jetbrains.annotations.ApiStatus;
 
 /** Opens a {@link MongoFence} by a MongoDB connection string and the option {@code scope}. */
+@ApiStatus.Internal
 public final class MongoFenceProvider implements FenceProvider {
   @Override
   public Set<String> schemes() {

@@ -6,11 +6,13 @@ import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceProvider;
 import dev.incumbent.spi.FenceSettings;
 import java.util.Set;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * Opens a {@link ZooKeeperFence} by a URI of the ZooKeeper coordinator's form, whose path is the
  * fence's node. It has no options.
  */
+@ApiStatus.Internal
 public final class ZooKeeperFenceProvider implements FenceProvider {
   @Override
   public Set<String> schemes() {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A loopback TCP proxy that injects faults: it can delay or drop traffic, drop only replies, and
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Threads: thread-safe.
  */
+@ApiStatus.Internal
 public final class TcpProxy implements AutoCloseable {
   private static final int BACKLOG = 50;
 

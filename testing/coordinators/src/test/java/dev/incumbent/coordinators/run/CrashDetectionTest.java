@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.jobs.JobDefinition;
@@ -258,7 +259,7 @@ final class CrashDetectionTest extends CrashFixture {
     pooler.setUrl(database.url(closeLater(PgBouncer.before(database.port())).port()));
     Member direct = leader(false);
     Incumbent pooled = closeLater(Incumbent.connect(elections.url()));
-    pooled.coordinator().requireTtl(Duration.ofMinutes(1));
+    CoordinatorWiring.of(pooled.coordinator()).requireTtl(Duration.ofMinutes(1));
     pooled.detectCrashesIn(pooler);
 
     Await.until(() -> !pooled.coordinator().problems().isEmpty());

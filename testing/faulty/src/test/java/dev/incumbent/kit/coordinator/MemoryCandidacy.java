@@ -299,6 +299,16 @@ final class MemoryCandidacy implements Candidacy {
   }
 
   @Override
+  public CompletionStage<Void> stepDown() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void deferPreference(Duration delay) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public void close() {
     closing = true;
     Optional<MemoryLeadershipRunner> current = runner;

@@ -22,7 +22,9 @@ import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.session.SessionId;
 import dev.incumbent.spi.ClientConfig;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -300,6 +302,16 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public List<NodeReport> nodes() {
     return List.of();
+  }
+
+  @Override
+  public Candidacy campaign(CampaignConfig config, LeaderTask task, Duration longerTtl) {
+    return campaign(config, task);
+  }
+
+  @Override
+  public <T> Optional<T> unwrap(Class<T> type) {
+    return Optional.empty();
   }
 
   @Override

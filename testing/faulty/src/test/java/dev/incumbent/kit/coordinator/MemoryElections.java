@@ -9,12 +9,14 @@ import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.Read;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.FencingToken;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -151,6 +153,11 @@ final class MemoryElections implements Elections {
               return election;
             })
         .thenAccept(removed -> {});
+  }
+
+  @Override
+  public CompletableFuture<Void> recordRun(Leadership leadership, Instant began) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

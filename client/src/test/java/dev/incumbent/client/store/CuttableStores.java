@@ -1,7 +1,9 @@
-package dev.incumbent.kit.store;
+package dev.incumbent.client.store;
 
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
+import dev.incumbent.kit.store.InMemoryLeaseStore;
+import dev.incumbent.kit.store.MemoryRecords;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.store.LeaseStore;
 import java.util.Map;
@@ -9,13 +11,8 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
-/**
- * Clients that share the same in-memory records and can be cut off from them individually.
- *
- * @deprecated Internal, but keeps working. Test an application with {@code TestCoordinator}.
- */
-@Deprecated(since = "0.5")
-public final class CuttableStores {
+/** Clients that share the same in-memory records and can be cut off from them individually. */
+final class CuttableStores {
   private final MemoryRecords records;
   private final boolean pushes;
   private final BiFunction<LeaseStore, ClientConfig, Coordinator> coordinators;
@@ -26,7 +23,7 @@ public final class CuttableStores {
    *
    * @param coordinators creates a coordinator from a store
    */
-  public CuttableStores(
+  CuttableStores(
       MemoryRecords records,
       boolean pushes,
       BiFunction<LeaseStore, ClientConfig, Coordinator> coordinators) {
@@ -35,7 +32,7 @@ public final class CuttableStores {
     this.coordinators = coordinators;
   }
 
-  public Coordinator connect(ClientConfig config) {
+  Coordinator connect(ClientConfig config) {
     InMemoryLeaseStore store = new InMemoryLeaseStore(records, pushes);
     Coordinator coordinator = coordinators.apply(store, config);
     stores.put(coordinator, store);
@@ -43,14 +40,14 @@ public final class CuttableStores {
   }
 
   /** Cuts off the client, and returns the action that reconnects it. */
-  public Step cut(Coordinator client) {
+  Step cut(Coordinator client) {
     InMemoryLeaseStore store = Objects.requireNonNull(stores.get(client));
     store.cut();
     return store::mend;
   }
 
   /** Makes the records unavailable until a client has noticed. No data is lost. */
-  public void restart() throws InterruptedException {
+  void restart() throws InterruptedException {
     records.away(true);
     try {
       records.awaitRefusal();
@@ -60,7 +57,7 @@ public final class CuttableStores {
   }
 
   /** Makes the records unavailable to all clients, and returns the action that restores them. */
-  public Step lose() {
+  Step lose() {
     records.away(true);
     return () -> records.away(false);
   }
