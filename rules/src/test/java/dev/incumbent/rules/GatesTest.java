@@ -19,6 +19,7 @@ class GatesTest {
           "clean",
           "format",
           "warning",
+          "deprecation",
           "error-prone",
           "error-prone-warning",
           "error-prone-test",
@@ -58,6 +59,7 @@ class GatesTest {
       textBlock =
           """
           warning             | found raw type: java.util.List
+          deprecation         | has been deprecated
           error-prone         | [ArrayEquals]
           error-prone-warning | [UnusedVariable]
           error-prone-test    | [CheckReturnValue]
