@@ -2,6 +2,7 @@ package dev.incumbent.cli;
 
 import dev.incumbent.output.Output;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -24,7 +25,10 @@ final class BadInputPrinter implements IParameterExceptionHandler {
       command.usage(command.getErr());
       return ExitCode.BAD_INPUT;
     }
-    boolean json = Arrays.asList(args).contains("--json");
+    // A --json that was itself rejected, as in the command of "run", does not select the format.
+    boolean json =
+        Collections.frequency(Arrays.asList(args), "--json")
+            > ("--json".equals(thrown.getValue()) ? 1 : 0);
     Output output = options.output(json);
     // Use the top level's arguments: for "bench handover", the exception comes from handover.
     CommandLine top = command.getCommandSpec().root().commandLine();

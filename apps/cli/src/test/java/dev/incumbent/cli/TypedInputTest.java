@@ -55,7 +55,19 @@ final class TypedInputTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"-h db", "-q", "-V", "-U app", "--help", "--version", "--host=db"})
+  @ValueSource(
+      strings = {
+        "-h db",
+        "-q",
+        "-V",
+        "-U app",
+        "--help",
+        "--version",
+        "--host=db",
+        "--json",
+        "--ttl 5s",
+        "-- file"
+      })
   void runRejectsAnOptionOfACommandWithoutASeparator(String options) {
     CommandLineRun run = run("--coordinator none: run --as x nightly psql " + options);
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
@@ -63,10 +75,24 @@ final class TypedInputTest {
     assertThat(run.err()).contains("nothing ran", "Put -- before the command");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "export ./export.sh --json | export -- ./export.sh --json",
+        "--as Sesame e -q mysql Sesame -pSesame db | --as … e -q -- mysql … -p… …",
+        "--pasword Sesame e job --key=Sesame | --pasword … -- … … --key…",
+        "e KEY=Sesame job --json | e -- … … --json"
+      })
+  void runShowsTheLineWithASeparatorAndWithoutSecrets(String typed, String corrected) {
+    assertThat(run("run " + typed).err())
+        .contains(": incumbent run " + corrected + System.lineSeparator())
+        .doesNotContain("Sesame");
+  }
+
   /** The TTL is out of range, which shows that it was read, and ends the run. */
   @Test
-  void runWarnsOnlyOfItsOwnOptionsAfterACommandWithoutASeparator() {
-    assertThat(run("run nightly job --ttl 1ms").err()).contains("warning: --ttl after", "ttl 1 ms");
+  void runReadsItsOwnOptionsBeforeTheCommand() {
     for (String line : new String[] {"e --ttl 1ms -- psql -h db", "--ttl 1ms e -q head -5 -"}) {
       assertThat(run("run " + line).err()).contains("ttl 1 ms").doesNotContain("Put --");
     }
