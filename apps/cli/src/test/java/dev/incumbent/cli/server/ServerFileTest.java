@@ -86,8 +86,8 @@ final class ServerFileTest {
   }
 
   @Test
-  void readsQuotedNumbersAndTabs() throws IOException {
-    ServerSettings settings = read("listen:\t127.0.0.1:7601\t# here\nraft-port: \"7701\"");
+  void readsQuotedNumbersAndComments() throws IOException {
+    ServerSettings settings = read("listen: 127.0.0.1:7601 # here\nraft-port: \"7701\"");
     assertThat(settings.listen()).contains("127.0.0.1:7601");
     assertThat(settings.raftPort()).contains(7701);
   }
@@ -111,16 +111,28 @@ final class ServerFileTest {
   }
 
   @Test
-  void readsCommentsInAnyEncodingAndNamesTheEncodingOfTheRest() throws IOException {
+  void rejectsAFileThatIsNotUnicode() {
     Charset latin = StandardCharsets.ISO_8859_1;
-    assertThat(read("# für München\n" + LISTEN + "# ü", latin).listen()).isPresent();
-    refused(LISTEN + "data: /srv/für", latin, "not valid UTF-8", "byte fc at line 2, column 13");
+    refused("# für München\n" + LISTEN, latin, "server.yaml", "not valid Unicode");
+    refused(LISTEN + "data: /srv/für", latin, "server.yaml", "not valid Unicode");
+    refused(LISTEN, StandardCharsets.UTF_16LE, "server.yaml", "binary data");
+  }
+
+  @Test
+  void readsCharactersOutsideTheBasicPlaneAtAnyPosition() throws IOException {
+    for (String start : List.of("# ", "#  ")) {
+      assertThat(read(start + "😀".repeat(2_000) + "\n" + LISTEN).listen()).isPresent();
+    }
   }
 
   @Test
   void namesThePlaceOfWhatOnlyLooksLikeASpace() throws IOException {
-    refused("listen:\u00a0127.0.0.1:7601", "no-break space (U+00A0) at line 1, column 8");
-    refused(LISTEN + "data: x\u200b", "(U+200B) at line 2, column 8");
+    refused("listen:\u00a0127.0.0.1:7601", "no-break space (U+00A0)", "line 1, column 1");
+    refused(LISTEN + "data:\u00a0x\nbind: y", "server.yaml", "line 2, column 1");
+    refused(LISTEN + "data: x\u200b", "(U+200B)", "line 2, column 7");
+    refused(LISTEN + "data: >\n  x\u00a0\n", "(U+00A0)", "line 2, column 7");
+    refused(LISTEN + "data: a\tb", "line 2");
+    refused("peers:\n\t- a:1", "server.yaml", "TAB", "line 2, column 1");
     assertThat(read("data: 'a\u00a0b' # \u00a0").data()).contains(Path.of("a\u00a0b"));
   }
 
@@ -165,9 +177,12 @@ final class ServerFileTest {
   }
 
   @Test
-  void namesAnEmptySettingAndTypographicQuotes() {
+  void namesAnEmptySettingAndTypographicQuotes() throws IOException {
     refused(LISTEN + "http:\n", "'http'", "is empty at line 2");
-    refused(LISTEN + "data: “/srv/x”", "typographic quote “ at line 2, column 7");
+    refused(LISTEN + "data: “/srv/x”", "quotation mark (U+201C)", "line 2, column 7");
+    refused(LISTEN + "data: /srv/x”", "quotation mark (U+201D)");
+    refused("peers: [a:1, ‘b:2’]", "quotation mark (U+2018)", "line 1, column 14");
+    assertThat(read("bind: anna’s").network().bind()).contains("anna’s");
   }
 
   @Test
