@@ -23,6 +23,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <version>${bouncycastle.version}</version>

@@ -81,7 +81,7 @@ final class ArrowRules {
     arrows.put(Module.KITS, EnumSet.of(Module.API));
     arrows.put(Module.SIMULATION, EnumSet.of(Module.API, Module.CORE));
     arrows.put(Module.HOSTS, EnumSet.noneOf(Module.class));
-    arrows.put(Module.CERTS, EnumSet.noneOf(Module.class));
+    arrows.put(Module.CERTS, EnumSet.of(Module.CLIENT));
     arrows.put(Module.GAMEDAY, EnumSet.of(Module.API, Module.HOSTS));
     arrows.put(Module.OUTPUT, EnumSet.of(Module.API, Module.PERIODIC));
     for (Module tool : List.of(Module.AGENT, Module.MONITOR)) {

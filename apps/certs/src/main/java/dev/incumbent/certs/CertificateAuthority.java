@@ -1,5 +1,6 @@
 package dev.incumbent.certs;
 
+import dev.incumbent.client.store.PemBundle;
 import java.math.BigInteger;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509CRL;
@@ -49,7 +50,7 @@ public final class CertificateAuthority {
   /**
    * Reads what {@link #encode} returned.
    *
-   * @throws IllegalArgumentException if it is anything else
+   * @throws IllegalArgumentException if it is anything else; its message follows the file's name
    */
   public static CertificateAuthority parse(String pem) {
     PemBundle file = PemBundle.parse(pem);
@@ -60,7 +61,7 @@ public final class CertificateAuthority {
         || file.revocationLists().size() != count
         || certificates.stream().limit(count).anyMatch(it -> it.getBasicConstraints() < 0)) {
       throw new IllegalArgumentException(
-          "it does not hold a CA's key, certificate and revocation list");
+          "does not hold a CA's key, certificate and revocation list");
     }
     CertificateAuthority authority = new CertificateAuthority();
     for (int i = 0; i < count; i++) {

@@ -2,6 +2,7 @@ package dev.incumbent.certs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.client.store.PemBundle;
 import java.security.cert.X509CRL;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package dev.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.certs.PemBundle;
 import dev.incumbent.certs.Validity;
+import dev.incumbent.client.store.PemBundle;
 import dev.incumbent.core.access.Permission;
 import dev.incumbent.core.access.Principal;
 import java.io.IOException;
@@ -74,6 +74,18 @@ class CertsCommandTest {
     done("rotate");
 
     assertThat(mode("node.pem")).isEqualTo("rw-r-----");
+  }
+
+  @Test
+  void readsFilesThatAWindowsEditorSaved() throws IOException {
+    for (String file : List.of("ca.pem", "node.pem")) {
+      Files.writeString(directory.resolve(file), "\ufeff" + text(file).replace("\n", "\r\n"));
+    }
+    done("show @node.pem");
+    done("issue orders --lead orders/ --out @orders.pem");
+    done("revoke orders");
+
+    assertThat(isRevoked("orders.pem")).isTrue();
   }
 
   @Test

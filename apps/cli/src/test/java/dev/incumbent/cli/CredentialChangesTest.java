@@ -2,7 +2,7 @@ package dev.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.certs.PemBundle;
+import dev.incumbent.client.store.PemBundle;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.codec.Bytes;

@@ -11,7 +11,6 @@ import java.security.interfaces.ECKey;
 import java.security.interfaces.RSAKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import org.jetbrains.annotations.ApiStatus;
@@ -33,14 +32,13 @@ public final class PrivateKeys {
   private PrivateKeys() {}
 
   /**
-   * Decodes the body of a PEM block.
+   * Decodes the contents of a PEM block.
    *
    * @param type {@code PRIVATE KEY}, {@code RSA PRIVATE KEY} or {@code EC PRIVATE KEY}
    */
-  public static PrivateKey decode(String type, String base64) throws GeneralSecurityException {
+  static PrivateKey decode(String type, byte[] der) throws GeneralSecurityException {
     PKCS8EncodedKeySpec spec;
     try {
-      byte[] der = Base64.getDecoder().decode(base64.replaceAll("\\s", ""));
       spec =
           new PKCS8EncodedKeySpec(
               switch (type) {

@@ -3,7 +3,6 @@ package dev.incumbent.client.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.incumbent.spi.Reloading;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -12,12 +11,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -28,11 +24,6 @@ import javax.net.ssl.TrustManagerFactory;
 /** Builds a client's TLS context from PEM files, which are read again for each new connection. */
 public final class TlsFiles {
   private static final int MAX_FILE_BYTES = 1 << 20;
-  private static final Pattern KEY =
-      Pattern.compile("BEGIN ((?:RSA |EC )?PRIVATE KEY)-+([^-]+)-+END");
-
-  private static final Pattern KEY_BLOCK =
-      Pattern.compile("(?s)-----BEGIN ([A-Z ]*(?:KEY|PARAMETERS))-----.*?-----END \\1-----");
 
   private TlsFiles() {}
 
@@ -103,13 +94,13 @@ public final class TlsFiles {
 
   private static PrivateKey privateKey(Map<String, String> settings, String name, Certificate owner)
       throws GeneralSecurityException {
-    Matcher pem = KEY.matcher(read(settings, name));
-    if (!pem.find()) {
+    List<PrivateKey> keys = parse(settings, name, PemBundle::parse).keys();
+    if (keys.isEmpty()) {
       throw new IllegalArgumentException(
           "the %s file has no unencrypted PEM key (PKCS #8, PKCS #1 or SEC 1). Convert it with 'openssl pkcs8 -topk8 -nocrypt'"
               .formatted(name));
     }
-    PrivateKey key = PrivateKeys.decode(pem.group(1), pem.group(2));
+    PrivateKey key = keys.get(0);
     // Also keeps the previous pair in use while a rotation has replaced only one of two files.
     if (!PrivateKeys.matches(key, owner)) {
       throw new IllegalArgumentException(
@@ -120,20 +111,23 @@ public final class TlsFiles {
   }
 
   private static Certificate[] certificates(Map<String, String> settings, String name) {
-    byte[] pem = KEY_BLOCK.matcher(read(settings, name)).replaceAll("").getBytes(ISO_8859_1);
-    String problem =
-        "the %s file '%s' contains no PEM certificate".formatted(name, settings.get(name));
+    List<? extends Certificate> found = parse(settings, name, PemBundle::certificatesIn);
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the %s file '%s' contains no PEM certificate. Convert a binary one with 'openssl x509 -inform der'"
+              .formatted(name, settings.get(name)));
+    }
+    return found.toArray(new Certificate[0]);
+  }
+
+  private static <T> T parse(
+      Map<String, String> settings, String name, Function<String, T> parser) {
+    String text = read(settings, name);
     try {
-      Certificate[] found =
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(pem))
-              .toArray(new Certificate[0]);
-      if (found.length == 0) {
-        throw new IllegalArgumentException(problem);
-      }
-      return found;
-    } catch (CertificateException e) {
-      throw new IllegalArgumentException(problem, e);
+      return parser.apply(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "the %s file '%s' %s".formatted(name, settings.get(name), e.getMessage()), e);
     }
   }
 

@@ -79,7 +79,7 @@ public record CredentialFiles(List<Path> paths) {
     }
   }
 
-  private static IllegalArgumentException unreadable(Path path, String problem) {
+  static IllegalArgumentException unreadable(Path path, String problem) {
     return new IllegalArgumentException("credential file '" + path + "' " + problem);
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.tls;
 
+import dev.incumbent.client.store.PemBundle;
 import dev.incumbent.client.store.PrivateKeys;
 import dev.incumbent.core.access.Principal;
 import dev.incumbent.core.access.SessionOwner;
@@ -56,12 +57,16 @@ final class TlsCredential {
    */
   TlsCredential(CredentialFiles files, List<String> texts) {
     this.files = files;
-    List<PemFile> parsed = new ArrayList<>();
+    List<PemBundle> parsed = new ArrayList<>();
     for (int i = 0; i < texts.size(); i++) {
-      parsed.add(new PemFile(files.paths().get(i), texts.get(i)));
+      try {
+        parsed.add(PemBundle.parse(texts.get(i)));
+      } catch (IllegalArgumentException e) {
+        throw CredentialFiles.unreadable(files.paths().get(i), String.valueOf(e.getMessage()));
+      }
     }
     List<X509Certificate> all = certificates(parsed.stream());
-    PrivateKey key = one(parsed.stream().flatMap(it -> it.keys.stream()), "private key");
+    PrivateKey key = one(parsed.stream().flatMap(it -> it.keys().stream()), "private key");
     X509Certificate leaf =
         one(all.stream().filter(it -> !isAuthority(it)), "certificate that is not a CA's");
     if (Principal.commonName(leaf.getSubjectX500Principal()).isEmpty()) {
@@ -76,7 +81,7 @@ final class TlsCredential {
     issuers =
         new TrustedIssuers(
             authorities(parsed, leaf),
-            parsed.stream().flatMap(it -> it.revocationLists.stream()).toList());
+            parsed.stream().flatMap(it -> it.revocationLists().stream()).toList());
     try {
       requireCurrent();
       requirePair(key, leaf);
@@ -90,8 +95,8 @@ final class TlsCredential {
     }
   }
 
-  private static List<X509Certificate> certificates(Stream<PemFile> parsed) {
-    return parsed.flatMap(it -> it.certificates.stream()).distinct().toList();
+  private static List<X509Certificate> certificates(Stream<PemBundle> parsed) {
+    return parsed.flatMap(it -> it.certificates().stream()).distinct().toList();
   }
 
   private <T> T one(Stream<T> candidates, String what) {
@@ -105,9 +110,9 @@ final class TlsCredential {
     return found.get(0);
   }
 
-  private List<X509Certificate> authorities(List<PemFile> parsed, X509Certificate leaf) {
+  private List<X509Certificate> authorities(List<PemBundle> parsed, X509Certificate leaf) {
     List<X509Certificate> elsewhere =
-        certificates(parsed.stream().filter(it -> !it.certificates.contains(leaf)));
+        certificates(parsed.stream().filter(it -> !it.certificates().contains(leaf)));
     List<X509Certificate> trusted =
         (elsewhere.isEmpty() ? certificates(parsed.stream()) : elsewhere)
             .stream().filter(TlsCredential::isAuthority).toList();

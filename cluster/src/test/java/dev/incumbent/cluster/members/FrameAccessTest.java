@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.certs.CertificateAuthority;
 import dev.incumbent.certs.KeyedCertificate;
-import dev.incumbent.certs.PemBundle;
 import dev.incumbent.certs.Validity;
+import dev.incumbent.client.store.PemBundle;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.RandomId;

@@ -3,7 +3,7 @@ package dev.incumbent.cluster.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.certs.PemBundle;
+import dev.incumbent.client.store.PemBundle;
 import dev.incumbent.cluster.wire.Keepalive;
 import dev.incumbent.cluster.wire.WireServer;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.certs.CertificateAuthority;
 import dev.incumbent.certs.KeyedCertificate;
-import dev.incumbent.certs.PemBundle;
+import dev.incumbent.client.store.PemBundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

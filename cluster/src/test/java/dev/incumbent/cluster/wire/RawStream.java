@@ -1,6 +1,6 @@
 package dev.incumbent.cluster.wire;
 
-import dev.incumbent.certs.PemBundle;
+import dev.incumbent.client.store.PemBundle;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package dev.incumbent.cli.certs;
 
 import dev.incumbent.certs.CertificateAuthority;
 import dev.incumbent.certs.KeyedCertificate;
-import dev.incumbent.certs.PemBundle;
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.client.store.PemBundle;
 import dev.incumbent.core.access.Principal;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -62,7 +62,7 @@ final class CaDirectory implements AutoCloseable {
       return CertificateAuthority.parse(KeyFiles.read(file));
     } catch (IllegalArgumentException e) {
       throw CommandFailedException.badInput(
-          "cannot use '%s' as the CA: %s. Pass the ca.pem that 'incumbent certs init' created"
+          "cannot use '%s' as the CA: it %s. Pass the ca.pem that 'incumbent certs init' created"
               .formatted(file, e.getMessage()));
     }
   }
@@ -113,7 +113,7 @@ final class CaDirectory implements AutoCloseable {
     try {
       bundle = PemBundle.parse(KeyFiles.read(file));
     } catch (IllegalArgumentException e) {
-      throw CommandFailedException.badInput("cannot read '" + file + "': " + e.getMessage());
+      throw CommandFailedException.badInput("'" + file + "' " + e.getMessage());
     }
     if (bundle.certificates().isEmpty()) {
       throw CommandFailedException.badInput("'" + file + "' has no certificate: expected PEM text");
