@@ -11,16 +11,6 @@ import (
 	"time"
 )
 
-// Version 0.5.0 allowed literals without field names, so these types cannot gain fields.
-var (
-	_ = Agent{"", ""}
-	_ = Campaign{"", "", "", 0, nil, false, 0, 0}
-	_ = Job{"", "", "", false, false, false, "", 0, 0, 0, 0, 0, "", ""}
-	_ = Run{nil, "", time.Time{}, 0, "", false}
-	_ = Leader{"", "", 0}
-	_ = Error{0, ""}
-)
-
 // Applications have interfaces for Lead, so it cannot gain a variadic parameter.
 var _ func(context.Context, Campaign, Work) error = Client{}.Lead
 

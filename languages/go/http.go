@@ -138,7 +138,7 @@ func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Req
 	}
 	request.Header.Set("Content-Type", "application/json")
 	if campaign, ok := body.(campaignRequest); ok && campaign.isLock {
-		request.Header.Set("Incumbent-Lock", "true") // An earlier agent would reject a field.
+		request.Header.Set("Incumbent-Lock", "true")
 	}
 	token := strings.TrimSpace(firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN")))
 	if strings.IndexFunc(token, unicode.IsControl) >= 0 {

@@ -141,14 +141,11 @@ func TestStoppingLeaderFencesUntilItsWorkHasReturned(t *testing.T) {
 	equal(t, queries, "[lock check]")
 }
 
-func TestSendsNoNewFieldToAnEarlierAgentAndReturnsARejection(t *testing.T) {
+func TestReturnsARejectionWithoutRetrying(t *testing.T) {
 	s := script(t)
 	_, done := s.start(func(context.Context, *Leadership) error { return errors.New("boom") })
 	equal(t, strings.Contains(s.expect("candidacies", 400), "announce"), true)
-	equal(t, strings.Contains(s.expect("candidacies", grant(1, "")), "announce"), false)
-	s.expect(`leave {"stopped":true}`, standby)
-	s.expect("candidacies", 401)
-	equal(t, hasStatus(<-done, 401), true)
+	equal(t, hasStatus(<-done, 400), true)
 	equal(t, hasStatus(Agent{URL: "localhost:1"}.Serve(context.Background(), Campaign{}, nil), 0), true)
 	equal(t, hasStatus(Agent{Token: "two\nlines"}.Serve(context.Background(), Campaign{}, nil), 0), true)
 }

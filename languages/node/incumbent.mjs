@@ -583,7 +583,6 @@ class Candidacy {
   #reply;
   #signal;
   #token = 0;
-  #isOldAgent = false;
   /** @type {Lease | undefined} */
   #lease;
   /** @type {(() => void) | undefined} */
@@ -619,20 +618,7 @@ class Candidacy {
    * @param {AbortSignal} signal
    */
   static async campaign(connection, campaign, signal) {
-    try {
-      return await this.register(
-        connection,
-        "/candidacies",
-        { ...campaign, announce: true },
-        signal,
-      );
-    } catch (error) {
-      if (!(error instanceof AgentError && error.status === 400)) throw error;
-      // An agent of an earlier version rejects the fields that it does not know.
-      const candidacy = await this.register(connection, "/candidacies", campaign, signal);
-      candidacy.#isOldAgent = true;
-      return candidacy;
-    }
+    return await this.register(connection, "/candidacies", { ...campaign, announce: true }, signal);
   }
 
   /**
@@ -705,7 +691,7 @@ class Candidacy {
   /** Confirms that no work runs. If this fails twice, the successor waits for the lease instead. */
   async leave() {
     this.#lease?.end();
-    const body = { stopped: true, ...(this.#isOldAgent ? {} : this.outcome) };
+    const body = { stopped: true, ...this.outcome };
     const leave = () =>
       this.#connection.http.call(`${this.#path}/leave`, body, LEAVE_TIMEOUT_MILLIS);
     await leave()
@@ -1459,7 +1445,7 @@ export class Agent {
    * the campaign is rejected.
    *
    * For one-off work such as a migration, `asLock` marks the election as a lock. Monitoring then
-   * expects no leader, so do not set it for a service. An agent before 0.12.0 ignores it.
+   * expects no leader, so do not set it for a service.
    *
    * @template T
    * @param {Campaign & {asLock?: boolean}} options
@@ -1469,7 +1455,6 @@ export class Agent {
    */
   lead(options, work, signal = new AbortController().signal) {
     const { asLock, ...campaign } = options;
-    // An earlier agent would reject a field.
     /** @type {Record<string, string>} */
     const headers = asLock ? { "Incumbent-Lock": "true" } : {};
     const connection = { ...this.#connect(`service ${campaign.election}`), headers };

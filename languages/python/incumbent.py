@@ -884,7 +884,6 @@ class Candidacy:
         self.outcome: Json = {"declined": True} if "job" in request else {}
         self._http = http
         self._request = request | {"requestId": uuid.uuid4().hex}
-        # An earlier agent would reject a field.
         self._headers = {"Incumbent-Lock": "true"} if as_lock else {}
         self._pid = os.getpid()
         self._changed = threading.Condition()
@@ -894,7 +893,7 @@ class Candidacy:
         self._rejection: AgentError | None = None
         self._problem: str | None = None
         self._on_hung = on_hung
-        self._cancelled = self._ended = self._is_old_agent = False
+        self._cancelled = self._ended = False
         threading.Thread(target=self._poll, name="incumbent", daemon=True).start()
 
     def await_grant(self) -> Leadership | None:
@@ -938,7 +937,7 @@ class Candidacy:
         if self._pid != os.getpid():
             return
         self.end()
-        body = {"stopped": True} | ({} if self._is_old_agent else self.outcome)
+        body = {"stopped": True} | self.outcome
         for _ in range(2):
             if self._path and self._pid == os.getpid():
                 with suppress(AgentError):
@@ -1010,15 +1009,8 @@ class Candidacy:
         if "job" in self._request:
             reply = self._http.call("/workers", self._request)
         else:
-            try:
-                request = self._request | {"announce": True}
-                reply = self._http.call("/candidacies", request, headers=self._headers)
-            except AgentError as error:
-                if error.status != 400 or not self._is_open():
-                    raise
-                # An agent of an earlier version rejects the fields that it does not know.
-                reply = self._http.call("/candidacies", self._request)
-                self._is_old_agent = True
+            request = self._request | {"announce": True}
+            reply = self._http.call("/candidacies", request, headers=self._headers)
         self._path = "/candidacies/" + reply.body["id"]
         if self._ended:  # The owner left before the id was known.
             self.leave()
@@ -1679,7 +1671,7 @@ class Agent:
         Outages are logged and retried. Raises AgentError if the campaign is rejected.
 
         For one-off work such as a migration, `as_lock` marks the election as a lock. Monitoring
-        then expects no leader, so do not set it for a service. An agent before 0.12.0 ignores it.
+        then expects no leader, so do not set it for a service.
         """
         campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
         campaign.update(_preference(prefer_after, prefer_interval))
@@ -1779,7 +1771,7 @@ def _campaign(
 
 
 def _preference(after: float | None, interval: float | None) -> Json:
-    """Omits what is not set, because an agent of an earlier version rejects these fields."""
+    """The fields that are set, in milliseconds."""
     fields = {"preferAfterMillis": after, "preferIntervalMillis": interval}
     return {key: round(seconds * 1000) for key, seconds in fields.items() if seconds is not None}
 

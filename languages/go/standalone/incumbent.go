@@ -92,11 +92,6 @@ func (c Client) campaign(ctx context.Context, campaign Campaign, isLock bool, wo
 		return false, err
 	}
 	r, err := c.retry(ctx, "/candidacies", request)
-	if hasStatus(err, http.StatusBadRequest) {
-		// An agent of an earlier version rejects the fields that it does not know.
-		request.Announce = false
-		r, err = c.retry(ctx, "/candidacies", request)
-	}
 	if err != nil {
 		return false, err
 	}
@@ -112,9 +107,7 @@ func (c Client) campaign(ctx context.Context, campaign Campaign, isLock bool, wo
 		return false, nil
 	}
 	err = work(ctx, lease.leadership)
-	if request.Announce {
-		result.Error = describeFailure(ctx, err, maxServiceErrorLength)
-	}
+	result.Error = describeFailure(ctx, err, maxServiceErrorLength)
 	return true, err
 }
 
@@ -669,7 +662,7 @@ func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Req
 	}
 	request.Header.Set("Content-Type", "application/json")
 	if campaign, ok := body.(campaignRequest); ok && campaign.isLock {
-		request.Header.Set("Incumbent-Lock", "true") // An earlier agent would reject a field.
+		request.Header.Set("Incumbent-Lock", "true")
 	}
 	token := strings.TrimSpace(firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN")))
 	if strings.IndexFunc(token, unicode.IsControl) >= 0 {

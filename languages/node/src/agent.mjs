@@ -133,7 +133,7 @@ export class Agent {
    * the campaign is rejected.
    *
    * For one-off work such as a migration, `asLock` marks the election as a lock. Monitoring then
-   * expects no leader, so do not set it for a service. An agent before 0.12.0 ignores it.
+   * expects no leader, so do not set it for a service.
    *
    * @template T
    * @param {Campaign & {asLock?: boolean}} options
@@ -143,7 +143,6 @@ export class Agent {
    */
   lead(options, work, signal = new AbortController().signal) {
     const { asLock, ...campaign } = options;
-    // An earlier agent would reject a field.
     /** @type {Record<string, string>} */
     const headers = asLock ? { "Incumbent-Lock": "true" } : {};
     const connection = { ...this.#connect(`service ${campaign.election}`), headers };

@@ -93,12 +93,14 @@ test("an error is reported with its cause, even if it cannot be printed", async 
   await expect("stopped", STANDBY, { token: 2, error: "an error without a message" });
 });
 
-test("an earlier agent gets no new field", async (t) => {
+test("a rejected campaign is not sent again", async (t) => {
   const { agent, expect } = await script(t);
-  const failed = assert.rejects(agent.lead({ election: "e" }, () => assert.fail()));
+  const failed = assert.rejects(
+    agent.lead({ election: "e" }, () => assert.fail()),
+    { status: 400 },
+  );
   assert.equal((await expect("candidacies", 400)).announce, true);
-  assert.equal((await expect("candidacies", grant(1))).announce, undefined);
-  await Promise.all([failed, expect("leave", {}, { stopped: true })]);
+  await failed;
 });
 
 test("a job reports each outcome with its token, and registers again", async (t) => {

@@ -222,7 +222,7 @@ class Agent:
         Outages are logged and retried. Raises AgentError if the campaign is rejected.
 
         For one-off work such as a migration, `as_lock` marks the election as a lock. Monitoring
-        then expects no leader, so do not set it for a service. An agent before 0.12.0 ignores it.
+        then expects no leader, so do not set it for a service.
         """
         campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
         campaign.update(_preference(prefer_after, prefer_interval))
@@ -322,6 +322,6 @@ def _campaign(
 
 
 def _preference(after: float | None, interval: float | None) -> Json:
-    """Omits what is not set, because an agent of an earlier version rejects these fields."""
+    """The fields that are set, in milliseconds."""
     fields = {"preferAfterMillis": after, "preferIntervalMillis": interval}
     return {key: round(seconds * 1000) for key, seconds in fields.items() if seconds is not None}

@@ -29,15 +29,14 @@ groups:
           elections: *elections
           description: >-
             Start the process, or repair its scrape target. Remove the target of a retired replica.
-      # Replicas before 0.6 do not name the work.
       - alert: IncumbentWorkProblem
-        expr: incumbent_work_problem > 0 or (incumbent_problems > 0 unless ignoring (name) incumbent_work_problem > 0)
+        expr: incumbent_work_problem > 0
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: >-
-            {{ or $labels.name "Work" }} at {{ $labels.instance }} has the problem "{{ $labels.problem }}".
+            {{ $labels.name }} at {{ $labels.instance }} has the problem "{{ $labels.problem }}".
             Its health names the cause.
           description: >-
             Read the cause in the replica's health details. See docs/operations/monitoring.md#problems-of-a-replica.

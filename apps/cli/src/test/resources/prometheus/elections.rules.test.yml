@@ -140,7 +140,6 @@ tests:
       - {series: 'up{job="other",instance="b"}', values: 0x60}
       - {series: 'incumbent_can_lead{job="shop",instance="a"}', values: 1x4 stale}
       - {series: 'incumbent_leading{job="shop",instance="a",election="outbox"}', values: 1x4 stale}
-      - {series: 'incumbent_problems{instance="a",problem="slow"}', values: 1x4 stale}
       - {series: 'incumbent_work_problem{instance="a",problem="slow",name="outbox"}', values: 1x4 stale}
     alert_rule_test:
       - eval_time: 3m

@@ -87,8 +87,7 @@ public interface Elections {
    * @param began when the run started, by this machine's wall clock; used only for display and for
    *     scheduling
    * @return a future that completes when the run is recorded. It fails with {@code LEADERSHIP_LOST}
-   *     if the leadership has ended, and with {@code REJECTED} if the election has candidates of an
-   *     older release that could not read the record
+   *     if the leadership has ended
    */
   CompletableFuture<Void> recordRun(Leadership leadership, Instant began);
 
@@ -111,8 +110,8 @@ public interface Elections {
    *     if the queried node does not know
    * @param renewalAgeMillis on a compare-and-set store, the time since the leader's last renewal.
    *     It is advisory: unless this client has seen the leader renew, it compares the wall clocks
-   *     of two machines. Empty if there is no leader, if the leader runs an older release, and in
-   *     the built-in cluster, which expires a dead leader's lease itself
+   *     of two machines. Empty if there is no leader, if its record has no timestamp, and in the
+   *     built-in cluster, which expires a dead leader's lease itself
    * @param stalled on a compare-and-set store, whether dead processes appear to block the election:
    *     the leader or a lock delay is overdue, or no waiting candidate has taken the vacant
    *     election. A live candidate that keeps waiting will unblock it. Advisory, and never true

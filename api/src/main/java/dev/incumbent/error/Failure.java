@@ -38,8 +38,8 @@ public record Failure(FailureCode code, String message, String value, String all
 
   /**
    * Returns whether a credential lacks a permission. The value is then the credential's name, and
-   * {@code allowed} is the permission's URI. The code is {@code REJECTED}, which every release
-   * decodes and none retries.
+   * {@code allowed} is the permission's URI. The code is {@code REJECTED}, which clients of 0.12.0
+   * also decode and do not retry.
    */
   public boolean isPermissionDenied() {
     return code == FailureCode.REJECTED && allowed.startsWith("incumbent:");

@@ -51,7 +51,7 @@ public final class Secrets {
               "authorization[\\s\\\\\"':=,\\[]{1,12}+(?:bearer|basic) ++(?<secret>[^\\s\\\\\"',\\]}]++)",
               // Without the header's name, only what is too long for a word
               "\\bbearer ++(?<secret>[\\w.~+/=-]{20,}+)",
-              // An earlier version may have truncated a URL before its @.
+              // A stored error may hold a URL that was truncated before its @.
               "://[\\w.%~-]*+:(?:(?<secret>[^\\s'\"/@…]++)…)?",
               "://(?:(?<secret>[\\w.%~-]*+:[^\\s'\"]*)@|[\\w.%~-]*+:[^\\s'\"]*+)")
           .map(it -> Pattern.compile(it, Pattern.CASE_INSENSITIVE | Pattern.DOTALL))

@@ -37,7 +37,7 @@ final class ApiRequest {
     this.body = body;
   }
 
-  /** Whether this header is {@code true}. Earlier agents ignore it, unlike an unknown field. */
+  /** Whether this header is {@code true}. Copied clients mark a lock with a header. */
   boolean headerFlag(String name) {
     return Boolean.parseBoolean(headers.getFirst(name));
   }

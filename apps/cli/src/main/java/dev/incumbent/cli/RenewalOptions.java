@@ -8,8 +8,7 @@ public final class RenewalOptions {
   @Option(
       names = "--shared-renewals",
       description =
-          "Renew all idle leaderships with one small write, on PostgreSQL, etcd and ZooKeeper. "
-              + "Use it only after every client of the store runs 0.11.0 or later.")
+          "Renew all idle leaderships with one small write, on PostgreSQL, etcd and ZooKeeper.")
   private boolean shared;
 
   public ClientConfig applyTo(ClientConfig config) {

@@ -263,14 +263,12 @@ class BadInputTest {
   }
 
   @Test
-  void splitsTheRejectionsOfThisReleaseAndOfEarlierNodes() {
-    String what = "floor of election 'orders'";
-    Failure current = Failure.rejected(what, "it's 9", "1 to 5; more is allowed if forced");
-    String earlier = what + " 'it's 9' is refused: allowed " + current.allowed();
+  void splitsARejectionThatContainsQuotes() {
+    Failure failure =
+        Failure.rejected(
+            "floor of election 'orders'", "it's 9", "1 to 5; more is allowed if forced");
 
-    assertThat(BadInput.of(current.message())).isEqualTo(current);
-    assertThat(BadInput.of(earlier))
-        .isEqualTo(new Failure(current.code(), earlier, "it's 9", current.allowed()));
+    assertThat(BadInput.of(failure.message())).isEqualTo(failure);
   }
 
   @Test

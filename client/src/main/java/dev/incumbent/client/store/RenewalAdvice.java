@@ -113,8 +113,8 @@ final class RenewalAdvice {
         Locale.ROOT,
         "%,d elections are renewed separately, with about %,d record writes a day. To renew the"
             + " idle ones with one write, use ClientConfig.withSharedRenewals(), --shared-renewals"
-            + " or incumbent.shared-renewals=true. Every replica, command and monitor must first"
-            + " run 0.11.0 or later. The setting has no effect behind a PostgreSQL pooler.",
+            + " or incumbent.shared-renewals=true. The setting has no effect behind a PostgreSQL"
+            + " pooler.",
         elections,
         writesADay);
   }

@@ -167,7 +167,7 @@ final class RenewalAdviceTest {
         .asString()
         .startsWith(
             "INFO 32 elections are renewed separately, with about 230,400 record writes a day")
-        .contains("incumbent.shared-renewals=true", "monitor must first run 0.11.0 or later");
+        .contains("incumbent.shared-renewals=true");
   }
 
   @Test

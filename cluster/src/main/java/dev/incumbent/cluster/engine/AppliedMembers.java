@@ -25,7 +25,8 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
  * and the configuration is that of the formation.
  *
  * <p>An announcement is a log entry that raises the level and names the pending replacement. Its
- * first byte, like the header's, makes older releases stop with an unknown format.
+ * first byte, like the header's, makes a node that does not know the level stop instead of
+ * misreading it.
  *
  * @param configuration the newest one applied; empty before the first announcement
  */

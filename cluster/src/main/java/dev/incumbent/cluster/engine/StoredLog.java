@@ -128,7 +128,8 @@ public final class StoredLog {
                   commitFile.path(),
                   recorded.index()));
     }
-    // Earlier releases wrote no commit file. Ratis writes this file when it applies an entry.
+    // Detects a deleted log where the commit file is missing too. Ratis writes this file when it
+    // applies an entry.
     Path configuration = log.resolve("raft-meta.conf");
     if (lastIndex < 0 && recorded.equals(Progress.NONE) && isOfAppliedEntry(configuration)) {
       throw new IOException(

@@ -23,11 +23,13 @@ import java.util.stream.Stream;
  * settings HISTORY MAXTTL    ended leaderships kept per election; maximum TTL in milliseconds
  * copy ID DIGEST             only if restored from a backup: its cluster id and its SHA-256
  * offset OFFSET              how far the restore raised each counter; only if that is not 2^32
- * revision LEVEL VERSION     only above format level 1; older releases then reject the file
+ * revision LEVEL VERSION     only above format level 1
  * joined FRONT RAFT BASE     only if the node joined a running cluster
  * member ID FRONT RAFT       one line per voter
  * crc32c CHECKSUM
  * </pre>
+ *
+ * <p>Existing data directories have all four versions, so each must stay readable.
  */
 final class IdentityFile {
   static final String NAME = "node";

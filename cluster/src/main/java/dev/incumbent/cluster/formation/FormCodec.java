@@ -117,7 +117,7 @@ public final class FormCodec {
 
   private static ByteWriter state(ByteWriter out, NodeState state) {
     settings(member(out, state.member()), state.settings()).list(state.peers(), FormCodec::address);
-    // The revision was added later, at the end of the message, and only if it is not the first.
+    // As 0.12.0 expects, the revision ends the message, and is omitted if it is the first.
     Optional<FormedCluster> group = state.group();
     if (group.isPresent() && !group.get().revision().equals(FormedCluster.Revision.FIRST)) {
       return out.optional(group, FormCodec::writeGroup);

@@ -40,7 +40,7 @@ record ChangePlan(Optional<Member> leaving, Optional<Member> joining, boolean re
         health.keySet().stream().filter(it -> !leaving.equals(Optional.of(it))).toList();
     requireSize(staying.size() + (joining.isPresent() ? 1 : 0));
     joining.ifPresent(it -> requireFreeAddresses(it, staying));
-    requireUpgraded(health);
+    requireReachable(health);
     boolean removeFirst =
         leaving.isPresent()
             && (joining.isEmpty()
@@ -86,11 +86,11 @@ record ChangePlan(Optional<Member> leaving, Optional<Member> joining, boolean re
         List.of(one.front(), one.raft()), List.of(other.front(), other.raft()));
   }
 
-  private static void requireUpgraded(Map<Member, MemberList.Health> health) {
+  private static void requireReachable(Map<Member, MemberList.Health> health) {
     List<Address> outdated = with(health, health.keySet(), MemberList.Health.OUTDATED);
     if (!outdated.isEmpty()) {
       throw rejected(
-          "members %s run an older release, or the leader cannot reach their client port. Upgrade every node first"
+          "the leader cannot reach the client port of members %s. Check their addresses and the firewall"
               .formatted(outdated));
     }
   }

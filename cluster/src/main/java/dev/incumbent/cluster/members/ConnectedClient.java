@@ -14,7 +14,9 @@ import java.util.Optional;
  */
 public record ConnectedClient(
     long id, String name, String address, Optional<Instant> expiry, Optional<OpenSession> session) {
-  /** The status counter of a node that can list its clients. Earlier releases lack it. */
+  /**
+   * A status counter that every node reports, because 0.12.0's {@code clients} command requires it.
+   */
   public static final String SUPPORTED = "clients.listable";
 
   /** A session, and the label that its client chose. */

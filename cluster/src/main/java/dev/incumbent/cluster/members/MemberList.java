@@ -38,7 +38,7 @@ public record MemberList(
     /** Another node, with an empty data directory, waits at its address. */
     LOST,
 
-    /** It takes part in Raft but answers no membership request, as an older release does. */
+    /** It takes part in Raft but answers no membership request on its client port. */
     OUTDATED
   }
 

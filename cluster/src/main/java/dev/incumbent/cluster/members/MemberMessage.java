@@ -86,7 +86,7 @@ sealed interface MemberMessage {
 
   /**
    * Asks the leader to transfer the Raft leadership; answered with {@link Failed}, or by the target
-   * with {@link Members}. Earlier releases close the stream instead.
+   * with {@link Members}.
    *
    * @param automatic a preferred node asks for itself
    */
@@ -97,7 +97,6 @@ sealed interface MemberMessage {
 
   /**
    * Asks for the node's next client connections; answered with {@link Clients} or {@link Failed}.
-   * Earlier releases close the stream instead.
    */
   record ListClients(long afterId) implements MemberMessage {}
 

@@ -2,7 +2,10 @@ package dev.incumbent.cluster.wire;
 
 import java.util.OptionalInt;
 
-/** The range of protocol versions that one side supports. Both sides use the highest common one. */
+/**
+ * The range of protocol versions that one side supports. Both sides use the highest common one, and
+ * refuse a stream without one instead of misreading it.
+ */
 public record ProtocolVersions(int lowest, int highest) {
   public ProtocolVersions {
     if (lowest < 0 || lowest > highest) {

@@ -4,10 +4,7 @@ import java.io.IOException;
 
 /** The service that a stream is opened for. */
 public enum WireService {
-  /**
-   * {@code ClientMessage}s to the node, and {@code ServerMessage}s back. Clients run in
-   * applications that may be older or newer than the nodes, so version 1 is supported permanently.
-   */
+  /** {@code ClientMessage}s to the node, and {@code ServerMessage}s back. */
   SESSION(1, 1, 1),
 
   /** {@code PeerMessage}s, both ways. */

@@ -60,9 +60,9 @@ class ChangePlanTest {
   }
 
   @Test
-  void anOlderReleaseBlocksEveryChange() {
+  void anUnreachableClientPortBlocksEveryChange() {
     assertThatThrownBy(() -> ChangePlan.of(cluster(OUTDATED, UP, UP), FIRST, NONE, true))
-        .hasMessageContaining("Upgrade every node first");
+        .hasMessageContaining("cannot reach the client port");
   }
 
   @Test

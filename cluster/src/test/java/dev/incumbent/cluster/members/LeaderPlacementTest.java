@@ -5,13 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.tls.TransportSecurity;
-import dev.incumbent.cluster.wire.Keepalive;
-import dev.incumbent.cluster.wire.StreamListener;
-import dev.incumbent.cluster.wire.WireServer;
-import dev.incumbent.cluster.wire.WireStream;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.testing.Await;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -72,57 +67,6 @@ class LeaderPlacementTest {
       cluster.members().moveLeader(cluster.address(2));
       assertThat(askAsPreferred(cluster, 2, 0)).contains("less than 5 minutes ago");
     }
-  }
-
-  @Test
-  void aMoveToAnEarlierReleaseIsReportedAsDone() throws Exception {
-    try (ChangingCluster cluster = new ChangingCluster(directory).form(3);
-        MemberCalls calls = new MemberCalls(TransportSecurity.NONE)) {
-      cluster.members().moveLeader(cluster.address(0));
-      StreamListener relay = new RelayToLeader(cluster, calls);
-      InetSocketAddress loopback = new InetSocketAddress("127.0.0.1", 0);
-      Keepalive patient = new Keepalive(ChangingCluster.BOUND, ChangingCluster.BOUND);
-
-      try (WireServer seed = WireServer.start(loopback, service -> relay, patient)) {
-        MemberList list =
-            ClusterMembers.of("incumbent://127.0.0.1:" + seed.port())
-                .moveLeader(cluster.address(1));
-
-        assertThat(list.members())
-            .filteredOn(MemberList.Member::leader)
-            .extracting(MemberList.Member::address)
-            .containsExactly(cluster.address(1));
-      }
-    }
-  }
-
-  /** Relays to the leader. While that is node 1, it rejects a move as earlier releases do. */
-  private record RelayToLeader(ChangingCluster cluster, MemberCalls calls)
-      implements StreamListener {
-    @Override
-    public void received(WireStream stream, byte[] message) {
-      try {
-        MemberMessage request = MemberCodec.decode(message);
-        int leader = cluster.leader();
-        if (leader == 1 && request instanceof MemberMessage.MoveLeader) {
-          stream.refuse(MemberCodec.CANNOT_MOVE_LEADER);
-        } else {
-          Address node = Address.parse(cluster.address(leader));
-          stream.send(MemberCodec.encode(calls.call(node, request, ChangingCluster.BOUND)));
-        }
-      } catch (Exception e) {
-        stream.refuse(e.toString());
-      }
-    }
-
-    @Override
-    public void opened(WireStream stream) {}
-
-    @Override
-    public void congested(WireStream stream, boolean congested) {}
-
-    @Override
-    public void closed(WireStream stream, boolean byOtherSide) {}
   }
 
   static String askAsPreferred(ChangingCluster cluster, int leader, int preferred)

@@ -196,7 +196,9 @@ class NodeBoundsTest {
 
   @Test
   void refusesThePeerStreamOfAStranger() throws Exception {
-    assertRefused(WireFormat.encode(new PeerMessage.Hello(WireFormat.VERSION, "other", "unknown")));
+    assertRefused(
+        WireFormat.encode(
+            new PeerMessage.Hello(WireFormat.VERSION, "other", "unknown", "other", "unknown")));
   }
 
   @Test

@@ -10,9 +10,10 @@ import java.util.regex.Pattern;
  * HolderHints} as {@code heartbeat=SLOT EPOCH TTL}, with the epoch in hexadecimal. Further words
  * are ignored.
  *
- * <p>Earlier releases do not know heartbeats, so the holder's session stores a TTL of ten minutes
- * beside the hint (S-2). Only that session changes either. A malformed hint counts as none, which
- * leaves the stored TTL in force.
+ * <p>The holder's session stores a TTL of ten minutes beside the hint (S-2). A replica before
+ * 0.11.0 can read the record but ignores heartbeats, so with the real TTL it would take the
+ * election from a live leader. Only that session changes either. A malformed hint counts as none,
+ * which leaves the stored TTL in force.
  *
  * @param slot the number of the heartbeat record
  * @param epoch identifies one chain of heartbeats in that slot

@@ -82,8 +82,7 @@ public record RecordEntry(
    *
    * @param client a human-readable name of the client
    * @param atMillis its wall clock, for display only
-   * @param reads the newest record format that it can read. A newer one is not written while its
-   *     session is in the record
+   * @param reads the level that it declares ({@link RecordState#LEVEL})
    * @param hints advisory strings by name, stored if the session holds the election after the entry
    *     ({@link RecordState#holderHint}); no line breaks, and no {@code =} in a name
    */

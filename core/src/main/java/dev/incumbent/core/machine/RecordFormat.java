@@ -3,10 +3,10 @@ package dev.incumbent.core.machine;
 /**
  * The formats of an election's record, and every feature that is stored without a new one.
  *
- * <p>Replicas of all releases share a store, and a release rejects a format that it does not know.
- * Most features therefore use an old field, in a way that earlier releases preserve or ignore. Add
+ * <p>Replicas of 0.12.0 share a store with this release, and reject a format that they do not know.
+ * Most features therefore use an existing field, and stored records depend on each such use. Add
  * each new one here, and explain it in the class that reads it. Put new advisory data into {@link
- * HolderHints}. {@code MixedVersionsTest} runs each released jar beside the current one.
+ * HolderHints}. {@code MixedVersionsTest} runs 0.12.0 beside this release.
  *
  * <p>In a record:
  *
@@ -39,10 +39,10 @@ package dev.incumbent.core.machine;
  * </ul>
  */
 enum RecordFormat {
-  /** Written as long as the election has no completed run, so that every release can read it. */
+  /** Written as long as the election has no completed run. */
   INITIAL(1),
 
-  /** Adds the last completed run. It is written only while every session declares it. */
+  /** Adds the last completed run. */
   COMPLETED_RUNS(2),
 
   /**

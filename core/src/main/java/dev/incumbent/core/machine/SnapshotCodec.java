@@ -62,7 +62,7 @@ public final class SnapshotCodec {
       throws IOException {
     SnapshotOutput out = new SnapshotOutput(stream, VERSION);
     ByteWriter head = writeHead(state).optional(origin, SnapshotCodec::writeOrigin);
-    // Omitted if 0, because earlier versions cannot delete elections and do not know this field.
+    // Omitted if 0. Stored snapshots and records lack this field unless an election was deleted.
     long removedVersion = state.totals().removedVersion();
     out.record(removedVersion == 0 ? head : head.varint(removedVersion));
     for (SessionRecord session : state.tables().sessions().values()) {
@@ -131,7 +131,8 @@ public final class SnapshotCodec {
 
   /**
    * The reply number under which a session's newest readable format is stored. No operation uses
-   * it, and older releases preserve it like any other reply.
+   * it. A replica of 0.12.0 rejects completed runs and suspends shared renewals while a session
+   * lacks it, so it must still be written.
    */
   private static final long READS = 0;
 
@@ -369,7 +370,7 @@ public final class SnapshotCodec {
           readConditions(in));
     }
 
-    /** The last run is an optional trailing field, because earlier versions do not know it. */
+    /** The last run is an optional trailing field, which stored data of the first format lacks. */
     private static ByteWriter writeConditions(ByteWriter out, ElectionConditions conditions) {
       out.bool(conditions.paused())
           .optional(conditions.lockDelay(), ConditionsCodec::writeLockDelay)

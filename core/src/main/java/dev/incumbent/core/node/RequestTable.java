@@ -105,9 +105,9 @@ final class RequestTable {
   }
 
   /**
-   * Rejects a campaign that would create a look-alike of an existing election. Current clients look
-   * up the stored name first, but those of an earlier version do not. This is checked before
-   * logging, because the nodes' JVMs may normalize names differently.
+   * Rejects a campaign that would create a look-alike of an existing election. A client looks up
+   * the stored name first, but the node cannot rely on that. This is checked before logging,
+   * because the nodes' JVMs may normalize names differently.
    */
   private Optional<Failure> readsLikeAnother(Operation operation) {
     ElectionName name = operation.election();
@@ -155,7 +155,7 @@ final class RequestTable {
 
   /**
    * A preference waits while its election is paused, or is about to be. That is decided before
-   * logging, because every released version must apply a logged preference in the same way.
+   * logging, because a stored preference must replay in the same way on every node.
    */
   private Operation withoutTakeoverIfPaused(Operation operation) {
     if (operation instanceof Operation.Prefer prefer
@@ -186,8 +186,8 @@ final class RequestTable {
   }
 
   /**
-   * Drops the {@code forced} flag of an accepted raise, so that every version can read the log
-   * entry.
+   * Drops the {@code forced} flag of an accepted raise, so that every node replays it like any
+   * stored raise.
    */
   private static Operation asDecided(Operation operation) {
     return operation instanceof Operation.Operate operate

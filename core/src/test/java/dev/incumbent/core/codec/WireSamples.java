@@ -78,7 +78,6 @@ final class WireSamples {
 
   static List<PeerMessage> peerMessages() {
     return List.of(
-        new PeerMessage.Hello(1, "c1", "n1"),
         new PeerMessage.Hello(1, "c1", "n1", "f1", "n2"),
         new PeerMessage.Attachments(
             List.of(

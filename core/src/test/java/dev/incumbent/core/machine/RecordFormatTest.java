@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Replicas are replaced one by one: a record is written so that each program in it can read it. */
+/** The stored formats of a record, which replicas of 0.12.0 also read. */
 final class RecordFormatTest {
   private static final SessionId NEW = new SessionId(1, 1);
   private static final SessionId OLD = new SessionId(2, 2);
@@ -53,37 +53,22 @@ final class RecordFormatTest {
     return record.encode().toArray()[0];
   }
 
+  /** Without the declaration, a replica of 0.12.0 would reject its own completed runs. */
   @Test
-  void staysInTheFirstFormatWhileAnEarlierProgramIsInIt() {
+  void storesTheLevelThatEachSessionDeclares() {
+    write(NEW, RecordState.LEVEL, Ops.campaign(ORDERS, ANNA));
+    assertThat(record.state().tables().session(NEW).orElseThrow().reads()).isEqualTo(3);
+  }
+
+  @Test
+  void recordsARunBesideASessionThatDeclaresNoLevel() {
     write(NEW, RecordState.FORMAT, Ops.campaign(ORDERS, ANNA));
     write(OLD, 1, Ops.campaign(ORDERS, BERT));
-    assertThat(write(NEW, RecordState.FORMAT, run(5_000)).toString())
-        .contains("REJECTED", "'web-2' runs an older release");
-    assertThat(format()).isEqualTo(1);
-    write(OLD, 1, new Operation.Cancel(ORDERS, BERT));
-    assertThat(write(NEW, RecordState.FORMAT, run(5_000)))
-        .as("while its session is in the record")
-        .isInstanceOf(OperationResult.Failed.class);
-    record = record.apply(closing()).after();
     assertThat(write(NEW, RecordState.FORMAT, run(5_000))).isEqualTo(new OperationResult.Done());
-    assertThat(format()).isEqualTo(RecordState.FORMAT);
     assertThat(record.view().orElseThrow().lastRun())
         .contains(new ElectionView.Run(new FencingToken(1), 5_000));
   }
 
-  private RecordEntry closing() {
-    return new RecordEntry(
-        new RecordEntry.Writer(NEW, 2_000, "web-1", 9_000, RecordState.FORMAT, Map.of()),
-        77,
-        -77,
-        0,
-        true,
-        List.of(new Command.ExpireSession(OLD, record.nextTerm())),
-        List.of(),
-        List.of());
-  }
-
-  /** Nothing is said that an earlier program has to read before there is something to say. */
   @Test
   void usesNoLaterFormatThanItNeeds() {
     write(NEW, RecordState.FORMAT, Ops.campaign(ORDERS, ANNA));
@@ -97,7 +82,7 @@ final class RecordFormatTest {
     Golden.assertBytes("record/run.hex", record.encode().toArray());
   }
 
-  /** An earlier program reads it as an election that nobody has stood in, and counts on. */
+  /** The tokens continue after a removal. */
   @Test
   void s1_keepsTheBytesOfARemovedElection() {
     write(NEW, RecordState.FORMAT, Ops.campaign(ORDERS, ANNA));

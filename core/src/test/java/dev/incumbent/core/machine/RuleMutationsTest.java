@@ -77,16 +77,7 @@ class RuleMutationsTest {
                 "ElectionConditions",
                 "it.beganAtMillis() >= run.beganAtMillis()",
                 "it.beganAtMillis() < 0"),
-            "neverRevertsToAnEarlierRun"),
-        arguments(
-            "formats: writes what a program in the record cannot read",
-            RecordFormatTest.class,
-            mutation(
-                RecordFormatTest.class,
-                "RecordMachine",
-                "session.reads() < RecordCodec.VERSION",
-                "session.reads() < 0"),
-            "staysInTheFirstFormatWhileAnEarlierProgramIsInIt"));
+            "neverRevertsToAnEarlierRun"));
   }
 
   private static Stream<Arguments> ofRemovals() {

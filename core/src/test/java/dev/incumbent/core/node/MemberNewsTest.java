@@ -19,7 +19,7 @@ class MemberNewsTest {
   private final HostHarness node = HostHarness.ofThree("a");
 
   @Test
-  void s12_namesANewAddressInAFormThatOlderClientsFollow() {
+  void s12_sendsTheNewAddressesAndTheLeader() {
     node.follow("b", 3);
     node.connect(1);
 
@@ -28,18 +28,6 @@ class MemberNewsTest {
     List<ServerMessage> sent = node.take(1);
     assertThat(((ServerMessage.Welcome) sent.get(0)).addresses()).contains("d:7480");
     assertThat(sent.subList(1, sent.size()))
-        .containsExactly(
-            new ServerMessage.Leader(3, false, Optional.of("d:7480")),
-            new ServerMessage.Leader(3, false, Optional.of("b:7480")));
-  }
-
-  @Test
-  void s12_namesNoAddressInATermWithoutALeader() {
-    node.connect(1);
-
-    node.on(GROWN);
-
-    assertThat(node.take(1))
-        .noneMatch(it -> it instanceof ServerMessage.Leader leader && leader.leader().isPresent());
+        .containsExactly(new ServerMessage.Leader(3, false, Optional.of("b:7480")));
   }
 }

@@ -134,15 +134,6 @@ final class QuiescentHolderTest extends QuiescentWorld {
     assertThat(record(ELECTION).index() - hinted).isEqualTo(2);
   }
 
-  @Test
-  void addsNoHintWhileAnEarlierReleaseWaits() {
-    writeAsEarlierRelease(campaign(ELECTION, "earlier", false));
-    idle();
-
-    assertThat(record(ELECTION).quiescentHint()).isEmpty();
-    assertThat(isQuiescent(OTHER)).isTrue();
-  }
-
   /** The backup is taken between any two writes, and restored at any later renewal. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5})

@@ -23,9 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A {@link JobStatus} as one line of text, which earlier versions preserve and show without
- * understanding it. It is stored at the end of a leadership's detail, and in the metadata of a
- * candidate that has none of its own.
+ * A {@link JobStatus} as one line of text. It is stored at the end of a leadership's detail, and in
+ * the metadata of a candidate that has none of its own.
  *
  * <pre>
  * [job every=86400000 at=02:00,Europe/Berlin ok=1767232800412,5210,0,db1/811
@@ -107,8 +106,8 @@ public final class JobRecord {
 
   /**
    * Reads the status from an election. Each record repeats the status before it, so the history can
-   * forget old ends. Crashed hosts and earlier versions write no record; their runs are derived
-   * from the end reason and from the last completed run.
+   * forget old ends. A crashed host leaves no record, and old stored ends have none; those runs are
+   * derived from the end reason and from the last completed run.
    */
   public static JobStatus statusOf(ElectionView view) {
     return statusOf(view, CronParser.NONE, JobStatus.NONE);
@@ -188,8 +187,8 @@ public final class JobRecord {
   }
 
   /**
-   * An earlier version's {@code run --once} leaves no mark. Java services record runs too, but no
-   * exit code.
+   * Recognizes a stored end of {@code run --once} that has no mark. Java services record runs too,
+   * but no exit code.
    */
   private static boolean isCompletedCommand(ElectionView view, ElectionView.Past past) {
     return view.lastRun().filter(it -> it.token().equals(past.token())).isPresent()

@@ -120,8 +120,9 @@ public final class CronSchedule {
   }
 
   /**
-   * Parses an {@link #expression} that was stored. Only an earlier version stores a range of days
-   * or months that wraps. It keeps its old meaning, so that an upgrade owes no runs from the past.
+   * Parses an {@link #expression} that was stored. A row from before 0.5.0 can have a range of days
+   * or months that wraps. It keeps the meaning that it was stored with, so that an upgrade owes no
+   * runs from the past.
    *
    * @throws IllegalArgumentException if it is malformed, or matches no date
    */
@@ -194,9 +195,8 @@ public final class CronSchedule {
   }
 
   /**
-   * Replaces a step of 60 seconds, 60 minutes or 24 hours by its start, which the library and
-   * earlier versions accept. A longer step gives the same instants in Spring, which its author
-   * hardly meant.
+   * Replaces a step of 60 seconds, 60 minutes or 24 hours by its start, which the library accepts.
+   * A longer step gives the same instants in Spring, which its author hardly meant.
    */
   private static String withoutFullSteps(String text) {
     String[] fields = text.split(" ", -1);

@@ -30,7 +30,10 @@ import java.util.stream.Collectors;
 final class JobCodec {
   private static final String ADJUSTED = " adjusted for DST";
 
-  /** Starts a cancelled run's {@code detail}, because earlier versions reject an unknown state. */
+  /**
+   * Starts a cancelled run's {@code detail}, because 0.12.0 shares the table and rejects an unknown
+   * state.
+   */
   private static final String CANCELLED = "Cancelled by an operator.";
 
   private JobCodec() {}
@@ -59,7 +62,7 @@ final class JobCodec {
     }
   }
 
-  /** Row 0's {@code schedule}: the part of the text that earlier versions can read. */
+  /** Row 0's {@code schedule}: the text without the part that {@code attempts} stores. */
   static String scheduleColumn(String schedule) {
     return schedule.replace(ADJUSTED, "");
   }

@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 
 /**
  * The changes that an operator makes to a job (J-5). Each write is one compare-and-set statement,
- * so it needs neither the fence nor a transaction, and uses only values that earlier versions read.
+ * so it needs neither the fence nor a transaction.
  */
 record JobControl(JobTable table, Connection connection, String job) {
   private static final int MAX_CONFLICTS = 100;

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
  * started or skipped. The gaps between them were missed. If the clock returns into a gap, the job
  * continues there, and later steps over the ranges that it closed during the jump.
  *
- * <p>A skipped instant is a range too, so that earlier versions step over it. But the job has not
- * reached it, and may still owe runs from the gap before it.
+ * <p>A skipped instant is stored as a range too. But the job has not reached it, and may still owe
+ * runs from the gap before it.
  *
  * @param position in epoch seconds; the next instant is after it
  * @param closed in order, disjoint, and at most {@value #MAX_RANGES}
@@ -168,12 +168,12 @@ record JobCursor(long position, List<ClosedRange> closed) {
         + closed.stream().map(it -> " " + it.from() + ":" + it.to()).collect(Collectors.joining());
   }
 
-  /** Which ranges are skips. They are stored apart, because earlier versions cannot read that. */
+  /** Which ranges are skips. Existing tables, which 0.12.0 shares, store them apart. */
   List<Long> skips() {
     return closed.stream().filter(ClosedRange::isSkip).map(ClosedRange::from).toList();
   }
 
-  /** Ignores a skip that an earlier version has since merged into a longer range. */
+  /** Ignores a stored skip that has since been merged into a longer range. */
   static JobCursor parse(String text, LongPredicate skips) {
     long[] numbers = Arrays.stream(text.split("[ :]", -1)).mapToLong(Long::parseLong).toArray();
     List<ClosedRange> ranges = new ArrayList<>();

@@ -39,7 +39,7 @@ record ZoneMismatch(Optional<JobRow> before, JobRow after, Optional<CronSchedule
             run ->
                 JobCodec.parse(JobCodec.scheduleColumn(after.schedule()))
                     .filter(it -> !it.zone().getRules().isFixedOffset())
-                    // Replicas can differ in this option, which earlier versions do not store.
+                    // Replicas can differ in this option, and a stored row may lack it.
                     .filter(it -> lacks(it, run) && lacks(it.adjustForDst(), run))
                     .map(it -> describe(run, it)));
   }

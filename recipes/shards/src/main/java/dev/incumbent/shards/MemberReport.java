@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  *
  * <p>A member with {@code onOpen} adds {@code opening=12:BQ} after the token and the error: the
  * first shard that it is opening, and a bitmap from that one on. The bitmap is cut where the
- * metadata is full, which takes more than 8,000 shards. A shard beyond it seems to be served, as
- * all do to 0.11.0, and its calls are refused.
+ * metadata is full, which takes more than 8,000 shards. A shard beyond it seems to be served, and
+ * its calls are refused.
  *
  * <p>A member with a rebalance delay adds {@code delay=15000}, in milliseconds, after that.
  *

@@ -45,7 +45,9 @@ record ShardConfig(
     return candidate.value().endsWith(CLEANUP);
   }
 
-  /** Also true for a member of an earlier version, whose name has no count. */
+  /**
+   * Also true for a name without a count: if that member has another, a key could have two owners.
+   */
   boolean mayHaveOtherCount(CandidateName candidate) {
     Matcher name = COUNTED.matcher(candidate.value());
     return name.matches() ? Integer.parseInt(name.group(1)) != count : !isCleanup(candidate);

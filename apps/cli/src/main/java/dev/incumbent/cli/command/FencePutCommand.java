@@ -60,7 +60,7 @@ public final class FencePutCommand implements Callable<Integer> {
   private List<String> source = List.of();
 
   @Option(
-      names = {"--url", "--fence"},
+      names = "--url",
       paramLabel = "URI",
       description = "A file:, s3: or redis: fence. Default: $" + FenceLocation.VARIABLE + ".")
   private @Nullable String url;

@@ -32,7 +32,10 @@ final class PlaceholderText {
     return BARE.matcher(text).find();
   }
 
-  /** Like {@link #expand}, but leaves {@code $NAME} as it is. */
+  /**
+   * Like {@link #expand}, but leaves {@code $NAME} as it is, as in the name of an existing data
+   * directory.
+   */
   String expandBraced(String text) {
     return expand(text, BRACED, UnaryOperator.identity());
   }

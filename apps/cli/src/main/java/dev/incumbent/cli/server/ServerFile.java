@@ -99,7 +99,10 @@ final class ServerFile {
     return files;
   }
 
-  /** Earlier versions did not expand {@code $NAME}, and a node must keep the data that it has. */
+  /**
+   * Keeps an existing directory whose name contains a literal {@code $NAME}. In the expanded one, a
+   * node with {@code bootstrap} would form a new cluster and grant token 1 again.
+   */
   private Optional<Path> data() {
     if (values.get("data") instanceof String text && PlaceholderText.hasBareVariable(text)) {
       Path literal = ProcessText.path(expanded("data", text, placeholders::expandBraced));

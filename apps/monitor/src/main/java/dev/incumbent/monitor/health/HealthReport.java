@@ -38,7 +38,7 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
   private static final int MAX_JOB_NAME = 100;
   private static final int MAX_SHARDS = 16_384;
 
-  /** A member's name ends with its shard count. One of an earlier version has it in metadata. */
+  /** A member's name ends with its shard count. Old stored records have it in the metadata. */
   private static final Pattern COUNT =
       Pattern.compile("^shards=([0-9]{1,5}) |#[0-9a-f]{8}-([0-9]{1,5})$");
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param token the last token that the record granted
  * @param overtaken leaderships up to this token were taken over by another elector
  * @param specWritten the {@link LeaseSpecs#mark} of the spec that was written with the record
- * @param write the id of the record's last write; empty if an older release wrote it without one
+ * @param write the id of the record's last write; empty if the stored Lease has none
  * @param hasAnnotations false for an empty map, which the library also returns for a missing one;
  *     the same applies to labels
  */

@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * Distinguishes an election node that Incumbent created from another application's node with that
- * name. Incumbent's nodes contain {@link #MARK}. Earlier releases left them empty, so an empty node
- * counts only if this process has read a record under it.
+ * name. Incumbent's nodes contain {@link #MARK}. Old ones are empty and must stay usable, so an
+ * empty node counts only if this process has read a record under it.
  *
  * <p>Bound: the {@value #MAX} most recently read nodes. Threads: thread-safe.
  */

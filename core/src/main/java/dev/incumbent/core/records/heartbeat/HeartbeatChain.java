@@ -32,8 +32,9 @@ import java.util.OptionalLong;
  * never resumed. So once another client has written the slot, no renewal is acknowledged until each
  * record has been written ({@code RenewalRounds}).
  *
- * <p>Earlier releases write a quiescent record without ending the chain, and only a notification
- * reveals that. A chain therefore runs only while notifications arrive.
+ * <p>A chain runs only while notifications arrive. Nothing else reveals that a quiescent record was
+ * deleted, or revoked by a replica before 0.11.0, which does not end the chain. Without this rule,
+ * the holder would keep leading beside its successor.
  */
 public final class HeartbeatChain implements HeartbeatSlot.Listener {
   /** A mistake about this age only wakes the other session's records. */

@@ -33,9 +33,10 @@ import java.util.Optional;
  * conflicts.
  *
  * <p>Guarantees (S-2): a restore that takes the hint out of a quiescent record also undoes a
- * heartbeat, and so ends the chain. The last renewal that a heartbeat covers expires before the TTL
- * that earlier releases find in the record. A withdrawn leadership keeps that TTL, because they may
- * have started to time the withdrawal while heartbeats still renewed it.
+ * heartbeat, and so ends the chain. The last renewal that a heartbeat covers expires before the
+ * stored TTL, so a replica that ignores heartbeats ({@link QuiescentHint}) cannot become a second
+ * leader. A withdrawn leadership keeps that TTL, because such a replica may have started to time
+ * the withdrawal while heartbeats still renewed it.
  */
 public final class Quiescence {
   private static final int IDLE_WRITES = 5;

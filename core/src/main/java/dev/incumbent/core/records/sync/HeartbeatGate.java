@@ -119,7 +119,9 @@ final class HeartbeatGate {
       provenFromNanos = wanted.map(lost::get).stream().mapToLong(it -> it).findFirst();
     } while (endsLostChain());
     hasChain = wanted.isPresent();
-    // An earlier release withdraws without ending the chain, and the holder may not have noticed.
+    // A replica before 0.11.0 withdraws without ending the chain. Unless it ends here, a holder
+    // that
+    // missed the withdrawal keeps renewing beside its successor.
     if (mayWrite
         && watch.isPresent()
         && (hasLostChain() || watch.get().isMissing() || state.withdrawn().isPresent())) {

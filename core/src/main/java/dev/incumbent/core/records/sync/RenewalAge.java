@@ -63,8 +63,8 @@ public final class RenewalAge {
   }
 
   /**
-   * Whether the holder seems dead: it has not renewed for its TTL. An earlier version stores no
-   * timestamp, so its grant is taken for its last renewal until it is seen to renew.
+   * Whether the holder seems dead: it has not renewed for its TTL. If a stored record has no
+   * timestamp, its grant is taken for its last renewal until it is seen to renew.
    */
   boolean isHolderOverdue() {
     return state

@@ -76,8 +76,8 @@ final class ProtectionSql {
       """;
 
   /**
-   * The function of tables that permit a lock group. It has its own name, because a script of
-   * version 0.5 replaces {@link #FUNCTION} for all tables whenever the text differs from its own.
+   * The function of tables that permit a lock group. Installed triggers call it by its own name, so
+   * that a saved script that replaces {@link #FUNCTION} leaves them working.
    */
   private static final String LOCKS_FUNCTION =
       FUNCTION
