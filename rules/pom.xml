@@ -289,7 +289,13 @@
       <version>${spring-boot-3.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only to compile the snippets of the manual. -->
+    <!-- Only to compile the snippets of the manual and the released examples. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.springframework.kafka</groupId>
       <artifactId>spring-kafka</artifactId>

@@ -18,7 +18,7 @@ class AgentRoutesApiTest {
           .getAsJsonObject();
 
   @Test
-  void keepsEveryReleasedRouteAndField() {
+  void keepsEveryRecordedRouteAndField() {
     promises().check("agent.txt");
   }
 

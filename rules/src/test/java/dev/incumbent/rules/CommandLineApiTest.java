@@ -34,7 +34,7 @@ class CommandLineApiTest {
   }
 
   @Test
-  void everyScriptWrittenForAnEarlierVersionIsUnderstood() throws Exception {
+  void keepsEveryRecordedCommandAndFlag() throws Exception {
     Promises actual = new Promises();
     CommandSpec incumbent = Main.commandLine(Surroundings.ofProcess()).getCommandSpec();
     CommandLineApi.addCommand(actual, incumbent, UNPROMISED);

@@ -89,7 +89,7 @@ class JavaApiTest {
       These types are not listed as API:
       %s
       Make each one package-private, or mark it or its package @ApiStatus.Internal and keep it out of the API's signatures.
-      If users need it and it can stay forever, add its name to %s, with the indented line "unreleased" below it.""";
+      If users need it in order to follow the docs, add its name to %s, with the indented line "unreleased" below it.""";
 
   private static final List<String> FILES = ProjectFiles.list();
 
@@ -142,7 +142,7 @@ class JavaApiTest {
       Pattern.compile("(?m)^ {2}<artifactId>(.*?)</artifactId>");
 
   @Test
-  void everyPublicTypeIsChosenAndEveryReleasedOneKeepsWorking() {
+  void everyPublicTypeIsInternalOrListedAndEveryListedOneKeepsWorking() {
     List<Class<?>> types = new ArrayList<>();
     ArtifactsTest.publishedModules().forEach(module -> types.addAll(publicTypes(module)));
     Set<String> autoConfigurations =
@@ -190,7 +190,8 @@ class JavaApiTest {
       boolean write) {
     Promises listed = Promises.parse(ProjectFiles.read(list.toString()));
     assertThat(internal.stream().filter(it -> listed.has(it) || autoConfigurations.contains(it)))
-        .as("Applications use these types. Remove @ApiStatus.Internal from them and their packages")
+        .as(
+            "These types are listed as API. Remove @ApiStatus.Internal from them and their packages")
         .isEmpty();
     Promises api = JavaApi.of(types, type -> listed.has(type.getName()), internal);
     List<String> faults = new ArrayList<>();
@@ -301,7 +302,7 @@ class JavaApiTest {
   }
 
   @Test
-  void everyArtifactThatAnEarlierVersionHadIsInstalled() {
+  void everyDocumentedArtifactIsInstalled() {
     List<String> poms =
         FILES.stream().filter(file -> file.endsWith("pom.xml")).map(ProjectFiles::read).toList();
     assertThat(missingArtifacts(poms)).isEmpty();

@@ -115,7 +115,7 @@ class JsonApiTest {
   }
 
   @Test
-  void everyScriptWrittenForAnEarlierVersionFindsItsFields() throws Throwable {
+  void keepsEveryRecordedField() throws Throwable {
     CompletableFuture<String> dev =
         start("dev", "--nodes", "1", "--port", Integer.toString(portWithRaftPort()));
     startServer();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** What dashboards and alerts read from Micrometer: the name, type, unit and tags of each meter. */
 class MicrometerApiTest {
   @Test
-  void everyMeterOfAReleasedVersionIsRegistered() throws Exception {
+  void keepsEveryRecordedMeter() throws Exception {
     MeterRegistry registry = new SimpleMeterRegistry();
     CountDownLatch ended = new CountDownLatch(1);
     registry

@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What programs and scripts rely on, as a text that people review: a heading a subject, an indented
- * line a promise.
+ * What programs that follow the user docs rely on, as a text that people review. Each heading is a
+ * subject, and each indented line a promise.
  *
- * <p>A promise must stay. A line that begins with {@code must} is a demand on the user: it may go,
- * and a subject that users know already may not get a new one. Everything else may be added freely,
- * and is promised once a release has recorded it.
+ * <p>A promise stays until it is deleted by hand. A line that begins with {@code must} is a demand
+ * on the user: it may go, but a recorded subject may not get a new one. Everything else may be
+ * added freely, and is promised once a release has recorded it.
  */
 final class Promises {
   static final String DEMAND = "must ";
@@ -100,7 +100,9 @@ final class Promises {
     try {
       String text = Files.readString(file);
       assertThat(parse(text).brokenBy(this))
-          .as("what users of earlier versions rely on, by " + file.getFileName())
+          .as(
+              "Programs that follow the user docs rely on %s. Restore these lines, or see its header",
+              file.getFileName())
           .isEmpty();
       if (write) {
         List<String> head = text.lines().takeWhile(line -> line.startsWith("#")).toList();

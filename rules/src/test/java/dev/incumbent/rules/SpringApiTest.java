@@ -32,7 +32,7 @@ class SpringApiTest {
   record Grown(Renamed nested, @DefaultValue("5") int maxTtl) {}
 
   @Test
-  void everyConfigurationWrittenForAReleasedVersionIsUnderstood() throws Exception {
+  void keepsEveryRecordedProperty() throws Exception {
     Promises actual = bound(IncumbentProperties.class);
     SpringApi.addBound(actual, Class.forName("dev.incumbent.spring.CandidateProperties"));
     SpringApi.addBound(actual, ClusterJobProperties.class);
