@@ -1,12 +1,17 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.Incumbent;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.SqlDialect;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
@@ -82,8 +87,7 @@ record ApplicationDatabase(ConfigurableListableBeanFactory beans, IncumbentPrope
    */
   Optional<FencedDataSource> findFence() {
     var unused = findClaims();
-    boolean isWanted =
-        properties.coordinator() != null && properties.fenced() && !names().isEmpty();
+    boolean isWanted = wantsFence() && !names().isEmpty() && !isUnsupported();
     Optional<DataSource> own = isWanted ? Optional.of(get()) : find();
     Optional<FencedDataSource> fence = own.flatMap(ApplicationDatabase::unwrapFence);
     if (isWanted && fence.isEmpty()) {
@@ -102,6 +106,40 @@ record ApplicationDatabase(ConfigurableListableBeanFactory beans, IncumbentPrope
               .formatted(name, why));
     }
     return fence;
+  }
+
+  boolean hasIncumbent() {
+    return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Incumbent.class, true, false)
+            .length
+        > 0;
+  }
+
+  boolean wantsFence() {
+    return properties.fenced() && (properties.coordinator() != null || hasIncumbent());
+  }
+
+  private boolean isUnsupported() {
+    return findName().map(List::of).orElseGet(this::names).stream()
+        .map(it -> beans.getBean(it, DataSource.class))
+        .allMatch(it -> unwrapFence(it).isEmpty() && isExempt(it));
+  }
+
+  /**
+   * Whether the application has only an {@link Incumbent} bean, and a database that no fence
+   * supports. With {@code incumbent.coordinator}, that is an error instead.
+   */
+  boolean isExempt(DataSource pool) {
+    if (properties.coordinator() != null) {
+      return false;
+    }
+    // Through a fence, which sets the driver's login timeout before the pool starts.
+    try (Connection connection = FencedDataSource.of(pool).getConnection()) {
+      var unused = SqlDialect.of(connection);
+      return false;
+    } catch (SQLException | RuntimeException e) {
+      // A database that is down may well be supported.
+      return e instanceof RejectedException;
+    }
   }
 
   /** The scope of a bean behind a scoped proxy, such as {@code refresh}. */

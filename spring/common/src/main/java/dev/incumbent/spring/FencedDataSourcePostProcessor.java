@@ -58,11 +58,19 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     targetUsers.accept(bean, beanName);
-    if (!(bean instanceof DataSource pool) || bean instanceof FencedDataSource) {
+    if (!(bean instanceof DataSource pool)
+        || bean instanceof FencedDataSource
+        || !database.getObject().wantsFence()) {
       return bean;
     }
     Optional<String> chosen = database.getObject().findName();
     boolean isChosen = chosen.filter(beanName::equals).isPresent();
+    if (isChosen && database.getObject().isExempt(pool)) {
+      String cause =
+          "Data source '%s' is not fenced, because the fence does not support its database. Set incumbent.fenced=false to accept that.";
+      database.getObject().beans().getBean(Misuses.class).warnOnce(cause.formatted(beanName));
+      return bean;
+    }
     if (LeaderOnlyInterceptor.HAS_SPRING_JDBC && chosen.isPresent()) {
       var aware = new TransactionAwareBean(database.getObject().beans(), chosen.get());
       if (isChosen && pool instanceof TransactionAwareDataSourceProxy) {

@@ -77,9 +77,15 @@ public final class ApplicationPool {
    * coordinator's statements to audits, and keep it from evicting its connections quietly.
    */
   public static DataSource unfenced(DataSource source) {
-    return source.getClass().getName().equals("dev.incumbent.fence.jdbc.FencedDataSource")
-        ? (DataSource) OptionalTypes.read(source, "application").orElse(source)
-        : source;
+    try {
+      // The starter's bean is a proxy of the pool's class, which unwraps to the fence.
+      DataSource own = source.unwrap(DataSource.class);
+      return own.getClass().getName().equals("dev.incumbent.fence.jdbc.FencedDataSource")
+          ? (DataSource) OptionalTypes.read(own, "application").orElse(source)
+          : source;
+    } catch (SQLException | RuntimeException e) {
+      return source;
+    }
   }
 
   public boolean isKnown() {
