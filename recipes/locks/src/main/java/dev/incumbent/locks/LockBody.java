@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param <E> the checked exception that it throws, if any
  */
 @FunctionalInterface
-public interface LockBody<T extends @Nullable Object, E extends Exception> {
+public interface LockBody<T extends @Nullable Object, E extends Exception> extends LockFunction<T> {
   /**
    * Does the work. The lock is released when it returns, so commit before that.
    *
    * @param lock has the fencing token and the stop signal
    */
+  @Override
   T run(Leadership lock) throws E;
 }

@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +57,6 @@ final class LockCall {
 
   <T extends @Nullable Object, E extends Exception> T run(LockBody<T, E> body)
       throws E, InterruptedException {
-    Objects.requireNonNull(body, "body");
     for (LockCall call = outer; call != null; call = call.outer) {
       if (call.config.coordinator().equals(config.coordinator())
           && call.config.name().equals(config.name())
@@ -88,6 +89,14 @@ final class LockCall {
 
   private <T extends @Nullable Object, E extends Exception> T reenter(
       LockCall holder, LockBody<T, E> body) throws E {
+    if (isInCoroutineWithin(holder)) {
+      throw rejected(
+          ("Cannot acquire %s in a coroutine on the thread that holds %s, because that thread can"
+                  + " run several coroutines, which would not exclude each other. Call the lock in"
+                  + " withContext(Dispatchers.IO). If this is the holder's own coroutine, call code"
+                  + " that does not lock again.")
+              .formatted(this, holder));
+    }
     List<Leadership> locks = targets.stream().map(it -> requireHeld(holder, it)).toList();
     LeadershipFrame before = LeadershipFrame.innermost();
     LeadershipFrame frame = checkedOuter(before);
@@ -104,6 +113,23 @@ final class LockCall {
     } finally {
       LeadershipFrame.set(before);
     }
+  }
+
+  /** A nested {@code runBlocking} also runs the coroutines of the one outside the lock. */
+  private boolean isInCoroutineWithin(LockCall holder) {
+    AtomicLong bodies =
+        new AtomicLong(Stream.iterate(outer, it -> !holder.equals(it), it -> it.outer).count());
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames
+                    .takeWhile(it -> !isBody(it) || bodies.getAndDecrement() > 0)
+                    .anyMatch(it -> it.getClassName().startsWith("kotlinx.coroutines.")));
+  }
+
+  private static boolean isBody(StackWalker.StackFrame frame) {
+    return frame.getClassName().equals(LockCall.class.getName())
+        && frame.getMethodName().equals("runBody");
   }
 
   private static boolean isEntered(LeadershipFrame frame, Leadership lock) {

@@ -1,10 +1,14 @@
 package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.ElectionName;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import kotlin.jvm.JvmInline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +55,64 @@ class KeyOperandsTest {
     assertThat(new SpelExpressionParser().parseRaw(key).getValue(context)).isEqualTo(text);
     assertThat(operands.withoutToString(text).distinct().toList())
         .isEqualTo(isReported ? List.of(Id.class) : List.of());
+  }
+
+  /** What the Kotlin compiler generates for a value class. */
+  @JvmInline
+  public record OrderId(long value) {
+    @Override
+    public String toString() {
+      return value < 100 ? "OrderId(value=" + value + ")" : value < 200 ? "#" + value : "" + value;
+    }
+  }
+
+  @Test
+  void k3_rejectsABoxedValueClassInAJoinedKeyUnlessItsTextIsThatOfItsValue() {
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
+        .withPropertyValues("incumbent.coordinator=mem:" + UUID.randomUUID())
+        .withBean(Orders.class)
+        .run(
+            context -> {
+              Orders orders = context.getBean(Orders.class);
+              for (Runnable call :
+                  List.<Runnable>of(
+                      () -> orders.joined(new OrderId(42)),
+                      () -> orders.joined(new OrderId(142)),
+                      () -> orders.formatted(new OrderId(42)))) {
+                assertThatThrownBy(call::run).hasMessageContainingAll("boxed OrderId", "#id.value");
+              }
+              assertThat(orders.joined(new OrderId(242))).isEqualTo(orders.joined(242L));
+              assertThat(orders.remedied(new OrderId(42))).isEqualTo(orders.joined(42L));
+              assertThat(orders.whole(new OrderId(42))).isEqualTo(orders.whole(42L));
+              assertThat(orders.whole(List.of(new OrderId(42)))).isEqualTo(orders.whole(42L));
+            });
+  }
+
+  static class Orders {
+    @ClusterLock(name = "orders", key = "'acme:' + #id")
+    public ElectionName joined(Object id) {
+      return election();
+    }
+
+    @ClusterLock(name = "orders", key = "T(String).format('acme:%s', #id)")
+    public ElectionName formatted(Object id) {
+      return election();
+    }
+
+    @ClusterLock(name = "orders", key = "'acme:' + #id.value")
+    public ElectionName remedied(Object id) {
+      return election();
+    }
+
+    @ClusterLock(name = "orders", key = "#id")
+    public ElectionName whole(Object id) {
+      return election();
+    }
+
+    private static ElectionName election() {
+      return CurrentLeadership.find().orElseThrow().election();
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.locks.LockBody;
 import dev.incumbent.locks.Locks;
@@ -43,6 +44,8 @@ final class ClusterLockMethod {
   private static final ParameterNameDiscoverer PARAMETERS = new DefaultParameterNameDiscoverer();
   private static final String NO_TO_STRING =
       "The key contains a %s, which has no toString(), so calls with equal values may not exclude each other. Use its fields in the key, or implement toString().";
+  private static final String BOXED =
+      "It joins a boxed %s, such as a nullable one, whose text differs from that of the same value unboxed, so the two would not exclude each other. Join its property instead, as in #id.value.";
 
   private interface BoundLock {
     @Nullable Object call(@Nullable Object[] arguments, LockBody<@Nullable Object, Exception> body)
@@ -194,6 +197,12 @@ final class ClusterLockMethod {
                   ? Arrays.asList(ObjectUtils.toObjectArray(value))
                   : Collections.singleton(value);
       keys.forEach(group::electionOf);
+      for (Object it : keys) {
+        Optional<Class<?>> boxed = operands.findBoxed(LockNames.keyText(it));
+        if (boxed.isPresent()) {
+          throw new IllegalArgumentException(BOXED.formatted(boxed.get().getSimpleName()));
+        }
+      }
       keys.stream()
           .flatMap(it -> operands.withoutToString(String.valueOf(it)))
           .forEach(it -> misuses.report(name, describe(NO_TO_STRING.formatted(it.getTypeName()))));

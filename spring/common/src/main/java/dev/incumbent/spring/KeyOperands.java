@@ -1,7 +1,9 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.internal.ValueClasses;
 import java.lang.reflect.Method;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +12,12 @@ import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.expression.spel.support.StandardTypeConverter;
 import org.springframework.util.ReflectionUtils;
 
-/** Observes which types one evaluation of a lock key turns into text, and changes no result. */
+/** Observes what one evaluation of a lock key turns into text, and changes no result. */
 final class KeyOperands extends StandardTypeConverter {
   private final Set<Class<?>> types = new HashSet<>();
+
+  /** The boxed value classes whose text is not that of their underlying value. */
+  private final Set<Class<?>> boxed = new HashSet<>();
 
   KeyOperands(StandardEvaluationContext context) {
     context.setTypeConverter(this);
@@ -20,6 +25,7 @@ final class KeyOperands extends StandardTypeConverter {
         (unused, target, method, arguments) -> {
           if (method.equals("toString")) {
             types.add(target.getClass());
+            addIfBoxed(target);
           }
           arguments.forEach(this::add);
           return null;
@@ -30,7 +36,41 @@ final class KeyOperands extends StandardTypeConverter {
   @Override
   public boolean canConvert(@Nullable TypeDescriptor source, TypeDescriptor target) {
     add(source);
-    return super.canConvert(source, target);
+    return super.canConvert(source, target) || isBoxedText(source, target);
+  }
+
+  @Override
+  public @Nullable Object convertValue(
+      @Nullable Object value, @Nullable TypeDescriptor source, TypeDescriptor target) {
+    if (value != null && isBoxedText(source, target)) {
+      addIfBoxed(value);
+      return value.toString();
+    }
+    return super.convertValue(value, source, target);
+  }
+
+  private static boolean isBoxedText(@Nullable TypeDescriptor source, TypeDescriptor target) {
+    return source != null
+        && target.getType() == String.class
+        && ValueClasses.isValueClass(source.getType());
+  }
+
+  private void addIfBoxed(Object value) {
+    if (ValueClasses.isValueClass(value.getClass())
+        && !value.toString().equals(String.valueOf(ValueClasses.unbox(value)))) {
+      boxed.add(value.getClass());
+    }
+  }
+
+  /**
+   * Returns a value class that the key contains in its boxed form. A method's argument shows only
+   * by its default text, such as {@code OrderId(value=42)}.
+   */
+  Optional<Class<?>> findBoxed(String key) {
+    Stream<Class<?>> arguments =
+        types.stream()
+            .filter(it -> ValueClasses.isValueClass(it) && key.contains(it.getSimpleName() + "("));
+    return Stream.concat(boxed.stream(), arguments).findAny();
   }
 
   private void add(@Nullable TypeDescriptor operand) {

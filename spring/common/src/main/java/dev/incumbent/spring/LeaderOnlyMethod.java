@@ -250,7 +250,7 @@ record LeaderOnlyMethod(
   static void requireNotSuspending(Method method, String annotation) {
     if (KotlinDetector.isSuspendingFunction(method)) {
       throw new IllegalStateException(
-          "%s on %s would end at its first suspension. Remove 'suspend', and call the coroutine in runBlocking, with the leadership in its context."
+          "%s on %s would end at its first suspension. Remove 'suspend', and call the coroutine in runBlocking(PropagationContextElement()). Call a locked method from coroutines only on Dispatchers.IO."
               .formatted(annotation, name(method)));
     }
   }

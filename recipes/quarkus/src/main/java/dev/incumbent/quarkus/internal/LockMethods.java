@@ -4,6 +4,7 @@ import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
 import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.election.internal.ValueClasses;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.locks.LockBody;
@@ -109,7 +110,10 @@ final class LockMethods {
         Class<?> type = method.getParameterTypes()[i];
         Class<?> key = type.isArray() && type != byte[].class ? type.getComponentType() : type;
         // Only the value shows whether an interface, such as a collection, holds keys.
-        boolean isOpen = key.isInterface() || Collection.class.isAssignableFrom(key);
+        boolean isOpen =
+            key.isInterface()
+                || Collection.class.isAssignableFrom(key)
+                || ValueClasses.isValueClass(key);
         require(
             isOpen || Enum.class.isAssignableFrom(key) || key.getSimpleName().matches(KEY_TYPES),
             type.getSimpleName()
