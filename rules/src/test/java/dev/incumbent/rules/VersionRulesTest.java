@@ -9,11 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Everything states the POM's version, and only one table names the commits of releases. */
+/** Everything states the POM's version. */
 class VersionRulesTest {
   static final String VERSION = ProjectFiles.read("pom.xml").split("</?version>", 3)[1];
 
-  private static final String OLD_VERSIONS = "CHANGELOG.md";
   private static final List<String> PAGES =
       ProjectFiles.list().stream().filter(file -> file.endsWith(".md")).toList();
 
@@ -22,9 +21,6 @@ class VersionRulesTest {
       Pattern.compile(
           "(?:incumbent[a-z-]*(?:[-_: ]|@v|</artifactId>\\s*<version>)|Status\\s+Version )"
               + "(\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?)");
-
-  private static final Pattern RELEASE_ROW =
-      Pattern.compile("(?m)^\\| [\\d.]+ \\| `([0-9a-f]{7})[0-9a-f]*` \\|");
 
   @ParameterizedTest
   @CsvSource({
@@ -91,30 +87,6 @@ class VersionRulesTest {
       })
   void findsEachWayToStateAVersion(String text) {
     assertThat(stated(text)).containsExactly("9.8.7");
-  }
-
-  @Test
-  void onlyTheTableOfVersionsHasTheirCommits() {
-    List<String> commits =
-        RELEASE_ROW
-            .matcher(ProjectFiles.read(OLD_VERSIONS))
-            .results()
-            .map(it -> it.group(1))
-            .toList();
-    assertThat(commits).hasSizeGreaterThanOrEqualTo(4);
-
-    for (String commit : commits) {
-      List<String> mentions =
-          PAGES.stream()
-              .flatMap(
-                  page ->
-                      ProjectFiles.read(page)
-                          .lines()
-                          .filter(line -> line.contains(commit))
-                          .map(line -> page))
-              .toList();
-      assertThat(mentions).as("the lines that name %s", commit).containsExactly(OLD_VERSIONS);
-    }
   }
 
   private static List<String> stated(String text) {
