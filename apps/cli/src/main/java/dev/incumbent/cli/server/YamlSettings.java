@@ -71,6 +71,8 @@ final class YamlSettings {
                 .formatted(file));
       }
       throw notYaml(file, problem(e));
+    } catch (NumberFormatException e) {
+      throw notYaml(file, "an escape sequence is out of range");
     }
   }
 

@@ -143,6 +143,7 @@ final class ServerFileTest {
     refused("listen", "expected a map with keys from [listen, ");
     refused(LISTEN + "data: 'x\n", "is not valid YAML", "line ");
     refused(LISTEN + LISTEN, "is not valid YAML", "duplicate key");
+    refused("data: \"\\U99999999\"", "server.yaml", "escape sequence");
   }
 
   @Test
