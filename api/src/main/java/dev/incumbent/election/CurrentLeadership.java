@@ -51,7 +51,7 @@ public final class CurrentLeadership {
       throws Exception {
     LeadershipFrame before = LeadershipFrame.innermost();
     LeadershipFrame.set(new LeadershipFrame(leadership, false, before));
-    Lineage.Scope lineage = Lineage.entering(leadership);
+    Lineage.Scope lineage = Lineage.entering(List.of(leadership));
     try (lineage) {
       return work.call();
     } finally {

@@ -9,17 +9,20 @@ import dev.incumbent.core.session.RenewedLease;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.StopSignal.Cause;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.StartedTasks;
+import dev.incumbent.election.internal.Submission;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.spi.ForwardingLeadership;
+import dev.incumbent.testing.Await;
 import dev.incumbent.threads.internal.WriteDeadline;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -35,6 +38,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HeldLeadershipTest {
   private static final long SECOND = 1_000_000_000;
@@ -313,6 +318,36 @@ class HeldLeadershipTest {
     CurrentLeadership.runDetached(() -> wrapped.execute(task));
 
     assertThat(seen).containsExactly(List.of(), List.of(held), List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"hand-over, 5", "shutdown, 20", "closed by the starter, 20", "drain bound, 3"})
+  void s3_waitsForATaskUntilItsBound(String end, long seconds) throws Exception {
+    cell.move(until(60));
+    switch (end) {
+      case "hand-over" -> held.stop(Cause.HANDOVER);
+      case "closed by the starter" -> held.endsAs(EndReason.CLOSED, "");
+      default -> held.stop(Cause.CLOSING);
+    }
+    if (end.equals("drain bound")) {
+      held.startDrain(Cause.CLOSING, Optional.of(Duration.ofSeconds(4)), MARGIN);
+    }
+    Submission task = CurrentLeadership.call(held, Lineage::capture).submit();
+    task.discardWhen(() -> nanos.addAndGet(SECOND / 2) < 0);
+
+    held.drain();
+
+    assertThat(nanos.get()).isEqualTo(seconds * SECOND);
+    task.discard();
+  }
+
+  @Test
+  void s3_doesNotWaitForATaskAfterALoss() throws Exception {
+    Submission task = held.call(Lineage::capture).submit();
+    held.stop(Cause.LOST);
+
+    Await.answer(CompletableFuture.runAsync(held::drain));
+    task.discard();
   }
 
   @Test

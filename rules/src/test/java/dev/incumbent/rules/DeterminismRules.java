@@ -41,6 +41,11 @@ final class DeterminismRules {
           "dev.incumbent.election.CurrentLeadership",
           // The thread-local behind that class.
           "dev.incumbent.election.internal.LeadershipFrame",
+          // What a user's task remembers, and the wait for it: nothing in core has tasks.
+          "dev.incumbent.election.internal.Lineage",
+          "dev.incumbent.election.internal.StartedTasks",
+          "dev.incumbent.election.internal.Submission",
+          "dev.incumbent.election.internal.FenceOptOut",
           // It reads another library's thread-local for locks and fences: nothing in core asks.
           "dev.incumbent.fencing.internal.DsTransactions",
           // The JDBC fence reports to a job's runner through it: nothing in core does.

@@ -1,6 +1,9 @@
 package dev.incumbent.election.internal;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.spi.ForwardingLeadership;
 import java.util.List;
 import java.util.concurrent.Delayed;
@@ -149,6 +152,11 @@ public final class Lineage {
     return leaderships;
   }
 
+  /** Returns the union, without the leaderships whose tasks have been detached. */
+  public Lineage with(Lineage other) {
+    return of(Stream.concat(leaderships.stream(), other.leaderships.stream()));
+  }
+
   /** Registers a queued task, which an orderly end of the work awaits from now on. */
   public Submission submit() {
     return new Submission(this);
@@ -168,15 +176,16 @@ public final class Lineage {
   }
 
   /**
-   * Renews what the calling thread remembers, for as long as it runs under a leadership that it
+   * Renews what the calling thread remembers, for as long as it runs under leaderships that it
    * enters now. An ended acquisition of the same lock is forgotten.
    */
-  public static Scope entering(Leadership entered) {
+  public static Scope entering(List<Leadership> entered) {
     Lineage before = current();
     if (before.isEmpty()) {
       return () -> {};
     }
-    return of(before.renewed().leaderships.stream().filter(it -> !isSuperseded(it, entered)))
+    return of(before.renewed().leaderships.stream()
+            .filter(it -> entered.stream().noneMatch(own -> isSuperseded(it, own))))
         .enter();
   }
 
@@ -200,7 +209,25 @@ public final class Lineage {
     of(Stream.of(work)).leaderships.forEach(it -> tasks(it).detach());
   }
 
-  static StartedTasks tasks(Leadership leadership) {
+  /** Throws unless a leadership of a lineage is valid, or its tasks have been detached. */
+  public static void requireValid(Leadership work) {
+    // In this order, because a lock detaches its tasks before it ends.
+    if (work.remaining().isZero() && !tasks(work).isDetached()) {
+      String message = work + " is no longer valid";
+      Failure lost = new Failure(FailureCode.LEADERSHIP_LOST, message, "" + work.token(), "");
+      throw rejected(work, lost.toException());
+    }
+  }
+
+  /** Reports the rejection of a task, and returns it with the work's name and the remedy. */
+  public static IncumbentException rejected(Leadership work, IncumbentException rejection) {
+    Failure cause = rejection.failure();
+    String message = cause.message() + ". " + tasks(work).rejected();
+    return new Failure(cause.code(), message, cause.value(), cause.allowed()).toException();
+  }
+
+  /** Returns the tasks of a leadership of a lineage. */
+  public static StartedTasks tasks(Leadership leadership) {
     return ((FencedLeadership) leadership).tasks();
   }
 }

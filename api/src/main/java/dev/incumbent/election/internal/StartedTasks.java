@@ -1,11 +1,17 @@
 package dev.incumbent.election.internal;
 
 import dev.incumbent.election.Leadership;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -24,8 +30,8 @@ public final class StartedTasks {
   /** Weak, because an executor can drop a task without notice. */
   private final Set<Submission> submissions = Collections.newSetFromMap(new WeakHashMap<>());
 
-  /** The commits that are being checked against the leadership, which must outlast them. */
-  private int commits;
+  /** The commits that the leadership must outlast, each with a test for an end without notice. */
+  private final Map<Object, BooleanSupplier> commits = new HashMap<>();
 
   /** The tasks are ordinary code. Set under this lock, and never cleared. */
   private volatile boolean isDetached;
@@ -64,19 +70,26 @@ public final class StartedTasks {
     return isDetached || !own.remaining().isZero() ? Optional.empty() : current.get();
   }
 
-  /** Returns whether a commit needs a check. If so, call {@link #endCommit} after it. */
-  public synchronized boolean beginCommit() {
-    commits += isDetached ? 0 : 1;
-    return !isDetached;
+  /**
+   * Returns whether a commit needs a check. If so, the release waits until {@link #endCommit}, or
+   * until {@code isOver}.
+   */
+  public boolean beginCommit(Object commit, BooleanSupplier isOver) {
+    boolean unused = hasCommits();
+    synchronized (this) {
+      if (!isDetached) {
+        commits.put(commit, isOver);
+      }
+      return !isDetached;
+    }
   }
 
-  public synchronized void endCommit() {
-    commits--;
+  public synchronized void endCommit(Object commit) {
+    commits.remove(commit);
     notifyAll();
   }
 
-  /** Reports that a fence has rejected a task, and returns what its exception should add. */
-  public String rejected() {
+  String rejected() {
     return onRejected.get();
   }
 
@@ -86,15 +99,11 @@ public final class StartedTasks {
    *
    * @param nanosLeft how much longer to wait; asked repeatedly
    */
-  public synchronized void await(LongSupplier nanosLeft) {
+  public void await(LongSupplier nanosLeft) {
     boolean wasInterrupted = false;
-    while (commits > 0 || submissions.stream().anyMatch(it -> it.isAwaited(System.nanoTime()))) {
-      long nanos = nanosLeft.getAsLong();
-      if (nanos <= 0) {
-        break;
-      }
+    while ((hasTasks() || hasCommits()) && nanosLeft.getAsLong() > 0) {
       try {
-        TimeUnit.NANOSECONDS.timedWait(this, Math.min(nanos, POLL_NANOS));
+        pause(Math.min(nanosLeft.getAsLong(), POLL_NANOS));
       } catch (InterruptedException e) {
         wasInterrupted = true;
       }
@@ -102,5 +111,41 @@ public final class StartedTasks {
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // The caller loops.
+  private synchronized void pause(long nanos) throws InterruptedException {
+    if (!submissions.isEmpty() || !commits.isEmpty()) {
+      TimeUnit.NANOSECONDS.timedWait(this, nanos);
+    }
+  }
+
+  /** The conditions are a framework's code, so they run outside this lock. */
+  private boolean hasTasks() {
+    List<Submission> all;
+    synchronized (this) {
+      all = new ArrayList<>(submissions);
+    }
+    if (all.stream().anyMatch(it -> it.isAwaited(System.nanoTime()))) {
+      return true;
+    }
+    synchronized (this) {
+      // A task that has ended since the copy was made may have started another.
+      return !new HashSet<>(all).containsAll(submissions);
+    }
+  }
+
+  private boolean hasCommits() {
+    Map<Object, BooleanSupplier> all;
+    synchronized (this) {
+      all = Map.copyOf(commits);
+    }
+    all.forEach(
+        (commit, isOver) -> {
+          if (isOver.getAsBoolean()) {
+            endCommit(commit);
+          }
+        });
+    return !all.isEmpty();
   }
 }

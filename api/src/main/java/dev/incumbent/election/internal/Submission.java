@@ -48,7 +48,8 @@ public final class Submission {
     isDiscarded = condition;
   }
 
-  boolean isAwaited(long nowNanos) {
+  /** Whether the task has not been given up, by the clock of {@link System#nanoTime}. */
+  public boolean isAwaited(long nowNanos) {
     return !isDiscarded.getAsBoolean() && !(hasStarted && nowNanos - startNanos > MAX_RUN_NANOS);
   }
 }

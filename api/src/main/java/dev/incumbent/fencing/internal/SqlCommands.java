@@ -45,6 +45,8 @@ public final class SqlCommands {
               + "|idle_in_transaction_session_timeout)\\b)[\\w.]++[\\s=])"
               + REST_OF_ONE_STATEMENT);
 
+  private static final Pattern PRAGMA = exemption("PRAGMA\\b");
+
   private static final Pattern LOCK = command("LOCK\\b");
 
   private static final Pattern NO_SNAPSHOT =
@@ -257,6 +259,32 @@ public final class SqlCommands {
   /** A rollback to a savepoint does not end the transaction. */
   public static boolean endsTransaction(String sql) {
     return !isPlain(sql) && END.matcher(sql).lookingAt();
+  }
+
+  /** Whether a statement or script begins or ends a transaction, or sets the autocommit mode. */
+  public static boolean controlsTransaction(String script) {
+    return (!isPlain(script) || script.contains(";"))
+        && split(script).stream()
+            .anyMatch(it -> beginsTransaction(it) || endsTransaction(it) || setsAutocommit(it));
+  }
+
+  /** Whether a statement or script begins a transaction, and does not end it. */
+  public static boolean leavesTransactionOpen(String script) {
+    boolean isOpen = false;
+    for (String sql : split(script)) {
+      isOpen = beginsTransaction(sql) || (isOpen && !endsTransaction(sql));
+    }
+    return isOpen;
+  }
+
+  /** Whether it is SQLite's {@code PRAGMA}, some of which silently do nothing in a transaction. */
+  public static boolean isPragma(String sql) {
+    return PRAGMA.matcher(sql).lookingAt();
+  }
+
+  /** Whether it only rolls back, the transaction or to a savepoint. */
+  public static boolean onlyRollsBack(String sql) {
+    return ROLLBACK.matcher(sql).lookingAt() && !mayBeScript(sql);
   }
 
   public static boolean commits(String sql) {

@@ -4,6 +4,7 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
@@ -284,11 +285,22 @@ final class JobRunner {
     try {
       Optional<RunRecord> committed = run.findCommitted();
       RunRecord stored = committed.isPresent() ? committed.get() : results.store(run, result);
+      if (isFinal(stored, ending)) {
+        Lineage.detach(run.leadership());
+      }
       reporter.report(stored, attempt.error());
     } catch (SQLException | IncumbentException e) {
       reporter.notRecorded(
           run, e, ending == Ending.STOPPED ? " " + result.detail() : "", attempt.error());
     }
+  }
+
+  /** Whether the run has come to its own end, and nothing will repeat it (S-3). */
+  private static boolean isFinal(RunRecord stored, Ending ending) {
+    return stored.state() == RunState.SUCCEEDED
+        || (stored.state() == RunState.FAILED
+            && !stored.isCancelled()
+            && (ending == Ending.THREW || ending == Ending.RETURNED));
   }
 
   /** What to record, unless the job's own transaction has recorded a success. */

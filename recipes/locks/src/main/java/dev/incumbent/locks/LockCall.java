@@ -4,6 +4,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -201,7 +202,9 @@ final class LockCall {
     RUNNING.set(this);
     boolean expired = false;
     T result;
-    try {
+    Lineage.Scope lineage =
+        Lineage.entering(holds.stream().map(LockQueue.Hold::leadership).toList());
+    try (lineage) {
       result = advised(body).run(lock);
       expired = isExpired();
     } catch (Throwable failure) {
@@ -214,6 +217,9 @@ final class LockCall {
     } finally {
       RUNNING.set(outer);
       LeadershipFrame.set(before);
+      if (!expired) {
+        holds.forEach(it -> Lineage.detach(it.leadership()));
+      }
       boolean wasExpired = expired;
       tell(it -> it.released(config.name(), since(heldNanos), wasExpired));
     }

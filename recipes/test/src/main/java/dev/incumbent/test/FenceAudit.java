@@ -27,6 +27,9 @@ import javax.sql.DataSource;
  * write. A write counts when its transaction commits, because that can become fenced later. If its
  * connection is closed first, as in a JTA transaction, it counts then.
  *
+ * <p>A task's write is fenced if its commit was checked against the work that started it. One that
+ * commits after its lock or successful run is not, so the audit finds a forgotten {@code join()}.
+ *
  * <p>Not seen: a second pool, {@code unfenced()}, a driver's own API such as {@code COPY}, an
  * object that was unwrapped to a class or before the audit, and a function that writes inside a
  * {@code SELECT}.

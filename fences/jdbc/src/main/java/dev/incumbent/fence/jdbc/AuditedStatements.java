@@ -19,6 +19,9 @@ final class AuditedStatements {
   /** The transaction has ended unknown to the fence, which released the lock. */
   private boolean hasEnded;
 
+  /** The transaction is a task's, and a fence row has admitted its commit or is going to. */
+  boolean isTaskChecked;
+
   AuditedStatements(StatementObservers observers) {
     this.observers = observers;
   }
@@ -66,7 +69,7 @@ final class AuditedStatements {
   }
 
   void committed(boolean isFenced) {
-    pending.forEach(statement -> statement.committed(isFenced && !hasEnded));
+    pending.forEach(statement -> statement.committed((isFenced || isTaskChecked) && !hasEnded));
     pending.clear();
   }
 

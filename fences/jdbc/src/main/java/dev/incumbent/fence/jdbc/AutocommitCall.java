@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One execution of a leader's statement in autocommit mode. It runs in a transaction of the fence,
- * and this class makes up for what the driver does differently there.
+ * One execution of a leader's or a task's statement in autocommit mode. It runs in a transaction of
+ * the fence, and this class makes up for what the driver does differently there.
  *
  * <p>On MySQL and MariaDB, a single data statement needs no marker. It ends its transaction only by
  * failing, because triggers and functions can neither commit nor handle a deadlock. Batches,
@@ -46,7 +46,7 @@ final class AutocommitCall {
   /** Retries once if a prepared plan is outdated, as PostgreSQL's driver does in this mode. */
   @Nullable Object execute(
       ConnectionTransaction transaction,
-      NestedWriters writer,
+      @Nullable NestedWriters writer,
       List<String> commands,
       boolean hasStream)
       throws Throwable {
@@ -62,7 +62,7 @@ final class AutocommitCall {
       return transaction.executeAlone(writer, commands, statement, isData, this::run);
     } catch (SQLException e) {
       if (!mayRetry || !PostgresDriver.wouldRetry(target, e)) {
-        throw SqlStates.needsAutocommit(e) ? FenceRefusals.needsAutocommit(e) : e;
+        throw writer != null && SqlStates.needsAutocommit(e) ? FenceRefusals.needsAutocommit(e) : e;
       }
     }
     mayRetry = false;

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +53,14 @@ final class ConnectionLoan {
    * @param ignoresHandle true if a closed handle proves nothing, as while a call is blocked on it
    */
   boolean isOver(boolean ignoresHandle) {
-    boolean mayBeOver =
-        call(transaction, "getStatus") instanceof Integer status
-            ? FINISHED.contains(status)
-            : !ignoresHandle;
-    return mayBeOver && isHandleClosed();
+    return findIsFinished(transaction).orElse(!ignoresHandle) && isHandleClosed();
+  }
+
+  /** Empty unless it is a JTA transaction. */
+  static Optional<Boolean> findIsFinished(@Nullable Object transaction) {
+    return call(transaction, "getStatus") instanceof Integer status
+        ? Optional.of(FINISHED.contains(status))
+        : Optional.empty();
   }
 
   /**

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class DialectSource {
   private final AtomicReference<@Nullable FenceDialect> known = new AtomicReference<>();
   private final Optional<String> schema;
+  private volatile String product = "";
 
   /**
    * @param schema of the fence's table; empty for the connection's current schema
@@ -27,9 +28,15 @@ final class DialectSource {
     FenceDialect dialect = known.get();
     if (dialect == null) {
       dialect = SqlDialect.of(connection).dialect(schema);
+      product = connection.getMetaData().getDatabaseProductName();
       known.set(dialect);
     }
     return dialect;
+  }
+
+  /** A router can lead to another product, which must not get this dialect's statements. */
+  boolean isKnownProduct(Connection connection) throws SQLException {
+    return product.equals(connection.getMetaData().getDatabaseProductName());
   }
 
   FenceTable table(Connection connection) throws SQLException {

@@ -147,6 +147,16 @@ final class DriverSession {
     rollBack(null);
   }
 
+  /** For a transaction that SQL text has started, which the driver does not know about. */
+  void rollBackByCommand() {
+    try {
+      UnnamedStatements.execute(target, "ROLLBACK");
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Could not roll back a rejected transaction", e);
+      discard();
+    }
+  }
+
   /** Logs the reason if it must end the session, because the wrapper's next error can hide it. */
   void rollBack(@Nullable Exception reason) {
     try {

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 
 /**
  * The fence rows of each election that writes through a data source. Usually there is one, and the
@@ -37,8 +38,15 @@ final class ElectionRows {
    */
   private final Map<TokenSpace, Long> claimed = new ConcurrentHashMap<>();
 
-  ElectionRows(JdbcFence table) {
+  private final JtaTaskChecks jtaTasks;
+
+  ElectionRows(JdbcFence table, DataSource application) {
     this.table = table;
+    this.jtaTasks = new JtaTaskChecks(application, this);
+  }
+
+  JtaTaskChecks jtaTasks() {
+    return jtaTasks;
   }
 
   ThreadTransactions transactions() {
@@ -82,6 +90,19 @@ final class ElectionRows {
       }
     }
     return new ElectionRow(table.transactions(election, writer), "");
+  }
+
+  /** Whether the connection's database may have the leadership's claim. Costs no statement. */
+  boolean canCheck(Connection connection, Leadership leadership) throws SQLException {
+    return hasClaimed(leadership) && table.isKnownProduct(connection);
+  }
+
+  /** Tasks lock a row only while they commit, so on H2 they share the last one that is free. */
+  FencedTransaction forTask(Connection connection, Leadership leadership) throws SQLException {
+    String election = leadership.space().election().value();
+    Stream<String> scopes = dialect(connection).locksExclude() ? further(election) : Stream.empty();
+    String scope = scopes.filter(it -> !locked.contains(it)).reduce(election, (one, next) -> next);
+    return table.transactions(scope, FencedWriter.of(leadership));
   }
 
   FenceDialect dialect(Connection connection) throws SQLException {

@@ -151,9 +151,13 @@ final class H2FenceDialect implements FenceDialect {
   public boolean commit(Connection connection, LockedFence held, Wrapper caller)
       throws SQLException {
     connection.commit();
+    requireAlive(connection);
+    return true;
+  }
+
+  void requireAlive(Connection connection) throws SQLException {
     try {
       int unused = sessionId(connection);
-      return true;
     } catch (SQLException e) {
       throw new SQLException(
           "the session ended at about the time of the commit: " + e.getMessage(),

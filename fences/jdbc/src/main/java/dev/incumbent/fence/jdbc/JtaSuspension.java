@@ -2,6 +2,10 @@ package dev.incumbent.fence.jdbc;
 
 import java.lang.reflect.Method;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +30,43 @@ public final class JtaSuspension implements AutoCloseable {
 
   /** Close it on the same thread, after the connections that were borrowed in the meantime. */
   public JtaSuspension(DataSource pool) {
-    suspend(null, ConnectionLoan.NARAYANA);
-    suspend(null, JtaEnlistment.ATOMIKOS_MANAGER);
+    for (Object each : managers(pool)) {
+      if (transaction == null) {
+        manager = each;
+        transaction = ConnectionLoan.call(each, "suspend");
+      }
+    }
+  }
+
+  /** Returns the calling thread's transaction, or null if it has none. */
+  static @Nullable Object findTransaction(DataSource pool) {
+    return managers(pool).stream()
+        .flatMap(
+            each ->
+                Stream.of("getTransaction", "getCompositeTransaction")
+                    .flatMap(it -> Stream.ofNullable(ConnectionLoan.call(each, it))))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static List<Object> managers(DataSource pool) {
+    List<Object> found = new ArrayList<>();
+    addManager(found, null, ConnectionLoan.NARAYANA);
+    addManager(found, null, JtaEnlistment.ATOMIKOS_MANAGER);
     try {
       if (DBCP_MANAGER != null && pool.isWrapperFor(DBCP_MANAGER.getDeclaringClass())) {
-        suspend(pool.unwrap(DBCP_MANAGER.getDeclaringClass()), DBCP_MANAGER);
+        addManager(found, pool.unwrap(DBCP_MANAGER.getDeclaringClass()), DBCP_MANAGER);
       }
     } catch (SQLException | RuntimeException e) {
       // A wrapper that hides its pool, or a routing data source without a target.
     }
+    return found;
   }
 
-  private void suspend(@Nullable Object owner, @Nullable Method getManager) {
-    if (transaction == null && getManager != null) {
-      manager = ConnectionLoan.call(owner, getManager);
-      transaction = ConnectionLoan.call(manager, "suspend");
+  private static void addManager(
+      List<Object> found, @Nullable Object owner, @Nullable Method getManager) {
+    if (getManager != null) {
+      Optional.ofNullable(ConnectionLoan.call(owner, getManager)).ifPresent(found::add);
     }
   }
 

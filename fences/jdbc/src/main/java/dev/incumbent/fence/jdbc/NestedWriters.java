@@ -1,7 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.FenceOptOut;
 import dev.incumbent.election.internal.LeadershipFrame;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,15 +26,12 @@ import org.jspecify.annotations.Nullable;
 record NestedWriters(List<FencedWriter> all) {
   /** The innermost leadership, and each entered one that has claimed and has not opted out. */
   static NestedWriters of(LeadershipFrame innermost, Predicate<Leadership> hasClaimed) {
-    FencedWriter own = FencedWriter.of(innermost.leadership());
-    List<FencedWriter> all = new ArrayList<>(List.of(own));
-    for (LeadershipFrame frame = innermost.outer(); frame != null; frame = frame.outer()) {
-      FencedWriter outer = FencedWriter.of(frame.leadership());
-      if (!frame.isPropagated()
-          && !contains(all, outer)
-          && hasClaimed.test(frame.leadership())
-          && !FenceOptOut.coversOuter(outer.grant())) {
-        all.add(0, outer);
+    List<FencedWriter> all = new ArrayList<>();
+    List<Leadership> checked = innermost.checked();
+    for (int i = checked.size() - 1; i >= 0; i--) {
+      FencedWriter writer = FencedWriter.of(checked.get(i));
+      if (all.isEmpty() || (!contains(all, writer) && hasClaimed.test(checked.get(i)))) {
+        all.add(0, writer);
       }
     }
     return new NestedWriters(all);
@@ -57,6 +53,10 @@ record NestedWriters(List<FencedWriter> all) {
 
   List<FencedWriter> missing(List<FencedWriter> others) {
     return others.stream().filter(it -> !contains(all, it)).toList();
+  }
+
+  boolean includes(Leadership leadership) {
+    return contains(all, FencedWriter.of(leadership));
   }
 
   FencedWriter innermost() {

@@ -97,6 +97,14 @@ final class SqlStates {
     return state(e).equals("42501") || state(e).equals("90096") || e.getErrorCode() == 1142;
   }
 
+  /** The session cannot lock a table. MySQL's codes: no access or database, and LOCK TABLES. */
+  static boolean isOutOfReach(SQLException e) {
+    return isReadOnly(e)
+        || isNoSuchTable(e)
+        || isDenied(e)
+        || Set.of(1044, 1046, 1100).contains(e.getErrorCode());
+  }
+
   /** The statement cannot run in a transaction, or commits. SQLite has no code for that. */
   static boolean needsAutocommit(SQLException e) {
     return (e.getSQLState() == null && e.getErrorCode() == SQLITE_ERROR)

@@ -141,6 +141,10 @@ final class SqliteFenceDialect implements FenceDialect {
   @Override
   public boolean survives(Connection connection, LockedFence held, SQLException error)
       throws SQLException {
+    return survives(connection);
+  }
+
+  boolean survives(Connection connection) throws SQLException {
     try {
       execute(connection, "BEGIN");
       return false;

@@ -2,6 +2,8 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;
@@ -65,6 +67,19 @@ record FencedScene(
         new TestLeadership(
             new FencedWriter(space, new FencingToken(token), Scene.grant(token), remaining)),
         work);
+  }
+
+  TestLeadership leadership(long token) {
+    return new TestLeadership(
+        new FencedWriter(space, new FencingToken(token), Scene.grant(token), () -> Scene.PLENTY));
+  }
+
+  /** Runs the work as a task that this leadership has started, on the calling thread. */
+  static <T> T inTask(Leadership starter, Callable<T> work) throws Exception {
+    Lineage.Scope scope = CurrentLeadership.call(starter, Lineage::capture).enter();
+    try (scope) {
+      return work.call();
+    }
   }
 
   /** Writes as the task of that leader does. */

@@ -11,8 +11,10 @@ import com.arjuna.ats.internal.arjuna.objectstore.VolatileStore;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
+import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.testing.Await;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.agroal.api.security.NamePrincipal;
@@ -20,6 +22,7 @@ import io.agroal.api.security.SimplePassword;
 import io.agroal.narayana.NarayanaTransactionIntegration;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.RollbackException;
+import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -173,6 +176,72 @@ abstract class JtaContract {
   }
 
   /** Through the pool itself, which hands out the transaction's one connection. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void s3_checksATaskWhenTheManagerCommits(boolean isXa) throws Exception {
+    start(isXa);
+    TestLeadership work = scene.leadership(5);
+    MANAGER.begin();
+    FencedScene.inTask(work, () -> insert(scene, "in time", 0) && insert(scene, "too", 0));
+    MANAGER.commit();
+    assertThat(TaskContract.isAwaited(work)).isFalse();
+    MANAGER.begin();
+    FencedScene.inTask(work, () -> insert(scene, "stale", 0));
+    scene.claim(6);
+
+    assertThatThrownBy(MANAGER::commit).hasRootCauseInstanceOf(StaleTokenException.class);
+    assertThat(scene.entries()).containsExactly("in time", "too");
+  }
+
+  @Test
+  final void aTasksTransactionOutlastsItsLock() throws Exception {
+    start(false);
+    TestLeadership lock = scene.leadership(5);
+    MANAGER.begin();
+    FencedScene.inTask(lock, () -> insert(scene, "receipt", 0));
+    Lineage.detach(lock);
+    assertThat(TaskContract.isAwaited(lock)).isFalse();
+    lock.giveUp("released");
+    scene.claim(6);
+    MANAGER.commit();
+
+    assertThat(scene.entries()).containsExactly("receipt");
+  }
+
+  @Test
+  final void s3_checksATaskThatWritesOnlyInTheLastFlush() throws Exception {
+    start(false);
+    TestLeadership work = scene.leadership(5);
+    commitWithFlush(work, "in time");
+    Await.until(() -> !TaskContract.isAwaited(work));
+    scene.claim(6);
+
+    assertThatThrownBy(() -> commitWithFlush(work, "stale"))
+        .hasRootCauseInstanceOf(StaleTokenException.class);
+    assertThat(scene.entries()).containsExactly("in time");
+  }
+
+  private void commitWithFlush(TestLeadership work, String entry) throws Exception {
+    MANAGER.begin();
+    new TransactionSynchronizationRegistryImple()
+        .registerInterposedSynchronization(
+            new Synchronization() {
+              @Override
+              public void beforeCompletion() {
+                insert(scene, entry, 0);
+              }
+
+              @Override
+              public void afterCompletion(int status) {}
+            });
+    FencedScene.inTask(
+        work,
+        () -> {
+          MANAGER.commit();
+          return true;
+        });
+  }
+
   private void writeAsHibernateDoes(String entry) throws SQLException {
     try (Connection connection = pool.getConnection()) {
       scene.ledger().write(connection, entry, 0);

@@ -129,6 +129,36 @@ abstract class JtaReuseContract {
     assertThat(scene.entries()).hasSize(isMarked ? 0 : 1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"DBCP, false", "DBCP, true", "ATOMIKOS, false", "ATOMIKOS, true"})
+  final void s3_checksEachTransactionOfATask(Pool pool, boolean staysOpen) throws Exception {
+    connect(pool).close();
+    TestLeadership work = scene.leadership(5);
+    try (Connection kept = staysOpen ? scene.dataSource().getConnection() : null) {
+      for (String entry : List.of("first", "second", "stale")) {
+        manager.begin();
+        if (entry.equals("stale")) {
+          assertThat(TaskContract.isAwaited(work)).isFalse();
+          scene.claim(6);
+        }
+        FencedScene.inTask(
+            work,
+            () -> {
+              if (kept == null) {
+                return FencedDataSourceContract.insert(scene, entry, 0);
+              }
+              scene.ledger().write(kept, entry, 0);
+              return true;
+            });
+        if (!entry.equals("stale")) {
+          manager.commit();
+        }
+      }
+      assertThatThrownBy(manager::commit).hasStackTraceContaining(TestLeadership.ADVICE);
+    }
+    assertThat(scene.entries()).containsExactly("first", "second");
+  }
+
   private Connection connect(Pool pool) throws Exception {
     scene = FencedScene.created(database(), pool == Pool.DBCP ? dbcp() : atomikos());
     scene.claim(5);

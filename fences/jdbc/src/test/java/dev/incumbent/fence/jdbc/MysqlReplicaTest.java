@@ -41,6 +41,21 @@ final class MysqlReplicaTest {
     assertThat(scene.fenceToken()).isEqualTo(5);
   }
 
+  @Test
+  void aTaskNeedsOnlyALease() throws Exception {
+    MysqlDatabase database = MysqlDatabase.mariadb();
+    FencedScene scene = FencedScene.created(database, database.user("ordinary"));
+    scene.claim(5);
+    database.run("SET GLOBAL read_only = 1");
+    try {
+      assertThat(
+              FencedScene.inTask(scene.leadership(5), () -> FencedDataSourceContract.count(scene)))
+          .isZero();
+    } finally {
+      database.run("SET GLOBAL read_only = 0");
+    }
+  }
+
   /** A proxy that splits reads from writes sends a read-only transaction to a replica. */
   @Test
   void runsAQueryInAnOrdinaryTransactionIfItWouldStreamFromAReplica() throws Exception {

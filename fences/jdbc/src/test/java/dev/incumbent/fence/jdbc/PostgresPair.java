@@ -65,6 +65,10 @@ final class PostgresPair implements Database {
         .formatted(standby.port(), primary.port());
   }
 
+  DataSource standby() {
+    return new Address(standby.url(), "postgres", "").dataSource();
+  }
+
   /** What the standby has of a fence's row. */
   FenceRecord onStandby(String scope) throws SQLException {
     DataSource there = new Address(standby.url(), "postgres", "").dataSource();

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
@@ -47,6 +48,24 @@ final class PostgresStandbyTest {
   @BeforeEach
   void bringStandbyBack() throws Exception {
     pair.bringStandbyBack();
+  }
+
+  @Test
+  void aTaskNeedsOnlyALeaseOnTheStandby() throws Exception {
+    FencedScene scene = FencedScene.created(pair);
+    scene.claim(5);
+    TestLeadership work = scene.leadership(5);
+    try (Connection connection = scene.dataSource().fenced(pair.standby().getConnection(), null)) {
+      FencedScene.inTask(work, () -> TaskContract.execute(connection, "SELECT 1"));
+      connection.setAutoCommit(false);
+      FencedScene.inTask(work, () -> TaskContract.execute(connection, "SELECT 1"));
+      connection.commit();
+      work.giveUp("expired");
+
+      assertThatThrownBy(
+              () -> FencedScene.inTask(work, () -> TaskContract.execute(connection, "SELECT 1")))
+          .isInstanceOf(LeadershipLostException.class);
+    }
   }
 
   @Test

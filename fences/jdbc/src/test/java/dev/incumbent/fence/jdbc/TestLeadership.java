@@ -4,16 +4,23 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.FencedLeadership;
+import dev.incumbent.election.internal.StartedTasks;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 
 /** A leadership without a coordinator, which this module does not see. */
-final class TestLeadership implements Leadership {
+final class TestLeadership implements Leadership, FencedLeadership {
+  static final String ADVICE = "Start it in runDetached.";
+
+  private final StartedTasks tasks = new StartedTasks(Optional::empty, () -> ADVICE);
   private final FencedWriter writer;
   private volatile boolean stopped;
   private volatile boolean givenUp;
@@ -24,6 +31,30 @@ final class TestLeadership implements Leadership {
 
   void stop() {
     stopped = true;
+  }
+
+  @Override
+  public StartedTasks tasks() {
+    return tasks;
+  }
+
+  @Override
+  public boolean isInTransaction() {
+    return false;
+  }
+
+  @Override
+  public void signalStop(StopSignal.Cause cause) {}
+
+  @Override
+  public void onStop(Consumer<StopSignal.Cause> listener) {}
+
+  @Override
+  public void afterLastCall(Runnable action) {}
+
+  @Override
+  public long drainWaitNanos(long waitedNanos) {
+    return Long.MAX_VALUE;
   }
 
   @Override

@@ -1,0 +1,115 @@
+package dev.incumbent.fence.jdbc;
+
+import static dev.incumbent.fence.jdbc.FencedScene.inTask;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.error.StaleTokenException;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+
+@Tag("postgresql")
+final class PostgresTaskTest extends TaskContract.WithSessions {
+  @Override
+  Database database() {
+    return PostgresDatabase.require();
+  }
+
+  @Override
+  DataSource otherDatabase() throws SQLException {
+    String schema = "other" + UUID.randomUUID().toString().replace("-", "");
+    database().run("CREATE SCHEMA " + schema);
+    Database.Address own = database().address();
+    return new Database.Address(own.url() + "?currentSchema=" + schema, own.user(), "")
+        .dataSource();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "BEGIN; %s; COMMIT",
+        "%s; COMMIT",
+        "WITH w AS (%s RETURNING 1) SELECT * FROM w",
+        "DO $$ BEGIN %s; END $$"
+      })
+  void s3_checksAScriptInAutocommitMode(String script) throws Exception {
+    try (Connection connection = scene.dataSource().getConnection()) {
+      inTask(work, () -> execute(connection, script.formatted(insertOf("in time"))));
+      scene.claim(6);
+
+      assertThatThrownBy(
+              () -> inTask(work, () -> execute(connection, script.formatted(insertOf("stale")))))
+          .isInstanceOf(StaleTokenException.class);
+    }
+    assertThat(scene.entries()).containsExactly("in time");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DO $$ BEGIN %s; COMMIT; END $$",
+        "BEGIN ISOLATION LEVEL SERIALIZABLE; %s; COMMIT"
+      })
+  void storesOnceWhatCannotRunInTheFencesTransaction(String script) throws Exception {
+    try (Connection connection = scene.dataSource().getConnection()) {
+      inTask(work, () -> execute(connection, script.formatted(insertOf("once"))));
+    }
+    assertThat(scene.entries()).containsExactly("once");
+  }
+
+  @Test
+  void aScriptCanLeaveItsTransactionOpen() throws Exception {
+    try (Connection connection = scene.dataSource().getConnection()) {
+      inTask(
+          work,
+          () -> execute(connection, "BEGIN; " + insertOf("first"), insertOf("second"), "ROLLBACK"));
+    }
+    assertThat(scene.entries()).isEmpty();
+  }
+
+  @Test
+  void s3_checksTheDriversOwnWritesAtTheCommit() throws Exception {
+    try (Connection connection = scene.dataSource().getConnection()) {
+      connection.setAutoCommit(false);
+      StringReader row = new StringReader(scene.ledger().scope() + "\tstale\t0\n");
+      inTask(
+          work,
+          () ->
+              connection
+                  .unwrap(PGConnection.class)
+                  .getCopyAPI()
+                  .copyIn("COPY ledger FROM STDIN", row));
+      scene.claim(6);
+
+      assertThatThrownBy(connection::commit).isInstanceOf(StaleTokenException.class);
+    }
+    assertThat(scene.entries()).isEmpty();
+  }
+
+  @Test
+  void requiresOnlyALeaseUnderARoleThatCannotSeeTheFence() throws Exception {
+    String role = "tenant" + UUID.randomUUID().toString().replace("-", "");
+    database().run("CREATE ROLE " + role, "GRANT INSERT ON ledger TO " + role);
+    use(
+        FencedScene.created(
+            database(), FencedDataSource.builder(database().dataSource()).schema(role)));
+    try (Connection connection = scene.dataSource().getConnection()) {
+      inTask(work, () -> execute(connection, "SET ROLE " + role, insertOf("of a tenant")));
+      inTask(work, () -> execute(connection, "RESET ROLE"));
+      scene.claim(6);
+      assertThatThrownBy(() -> inTask(work, () -> execute(connection, insertOf("stale"))))
+          .isInstanceOf(StaleTokenException.class);
+    } finally {
+      database().run("DROP SCHEMA " + role + " CASCADE");
+    }
+    assertThat(scene.entries()).containsExactly("of a tenant");
+  }
+}
