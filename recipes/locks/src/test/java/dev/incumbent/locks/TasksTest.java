@@ -60,7 +60,7 @@ class TasksTest extends LockFixture {
     assertThat(closed).failsWithin(SHORT);
     second.join().run();
 
-    assertThat(Await.answer(candidacy.finished())).contains(EndReason.CLOSED);
+    assertThat(Await.answer(candidacy.finished())).contains(EndReason.RESIGNED);
     assertThat(count()).isEqualTo(1);
   }
 
@@ -69,7 +69,9 @@ class TasksTest extends LockFixture {
     CompletableFuture<Runnable> task = new CompletableFuture<>();
     CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     Shards shards =
-        Shards.builder(replica, "accounts").count(1).initialDelay(Duration.ZERO)
+        Shards.of(replica, "accounts")
+            .count(1)
+            .initialDelay(Duration.ZERO)
             .fencedBy(database.fence())
             .start(
                 shard -> {

@@ -67,9 +67,18 @@ class FenceAuditTest {
   }
 
   @Test
-  void findsAContinuationOnAWrappedExecutor() throws Exception {
+  void acceptsAContinuationOnAWrappedExecutor() throws Exception {
     CompletableFuture<Void> reply = new CompletableFuture<>();
     leadership.call(() -> reply.thenRunAsync(() -> run(INSERT), CurrentLeadership.wrap(WORKER)));
+    reply.complete(null);
+
+    audit.awaitWrites(1, Duration.ofMinutes(1)).assertAllWritesFenced();
+  }
+
+  @Test
+  void findsAContinuationOnABareExecutor() throws Exception {
+    CompletableFuture<Void> reply = new CompletableFuture<>();
+    leadership.call(() -> reply.thenRunAsync(() -> run(INSERT), WORKER));
     reply.complete(null);
 
     assertThatThrownBy(audit.awaitWrites(1, Duration.ofMinutes(1))::assertAllWritesFenced)
