@@ -73,6 +73,11 @@
       </dependency>
       <dependency>
         <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-hibernate</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-quarkus</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -32,6 +32,10 @@
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-micrometer</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-hibernate</artifactId>
+    </dependency>
     <!-- Only APIs, which Quarkus brings. ArC brings those of Jakarta. The tests are in the suite `frameworks`. -->
     <dependency>
       <groupId>io.quarkus.arc</groupId>
@@ -48,6 +52,12 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <version>${jakarta-persistence.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.agroal</groupId>

@@ -66,6 +66,10 @@
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-micrometer</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-hibernate</artifactId>
+    </dependency>
     <!-- The application has Spring Boot, in its own version. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -94,8 +98,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.hibernate.orm</groupId>
-      <artifactId>hibernate-core</artifactId>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

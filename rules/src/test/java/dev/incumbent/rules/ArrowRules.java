@@ -61,6 +61,8 @@ final class ArrowRules {
     arrows.put(Module.FENCES, EnumSet.of(Module.API, Module.COORDINATORS));
     arrows.put(Module.PERIODIC, EnumSet.of(Module.API));
     arrows.put(Module.THREADS, EnumSet.noneOf(Module.class));
+    arrows.put(Module.HIBERNATE, EnumSet.of(Module.API));
+    List.of(Module.SPRING, Module.QUARKUS).forEach(user -> arrows.get(user).add(Module.HIBERNATE));
     addTools(arrows);
     List.of(Module.MICROMETER, Module.SPRING, Module.QUARKUS, Module.EXAMPLES)
         .forEach(user -> arrows.get(user).add(Module.LOCKS));

@@ -36,6 +36,7 @@ record Layout(String base) {
     SHARDS("shards"),
     LOCKS("locks"),
     MICROMETER("micrometer"),
+    HIBERNATE("hibernate"),
     SPRING("spring"),
     QUARKUS("quarkus"),
     FENCES("fence"),

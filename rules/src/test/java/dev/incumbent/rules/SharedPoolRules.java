@@ -30,6 +30,7 @@ final class SharedPoolRules {
           Module.RECIPES,
           Module.PERIODIC,
           Module.MICROMETER,
+          Module.HIBERNATE,
           Module.SPRING,
           Module.FENCES,
           Module.JOBS,

@@ -259,12 +259,12 @@ class ClusterLockTest {
       outside.update("INSERT INTO entry VALUES ('old')");
       try (EntityManager view = factory.createEntityManager()) {
         TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
-        Object loaded = find.call();
+        assertThat(find.call()).isNotNull();
         outside.update("DELETE FROM entry");
 
         assertThat(a.bean(Orders.class).charge(7, find)).isNull();
         assertThat(locks(a).<Object, Exception>call(7, PATIENCE, lock -> find.call())).isNull();
-        assertThat(find.call()).isNotNull().isSameAs(loaded);
+        assertThat(find.call()).isNull();
       } finally {
         TransactionSynchronizationManager.unbindResource(factory);
       }

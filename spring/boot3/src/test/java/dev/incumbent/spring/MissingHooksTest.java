@@ -3,7 +3,7 @@ package dev.incumbent.spring;
 import static dev.incumbent.testing.ChangedLibrary.NOTHING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.spring.internal.jpa.OpenView;
 import dev.incumbent.testing.ChangedLibrary;
 import jakarta.persistence.EntityManager;
@@ -48,7 +48,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 class MissingHooksTest {
   @ParameterizedTest
   @CsvSource({
-    "openView, org.springframework.orm, spring-orm, outdated entities",
+    "openView, org.springframework.orm, spring-orm, is rejected",
+    "openView, getEventEngine, hibernate-core, is rejected",
     "myBatisScope, SqlSessionHolder, mybatis-spring, outdated rows",
     "bindEndpoints, messageListenerContainer, spring-integration-kafka, without the fence",
     "bindEndpoints, getTransactionManager, spring-kafka, without a rollback",
@@ -81,7 +82,7 @@ class MissingHooksTest {
     assertThat(ComponentControl.of("orders", subclass)).isInstanceOf(KafkaContainerControl.class);
   }
 
-  static void openView(String[] unused) {
+  static void openView(String[] libraries) {
     var bean = new LocalContainerEntityManagerFactoryBean();
     bean.setDataSource(database());
     bean.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
@@ -90,7 +91,11 @@ class MissingHooksTest {
     try (EntityManagerFactory factory = bean.getObject();
         EntityManager view = factory.createEntityManager()) {
       TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
-      runTwoBodies();
+      try {
+        runTwoBodies();
+      } catch (RejectedException e) {
+        assertThat(libraries).containsExactly("spring-orm");
+      }
       TransactionSynchronizationManager.unbindResource(factory);
     }
   }
@@ -109,8 +114,8 @@ class MissingHooksTest {
   }
 
   private static void runTwoBodies() {
-    new OpenView(new Misuses()).suspend().resume();
-    new OpenView(new Misuses()).suspend().resume();
+    new OpenView(null).close();
+    new OpenView(null).close();
   }
 
   /** A polled source has no container, and so needs no hook. */

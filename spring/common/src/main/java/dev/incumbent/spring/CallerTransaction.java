@@ -53,7 +53,7 @@ final class CallerTransaction {
         fence(source, holder);
       }
     }
-    if (!hasConnection && joined.values().stream().anyMatch(OpenView::isOrm)) {
+    if (!hasConnection && joined.values().stream().anyMatch(OpenView::isOrmTransaction)) {
       throw new IllegalStateException(
           method.name()
               + " cannot be fenced, because it joins its caller's transaction, whose manager does"

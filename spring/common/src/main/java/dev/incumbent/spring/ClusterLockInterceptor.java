@@ -57,7 +57,7 @@ final class ClusterLockInterceptor implements MethodInterceptor {
     ClusterLockMethod method = register(target);
     GuardedCall call = new GuardedCall(invocation, target);
     try {
-      return method.call(invocation.getArguments(), lock -> call.call().orElse(null));
+      return method.call(invocation.getArguments(), call);
     } catch (InterruptedException e) {
       if (call.hasBegun()
           || ReflectionUtils.declaresException(invocation.getMethod(), e.getClass())) {

@@ -1,11 +1,12 @@
 package dev.incumbent.spring;
 
+import static dev.incumbent.spring.LeaderOnlyInterceptor.HAS_SPRING_JDBC;
+
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.shards.NotOwnerException;
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
-import dev.incumbent.spring.internal.Misuses;
 import dev.incumbent.spring.internal.jpa.OpenView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -47,7 +48,6 @@ final class PerShardMethod {
   private final SkippedCalls skipped;
   private final MethodCalls calls;
   private final PerShardCallers callers;
-  private final Misuses misuses;
   private final Map<Integer, Integer> failuresInARow = new ConcurrentHashMap<>();
   private final Set<Run> running = ConcurrentHashMap.newKeySet();
 
@@ -61,7 +61,6 @@ final class PerShardMethod {
     this.maxFailures = maxFailures;
     skipped = elections.newSkippedCalls();
     calls = elections.watch().calls(new GroupDuty(shards), method);
-    misuses = elections.misuses();
     callers = new PerShardCallers(method.name(), shards, elections.misuses());
     elections.startWatch();
   }
@@ -217,8 +216,12 @@ final class PerShardMethod {
     private void proceed(Shard shard, List<Integer> newlyFailing) throws Exception {
       Run run = new Run(shard.number());
       running.add(run);
-      try (var connections = new BodyConnections()) {
+      try (var view = HAS_SPRING_JDBC ? new OpenView(invocation.getArguments()) : null;
+          var connections = new BodyConnections()) {
         Object unused = connections.finish(invocation.invocableClone().proceed());
+        if (view != null) {
+          view.finish(shard);
+        }
         failuresInARow.remove(shard.number());
       } catch (Throwable t) {
         if (method.isJob() && shard.stopSignal().cause().isEmpty()) {
@@ -227,9 +230,6 @@ final class PerShardMethod {
         ReflectionUtils.rethrowException(t);
       } finally {
         running.remove(run);
-        if (LeaderOnlyInterceptor.HAS_SPRING_JDBC) {
-          new OpenView(misuses).releaseConnection();
-        }
       }
     }
   }

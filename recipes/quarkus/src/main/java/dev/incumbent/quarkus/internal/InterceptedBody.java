@@ -1,11 +1,13 @@
 package dev.incumbent.quarkus.internal;
 
+import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.locks.LockBody;
 import jakarta.interceptor.InvocationContext;
 import org.jspecify.annotations.Nullable;
 
 /** The rest of a call. An exception is the method's own only if this has begun. */
-final class InterceptedBody {
+final class InterceptedBody implements LockBody<@Nullable Object, Exception> {
   private final InvocationContext call;
   boolean hasBegun;
 
@@ -13,7 +15,12 @@ final class InterceptedBody {
     this.call = call;
   }
 
-  @Nullable Object run() throws Exception {
+  Object[] arguments() {
+    return call.getParameters();
+  }
+
+  @Override
+  public @Nullable Object run(Leadership unused) throws Exception {
     hasBegun = true;
     return FencedDataSource.withFence(call::proceed);
   }

@@ -75,6 +75,7 @@ final class LeaderMethods {
   @Interceptor
   @Priority(Interceptor.Priority.PLATFORM_BEFORE + 170)
   static final class LeaderInterceptor {
+    private final RequestSessions sessions = new RequestSessions();
     @Inject LeaderMethods methods;
     @Inject Instance<TransactionSynchronizationRegistry> transactions;
 
@@ -87,7 +88,7 @@ final class LeaderMethods {
       if (caller.isPresent() && caller.get().election().composed().equals(candidate.election)) {
         // Even after the stop signal, so that work that has begun can finish as a whole.
         caller.get().requireValid();
-        return body.run();
+        return body.run(caller.get());
       } else if (caller.isPresent() && caller.get().election().value().startsWith("job/")) {
         throw notRun(REJECTED, method, FROM_JOB);
       } else if (AnnotatedMethods.isInTransaction(transactions)) {
@@ -97,7 +98,7 @@ final class LeaderMethods {
       Optional<Leadership> leadership = candidate.awaitLeadership();
       try {
         if (leadership.isPresent()) {
-          return leadership.get().call(body::run);
+          return leadership.get().call(() -> sessions.run(body, leadership.get()));
         }
       } catch (LeadershipLostException e) {
         if (body.hasBegun) {

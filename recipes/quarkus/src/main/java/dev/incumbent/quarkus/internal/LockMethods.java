@@ -82,6 +82,7 @@ final class LockMethods {
                   .sweep(settings.flag("locks.sweep", true))
                   .transactionCheck(() -> AnnotatedMethods.isInTransaction(transactions));
           listeners.forEach(builder::listener);
+          builder.listener(new RequestSessions());
           lease.ifPresent(builder::lease);
           settings.duration(declared.maxHold()).ifPresent(builder::maxHold);
           Duration wait = settings.duration(declared.waitFor()).orElse(Duration.ofSeconds(-1));
@@ -152,7 +153,7 @@ final class LockMethods {
       MethodLock lock = AnnotatedMethods.prepared(methods.locks, call.getMethod());
       InterceptedBody body = new InterceptedBody(call);
       try {
-        return lock.call(call.getParameters(), held -> body.run());
+        return lock.call(call.getParameters(), body);
       } catch (InterruptedException e) {
         if (body.hasBegun) {
           throw e;

@@ -12,7 +12,6 @@ import dev.incumbent.spring.comparison.Entities.Purchase;
 import dev.incumbent.spring.comparison.Shop.Mode;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +84,54 @@ class CallerScopeTest {
   @AfterEach
   void reportsNoMisuse() {
     APPLICATIONS.forEach(it -> assertThat(it.shop.misuses()).isEmpty());
+    APPLICATIONS.forEach(it -> assertThat(it.shop.warnings).isEmpty());
+  }
+
+  @Test
+  void t1_aLockChangesNoResultSilently() {
+    List<String> differences = new ArrayList<>();
+    for (Scenarios steps : APPLICATIONS) {
+      List<Scenario> scenarios = new ArrayList<>(new EntityScenarios(steps.shop).all);
+      scenarios.addAll(new ViewScenarios(steps.shop).all);
+      for (Scenario scenario : scenarios) {
+        var scoped =
+            steps.run("scope", () -> steps.plain(Methods::supports, scenario.request::get));
+        var plain = steps.shop.request(Mode.PLAIN, 1, scoped.request);
+        var locked = steps.shop.request(Mode.LOCK, 1, scoped.request);
+        String exception = scenario.exceptions.get(Mode.LOCK);
+        // Without a view, only a scope makes the caller's save fail.
+        boolean isAllowed =
+            (exception != null && locked.toString().contains(exception))
+                || (scenario.callerSaves && locked.response().contains("different from its row"));
+        if (!locked.equals(plain) && !isAllowed) {
+          differences.add("%s: %s, but expected %s%n".formatted(scenario.name, locked, plain));
+        }
+      }
+    }
+    assertThat(differences).isEmpty();
+  }
+
+  @Test
+  void t1_theCallersSavesKeepTheNextHoldersWrite() {
+    for (Scenarios steps : APPLICATIONS) {
+      Runnable next = () -> steps.shop.rows.execute("UPDATE purchase SET amount = amount + 1");
+      Runnable mail = () -> steps.purchases.save(find(steps).mail());
+      Runnable add = () -> add(steps);
+      assertThat(request(steps, add, steps::pay, add, add, next, mail))
+          .hasToString("[amount=4, mailed=true, paid=true]");
+      assertThat(request(steps, () -> find(steps), steps::pay, next, add).toString())
+          .contains("Another writer has changed", "[amount=1, paid=true]");
+    }
+  }
+
+  @Test
+  void t1_theCallerCannotSaveWhatTheBodyLeftUnsaved() {
+    for (Scenarios steps : APPLICATIONS) {
+      Runnable pay = () -> steps.call(Methods::bare, () -> find(steps).pay());
+      assertThat(request(steps, pay, () -> steps.purchases.save(find(steps))).toString())
+          .contains("did not save it")
+          .endsWith("[]");
+    }
   }
 
   @Test
@@ -134,7 +181,6 @@ class CallerScopeTest {
         assertThat(steps.shop.request(Mode.LOCK, 3, request)).hasToString("[amount=6]");
       }
     }
-    assertThat(steps.shop.warnings).noneMatch(it -> it.contains("never saved"));
   }
 
   @Test
@@ -207,8 +253,12 @@ class CallerScopeTest {
             }
           };
       var stale = steps.run("stale", () -> steps.plain(Methods::supports, caller), steps::mail);
-      assertThat(steps.shop.request(Mode.LOCK, 1, stale.request))
-          .hasToString("[customer.total=1, mailed=true]");
+      // Only a view outlives the scope, and has the change at the next flush.
+      assertThat(steps.shop.request(Mode.LOCK, 1, stale.request).toString())
+          .endsWith(
+              steps.shop.hasView()
+                  ? "again. [customer.total=1]"
+                  : "[customer.total=1, mailed=true]");
     }
   }
 
@@ -261,23 +311,6 @@ class CallerScopeTest {
       assertThat(request(steps, () -> steps.call(Methods::bare, body), load)).hasToString("[]");
       var connection = sessions.get(0).getJdbcCoordinator().getLogicalConnection();
       assertThat(connection.isPhysicallyConnected()).isFalse();
-    }
-  }
-
-  @Test
-  void aLoopDoesNotRetainTheEntitiesOfEarlierCalls() {
-    for (Scenarios steps : APPLICATIONS) {
-      List<WeakReference<Purchase>> loaded = new ArrayList<>();
-      Runnable call =
-          () -> steps.call(Methods::bare, () -> loaded.add(new WeakReference<>(find(steps))));
-      Runnable collect =
-          () ->
-              Await.until(
-                  () -> {
-                    System.gc();
-                    return loaded.get(0).refersTo(null);
-                  });
-      assertThat(request(steps, call, call, collect)).hasToString("[]");
     }
   }
 

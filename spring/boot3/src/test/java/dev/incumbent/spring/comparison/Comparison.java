@@ -52,10 +52,7 @@ final class Comparison {
               ? added.isEmpty()
               : misuses.toString().contains(scenario.warning);
       check(isExpected, scenario, added, "the warning '" + scenario.warning + "'");
-      boolean isLogged =
-          shop.warnings.size() == (scenario.logged.isEmpty() ? 0 : 1)
-              && shop.warnings.toString().contains(scenario.logged);
-      check(isLogged, scenario, shop.warnings, "the log line '" + scenario.logged + "'");
+      check(shop.warnings.isEmpty(), scenario, shop.warnings, "no warning in the log");
     }
   }
 
@@ -65,15 +62,16 @@ final class Comparison {
     shop.replacesLeader = true;
     Runnable restore = mode == Mode.LEADER ? shop.rows.moveFence("shop") : () -> {};
     for (Scenario scenario : scenarios) {
-      if (!scenario.callerSaves && (mode != Mode.JOB || scenario.runsAsJob)) {
-        var allowed = shop.request(Mode.SKIP, 1, scenario.request).changes();
+      if ((shop.hasView() || !scenario.callerSaves) && (mode != Mode.JOB || scenario.runsAsJob)) {
+        var allowed = new ArrayList<>(shop.request(Mode.SKIP, 1, scenario.request).changes());
+        allowed.add(scenario.afterRollback);
         var changes = shop.request(mode, 1, scenario.request).changes();
         check(allowed.containsAll(changes), scenario, changes, "at most " + allowed);
       }
     }
     restore.run();
     shop.replacesLeader = false;
-    assertThat(shop.misuses()).noneMatch(it -> it.contains("updating them failed"));
+    assertThat(shop.warnings).isEmpty();
     assertThat(shop.staleWrites).as("the fence's rejections in mode %s", mode).hasPositiveValue();
   }
 

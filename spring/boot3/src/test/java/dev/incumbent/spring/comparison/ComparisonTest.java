@@ -3,22 +3,16 @@ package dev.incumbent.spring.comparison;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.spring.comparison.Entities.Purchase;
 import dev.incumbent.spring.comparison.Shop.Mode;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
-import jakarta.persistence.EntityManager;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import javax.sql.DataSource;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.hibernate.SessionFactory;
 import org.hibernate.bytecode.enhance.spi.DefaultEnhancementContext;
 import org.hibernate.bytecode.enhance.spi.Enhancer;
 import org.hibernate.bytecode.enhance.spi.UnloadedField;
@@ -32,13 +26,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.OverridingClassLoader;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * T-1: each scenario is an HTTP request to an application on PostgreSQL, and gives the same
@@ -158,89 +149,6 @@ class ComparisonTest {
         Mode.LOCK,
         40,
         steps.run("order", () -> steps.tx(() -> steps.afterCommit(listener))).request);
-  }
-
-  @Test
-  void locksLoadedOrdersInTurnWithALinearNumberOfStatements() {
-    try (Shop shop = start(List.of())) {
-      Scenarios steps = new Scenarios(shop);
-      var counts = steps.em.getEntityManagerFactory().unwrap(SessionFactory.class).getStatistics();
-      counts.setStatisticsEnabled(true);
-      LongConsumer withParent = id -> steps.em.find(Purchase.class, id).pay().customer().add();
-      for (LongConsumer payment : List.of(withParent, steps.purchases::payInBulk)) {
-        counts.clear();
-        Scenario loop =
-            steps.run(
-                "loop",
-                () -> shop.rows.addOrders(1000),
-                () ->
-                    steps
-                        .order()
-                        .customer()
-                        .orders()
-                        .forEach(order -> steps.body(() -> payment.accept(order.id))));
-        var outcome = shop.request(Mode.LOCK, 1, loop.request);
-        assertThat(outcome.response()).isEmpty();
-        assertThat(outcome.changes()).contains("paid=true");
-        assertThat(counts.getPrepareStatementCount()).isBetween(1000L, 7000L);
-        assertThat(counts.getEntityLoadCount()).isLessThan(7000);
-      }
-    }
-  }
-
-  @Test
-  void discardsTheChangesOfABodyThatReturnsAfterItsLeadership() {
-    try (Shop shop = start(List.of())) {
-      Scenarios steps = new Scenarios(shop);
-      Runnable call =
-          () -> {
-            Purchase order = steps.order();
-            try {
-              steps.call(
-                  Methods::bare,
-                  () -> {
-                    order.pay();
-                    CurrentLeadership.find().orElseThrow().giveUp("as if the lease had ended");
-                  });
-            } finally {
-              steps.mail();
-            }
-          };
-      for (Mode mode : List.of(Mode.LOCK, Mode.LEADER)) {
-        assertThat(shop.request(mode, 1, steps.run("expiry", call).request).changes())
-            .containsExactly("mailed=true");
-      }
-    }
-  }
-
-  @Test
-  void runsWithAWarningIfTheViewIsNotASupportedSession() {
-    try (Shop shop = start(List.of())) {
-      Scenarios steps = new Scenarios(shop);
-      Supplier<Object> incompatible =
-          () -> {
-            throw new NoSuchMethodError();
-          };
-      for (Supplier<Object> delegate : List.of(Object::new, incompatible)) {
-        var view =
-            new ProxyFactory(
-                EntityManager.class,
-                (MethodInterceptor)
-                    call -> call.getMethod().getName().equals("isOpen") ? true : delegate.get());
-        Scenario pay =
-            steps.run(
-                "pay",
-                () ->
-                    TransactionSynchronizationManager.bindResource(
-                        view, new EntityManagerHolder((EntityManager) view.getProxy())),
-                steps::pay,
-                () -> TransactionSynchronizationManager.unbindResource(view));
-        assertThat(shop.request(Mode.LOCK, 1, pay.request)).hasToString("[paid=true]");
-      }
-      assertThat(shop.misuses())
-          .hasSize(2)
-          .allMatch(it -> it.contains("spring.jpa.open-in-view=false"));
-    }
   }
 
   static class JdbcTransactions {

@@ -21,9 +21,12 @@ import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.OrderColumn;
 import jakarta.persistence.Version;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.JdbcTypeCode;
@@ -78,6 +81,7 @@ final class Entities {
   }
 
   @Entity(name = "Purchase")
+  @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
   @FilterDef(name = "paid")
   @Filter(name = "paid", condition = "paid")
   public static class Purchase {
@@ -86,12 +90,15 @@ final class Entities {
     boolean mailed;
     int amount;
     String note;
+    Instant touched;
     @Embedded Address address;
 
     @ManyToOne(fetch = FetchType.LAZY)
     Customer customer;
 
-    @ElementCollection List<String> items;
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    @ElementCollection
+    List<String> items;
 
     @OneToMany(mappedBy = "purchase", cascade = CascadeType.ALL, orphanRemoval = true)
     List<Line> lines;
@@ -118,6 +125,11 @@ final class Entities {
 
     public void add() {
       amount++;
+    }
+
+    /** The column has only microseconds. */
+    public void touch(int second) {
+      touched = Instant.ofEpochSecond(second, 123_456_789);
     }
 
     public Line addLine(String name) {
@@ -199,6 +211,10 @@ final class Entities {
 
     public void mail() {
       mailed = true;
+    }
+
+    public void add() {
+      amount++;
     }
   }
 

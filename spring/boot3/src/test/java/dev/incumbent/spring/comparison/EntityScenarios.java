@@ -225,7 +225,8 @@ final class EntityScenarios extends Scenarios {
               failingBody(order::pay);
               purchases.save(order);
             })
-        .callerSaves();
+        .callerSaves()
+        .rejected(shop.hasView() ? "paid different from its row" : "[paid=true]");
   }
 
   private void inheritanceAndTenants() {
@@ -279,10 +280,11 @@ final class EntityScenarios extends Scenarios {
         () -> body(() -> profile().edit("b")),
         () -> tx(() -> profile().edit("c")));
     run(
-        "JSON, LOB, set and map: edit before",
-        () -> loadedProfile().edit("b"),
-        () -> body(() -> profile().visit()),
-        render);
+            "JSON, LOB, set and map: edit before",
+            () -> loadedProfile().edit("b"),
+            () -> body(() -> profile().visit()),
+            render)
+        .writesAfterRollback("note=[a, a, a, {}, a, [], {}, [], 0, false]");
     run(
         "JSON, LOB, set and map: argument",
         () -> {

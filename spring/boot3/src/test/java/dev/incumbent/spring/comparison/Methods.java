@@ -11,6 +11,8 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** A bean without Incumbent's annotations. Its subclasses add one, and inherit all others. */
 class Methods {
+  static final ThreadLocal<Runnable> PENDING = new ThreadLocal<>();
+
   /** Selects a method, such as {@code Methods::required}. */
   interface Choice {
     Object call(Methods bean, Callable<?> body) throws Exception;
@@ -72,6 +74,13 @@ class Methods {
   }
 
   static class Locked extends Methods {
+    /** Runs the pending body. A {@code Callable} argument could contain an entity. */
+    @ClusterLock(name = "orders", key = "1", waitFor = "${wait:2m}")
+    @Transactional
+    public void withArgument(Object unused) {
+      PENDING.get().run();
+    }
+
     @Override
     @ClusterLock(name = "orders", key = "1", waitFor = "${wait:2m}")
     public Object bare(Callable<?> body) throws Exception {

@@ -12,10 +12,10 @@ final class Scenario {
   final Supplier<Object> request;
   final Map<Mode, String> exceptions = new HashMap<>();
   String warning = "";
-  String logged = "";
   boolean runsAsJob;
   boolean callerSaves;
   boolean fails;
+  String afterRollback = "";
 
   Scenario(String name, Supplier<Object> request) {
     this.name = name;
@@ -33,10 +33,9 @@ final class Scenario {
     return this;
   }
 
-  /** Expects one warning that is not a misuse. No earlier scenario may cause the same one. */
-  Scenario logs(String text) {
-    logged = text;
-    return this;
+  /** Expects this error under a lock and a leadership, which share the request's entities. */
+  Scenario rejected(String error) {
+    return differs(error, Mode.LOCK, Mode.LEADER);
   }
 
   /** The request shares no entity or transaction with its body, so that can be a job. */
@@ -45,9 +44,15 @@ final class Scenario {
     return this;
   }
 
-  /** The request itself saves what the body has changed, which no fence covers. */
+  /** The request itself saves what the body has changed. Without a view, nothing stops that. */
   Scenario callerSaves() {
     callerSaves = true;
+    return this;
+  }
+
+  /** What the request writes because a rollback has discarded its own unsaved changes. */
+  Scenario writesAfterRollback(String change) {
+    afterRollback = change;
     return this;
   }
 

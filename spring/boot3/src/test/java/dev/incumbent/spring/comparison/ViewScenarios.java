@@ -2,33 +2,32 @@ package dev.incumbent.spring.comparison;
 
 import dev.incumbent.spring.comparison.Entities.Coupon;
 import dev.incumbent.spring.comparison.Entities.Purchase;
-import dev.incumbent.spring.comparison.Shop.Mode;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 
-/** Requests that need an open view, and the exceptions that T-1 lists for it. */
+/** Requests that need an open view. */
 final class ViewScenarios extends Scenarios {
-  private static final Mode[] GUARDS = {Mode.LOCK, Mode.LEADER};
+  private static final String UNSAVED = "but did not save it";
 
   ViewScenarios(Shop shop) {
     super(shop);
     lazyLoading();
     otherWriters();
-    rejectedFlushes();
+    sharedCollections();
     softDeletes();
     setsWithoutEquals();
-    harmlessCopies();
-    savedCopies();
+    repeatedSaves();
+    savesAfterTheCall();
     savedChildren();
     savedResults();
-    warnings();
-    unsavedCopies();
+    changedArguments();
+    unsavedChanges();
     doubledChildren();
-    lostChangesOfCopies();
+    severalTransactions();
     earlierChanges();
-    outdatedResults();
+    earlierResults();
   }
 
   private void lazyLoading() {
@@ -39,26 +38,31 @@ final class ViewScenarios extends Scenarios {
           pay();
           return order.items().size();
         });
+    run(
+        "set a rounded value twice",
+        () -> body(() -> order().touch(1)),
+        () -> tx(() -> order().touch(2)));
+    run(
+        "set a rounded value before",
+        () -> tx(() -> order().touch(1)),
+        () -> order().touch(2),
+        this::pay);
     ask("find the result again", () -> em.find(Purchase.class, pay().id).items().size());
-    ask("lazy read of the result", () -> pay().items().size())
-        .differs("LazyInitialization", GUARDS);
-    ask("lazy read, no transaction", () -> shop.call(Methods::bare, () -> order().items().size()))
-        .differs("LazyInitialization", GUARDS);
+    ask("lazy read of the result", () -> pay().items().size());
+    ask("lazy read, no transaction", () -> shop.call(Methods::bare, () -> order().items().size()));
     ask(
-            "compare entities without equals",
-            () -> {
-              var order = order();
-              return shop.call(REQUIRED, () -> order().equals(order));
-            })
-        .differs("false", GUARDS);
+        "compare entities without equals",
+        () -> {
+          var order = order();
+          return shop.call(REQUIRED, () -> order().equals(order));
+        });
     ask(
-            "find a deleted row",
-            () -> {
-              order();
-              body(() -> purchases.deleteById(1L));
-              return purchases.findById(1L).isPresent();
-            })
-        .differs("true [items=, lines=, orders=0]", GUARDS);
+        "find a deleted row",
+        () -> {
+          order();
+          body(() -> purchases.deleteById(1L));
+          return purchases.findById(1L).isPresent();
+        });
   }
 
   private void otherWriters() {
@@ -77,7 +81,7 @@ final class ViewScenarios extends Scenarios {
               shop.rows.execute("UPDATE purchase SET amount = 10");
               body(() -> order().add());
             })
-        .differs("[amount=11]", GUARDS);
+        .differs("[amount=11]", Shop.Mode.LOCK, Shop.Mode.LEADER);
     run(
             "version detects an earlier writer",
             () -> {
@@ -86,7 +90,8 @@ final class ViewScenarios extends Scenarios {
               body(this::ticket);
               tx(() -> ticket().mail());
             })
-        .fails();
+        .fails()
+        .rejected("[ticket.amount=10]");
     run(
             "version detects a later writer",
             () -> {
@@ -99,55 +104,54 @@ final class ViewScenarios extends Scenarios {
                   });
               tx(() -> ticket().mail());
             })
-        .fails();
+        .fails()
+        .rejected("[ticket.amount=10, ticket.paid=true]");
   }
 
-  private void rejectedFlushes() {
+  private void sharedCollections() {
     run(
-            "both add to a list",
-            () -> order().items().add("b"),
-            () -> body(() -> order().items().add("c")),
-            this::mail)
-        .differs("cannot save", GUARDS);
+        "both add to a list",
+        () -> order().items().add("b"),
+        () -> body(() -> order().items().add("c")),
+        this::mail);
     run(
-            "add to a replaced collection",
-            () -> {
-              var items = whole().items();
-              body(() -> order().items().add("b"));
-              tx(() -> items.add("c"));
-            })
-        .differs("cannot save", GUARDS);
+        "add through an earlier reference",
+        () -> {
+          var items = whole().items();
+          body(() -> order().items().add("b"));
+          tx(() -> items.add("c"));
+        });
     run(
-            "bulk update in a large view",
-            () -> {
-              shop.rows.addOrders(1001);
-              purchases.findAll();
-              body(() -> purchases.payInBulk(1));
-              mail();
-            })
-        .differs("cannot save", GUARDS);
+        "bulk update in a large view",
+        () -> {
+          shop.rows.addOrders(1001);
+          purchases.findAll();
+          body(() -> purchases.payInBulk(1));
+          mail();
+        });
   }
 
+  /** A hidden row cannot be read again, and the next holder could have hidden it. */
   private void softDeletes() {
     Runnable mail = () -> tx(() -> coupon().mail());
     run("hide a row", this::coupon, () -> body(() -> coupon().hide()), this::mail);
     run("update a hidden row", this::coupon, () -> body(() -> coupon().hide()), mail)
-        .differs("cannot save", GUARDS);
+        .rejected("Another writer");
     run(
-            "update a soft-deleted row",
-            () -> {
-              var coupon = coupon();
-              body(() -> em.remove(coupon()));
-              tx(coupon::mail);
-            })
-        .differs("cannot save", GUARDS);
-    run(
-        "hide an argument",
+        "update a soft-deleted row",
         () -> {
           var coupon = coupon();
-          body(() -> em.merge(coupon.hide()));
-        },
-        mail);
+          body(() -> em.remove(coupon()));
+          tx(coupon::mail);
+        });
+    run(
+            "hide an argument",
+            () -> {
+              var coupon = coupon();
+              body(() -> em.merge(coupon.hide()));
+            },
+            mail)
+        .rejected("Another writer");
   }
 
   private void setsWithoutEquals() {
@@ -170,23 +174,23 @@ final class ViewScenarios extends Scenarios {
     return run(name, () -> call(Methods::bare, () -> body.accept(order())));
   }
 
-  private void harmlessCopies() {
+  private void repeatedSaves() {
     withoutTransaction(
-        "save a copy, and set it back",
+        "save an entity, and set it back",
         order -> {
           purchases.save(order.pay());
           order.refund();
           purchases.save(order);
         });
     withoutTransaction(
-        "an outdated copy replaces the newer value",
+        "set a value in two ways",
         order -> {
           tx(() -> order().setNote("a"));
           order.setNote("b");
           purchases.save(order);
         });
     withoutTransaction(
-        "a later copy sets a value back",
+        "a later transaction sets a value back",
         order -> {
           purchases.save(order);
           tx(() -> order().pay());
@@ -195,23 +199,24 @@ final class ViewScenarios extends Scenarios {
         });
   }
 
-  private void savedCopies() {
+  private void savesAfterTheCall() {
     run(
-        "the next call saves a copy",
-        () -> {
-          var order = (Purchase) shop.call(Methods::bare, () -> order().pay());
-          body(() -> purchases.save(order));
-        });
+            "the next call saves an entity",
+            () -> {
+              var order = (Purchase) shop.call(Methods::bare, () -> order().pay());
+              body(() -> purchases.save(order));
+            })
+        .rejected(UNSAVED);
     run(
-            "the request saves the result, and changes its own copy",
+            "the request saves the result, and changes it",
             () -> purchases.save((Purchase) shop.call(Methods::bare, () -> order().pay())),
             () -> tx(() -> order().refund()))
-        .callerSaves();
+        .rejected(UNSAVED);
     run(
         "a scope saves its entity",
         () -> call(Methods::supports, () -> purchases.save(em.find(Purchase.class, 1L).pay())));
     withoutTransaction(
-            "change a copy, and fail",
+            "change an entity, and fail",
             order -> {
               order.pay();
               decline();
@@ -231,24 +236,22 @@ final class ViewScenarios extends Scenarios {
 
   private void savedResults() {
     run(
-            "save a result after a change that was set back",
-            () -> {
-              var order = pay();
-              body(() -> order().setNote("a"));
-              order.setNote("b");
-              purchases.save(order);
-              tx(() -> order().refund());
-              tx(() -> order().pay());
-              purchases.save(order.mail());
-            })
-        .callerSaves();
+        "save a result after a change that was set back",
+        () -> {
+          var order = pay();
+          body(() -> order().setNote("a"));
+          order.setNote("b");
+          purchases.save(order);
+          tx(() -> order().refund());
+          tx(() -> order().pay());
+          purchases.save(order.mail());
+        });
   }
 
-  /** Each scenario undoes another attribute, because a warning is reported once. */
-  private void outdatedResults() {
-    outdatedResult("a later call", "amount", order -> body(() -> order().add()));
-    outdatedResult("the request", "mailed", order -> mail());
-    outdatedResult(
+  private void earlierResults() {
+    earlierResult("a later call", "amount", order -> body(() -> order().add()));
+    earlierResult("the request", "mailed", order -> mail());
+    earlierResult(
         "the request, between two saves",
         "note",
         order -> {
@@ -256,33 +259,39 @@ final class ViewScenarios extends Scenarios {
           tx(() -> order().setNote("a"));
         });
     run(
-            "the next call saves an outdated result",
-            () -> {
-              var order = (Purchase) shop.call(REQUIRED, this::order);
-              pay();
-              body(() -> purchases.save(order.mail()));
-            })
-        .differs("[mailed=true]", GUARDS)
-        .warns("undid a change to " + Purchase.class.getName() + ".paid");
+        "the next call saves an earlier result",
+        () -> {
+          var order = (Purchase) shop.call(REQUIRED, this::order);
+          pay();
+          body(() -> purchases.save(order.mail()));
+        });
   }
 
-  private void outdatedResult(String writer, String attribute, Consumer<Purchase> change) {
+  private void earlierResult(String writer, String attribute, Consumer<Purchase> change) {
     run(
-            "a saved result undoes a change by " + writer,
-            () -> {
-              var order = (Purchase) shop.call(REQUIRED, this::order);
-              change.accept(order);
-              // An enhanced entity is written only if it has a change of its own.
-              purchases.save(order.pay());
-            })
-        .differs("[paid=true]", GUARDS)
-        .warns("undid a change to " + Purchase.class.getName() + "." + attribute)
-        .callerSaves();
+        "save a result after a change by " + writer,
+        () -> {
+          var order = (Purchase) shop.call(REQUIRED, this::order);
+          change.accept(order);
+          // An enhanced entity is written only if it has a change of its own.
+          purchases.save(order.pay());
+        });
   }
 
   private void savedChildren() {
+    run(
+        "add a saved child to its parent",
+        () ->
+            call(
+                Methods::bare,
+                () -> {
+                  var order = whole();
+                  tx(() -> em.persist(order.addLine("y")));
+                  order.lines().add(order.lines().remove(1));
+                }),
+        this::mail);
     withoutTransaction(
-        "save only a copy's child",
+        "save only an entity's child",
         unused -> {
           var line = whole().addLine("y");
           tx(() -> em.persist(line));
@@ -308,38 +317,52 @@ final class ViewScenarios extends Scenarios {
                           }));
               purchases.save(order);
             })
-        .fails()
-        .differs("[lines=x0,y0]", GUARDS);
+        .rejected("Row was")
+        .fails();
   }
 
-  private void unsavedCopies() {
-    run("change the result without saving", () -> tx(pay()::mail))
-        .differs("[paid=true]", GUARDS)
-        .logs("Purchase.mailed was never saved");
+  private void unsavedChanges() {
+    run(
+        "query after an unsaved change",
+        () -> call(Methods::bare, () -> order().pay()),
+        purchases::findAll);
+    run(
+        "the caller overwrites an unsaved change",
+        () -> call(Methods::bare, () -> order().setNote("paying")),
+        () -> tx(() -> order().setNote("failed")));
+    run(
+        "the caller overwrites a change that was rolled back",
+        () -> {
+          var order = order();
+          failingBody(() -> order.setNote("paying"));
+          order.setNote("failed");
+          purchases.save(order);
+        });
+    run(
+        "another call repeats a change that was rolled back",
+        () -> {
+          var order = order();
+          failingBody(order::pay);
+          body(() -> purchases.save(order.pay()));
+        });
+    run(
+        "detach an entity to discard its change",
+        () -> call(Methods::bare, () -> em.detach(order().pay())),
+        this::mail);
+    run("change the result without saving", () -> tx(pay()::mail));
     withoutTransaction(
-            "nobody saves a copy's child",
-            unused -> {
-              whole().addLine("y");
-              mail();
-            })
-        .differs("[mailed=true]", GUARDS)
-        .logs("Purchase.lines was never saved");
+        "nobody saves an entity's child",
+        unused -> {
+          whole().addLine("y");
+          mail();
+        });
     run(
             "nobody saves a scope's entity",
             () -> call(Methods::supports, () -> ticket().pay()),
             this::mail)
-        .differs("[mailed=true]", GUARDS)
-        .logs("Ticket.paid was never saved");
-    run(
-            "each call follows its first 1,000 entities",
-            () -> shop.rows.addOrders(1001),
-            () -> call(Methods::bare, () -> purchases.findAll().get(1000).setNote("not followed")),
-            () -> body(purchases::findAll),
-            () -> call(Methods::bare, () -> order().add()))
-        .logs("Purchase.amount was never saved");
+        .rejected(UNSAVED);
   }
 
-  /** Compares ids, because Hibernate 7 removes the first row as an orphan, and 6 keeps both. */
   private void doubledChildren() {
     Callable<Long> saveTwice =
         () -> {
@@ -348,90 +371,69 @@ final class ViewScenarios extends Scenarios {
           long first = purchases.save(order).lines().get(1).id;
           return purchases.save(order.pay()).lines().get(1).id - first;
         };
-    ask("save a new child twice", () -> "extra inserts: " + shop.call(Methods::bare, saveTwice))
-        .differs("extra inserts: 1", GUARDS)
-        .logs("Line was inserted twice");
+    ask("save a new child twice", () -> "extra inserts: " + shop.call(Methods::bare, saveTwice));
   }
 
-  private void lostChangesOfCopies() {
+  private void severalTransactions() {
     run(
-            "a new entity undoes its later change",
-            () ->
-                call(
-                    Methods::bare,
-                    () -> {
-                      Purchase order = Purchase.withId(2);
-                      tx(() -> em.persist(order));
-                      tx(() -> em.find(Purchase.class, 2L).setNote("a"));
-                      purchases.save(order.mail());
-                    }))
-        .differs("orders=2", GUARDS)
-        .warns("undid its own change to " + Purchase.class.getName() + ".note");
+        "save a new entity after another transaction",
+        () ->
+            call(
+                Methods::bare,
+                () -> {
+                  Purchase order = Purchase.withId(2);
+                  tx(() -> em.persist(order));
+                  tx(() -> em.find(Purchase.class, 2L).setNote("a"));
+                  purchases.save(order.mail());
+                }));
     withoutTransaction(
-            "nobody saves a copy",
-            order -> {
-              order.pay();
-              tx(() -> order().mail());
-            })
-        .differs("[mailed=true]", GUARDS)
-        .logs("Purchase.paid was never saved");
+        "nobody saves an entity",
+        order -> {
+          order.pay();
+          tx(() -> order().mail());
+        });
     withoutTransaction(
-            "an outdated copy undoes a payment",
-            order -> {
-              tx(() -> order().pay());
-              purchases.save(order.mail());
-            })
-        .differs("[mailed=true]", GUARDS)
-        .warns("undid its own change to " + Purchase.class.getName() + ".paid");
+        "save after another transaction",
+        order -> {
+          tx(() -> order().pay());
+          purchases.save(order.mail());
+        });
   }
 
-  private void warnings() {
-    run("nobody saves the argument", () -> body(order()::pay))
-        .differs("[]", GUARDS)
-        .warns("Purchase.paid was changed");
+  private void changedArguments() {
+    run("nobody saves the argument", () -> body(order()::pay));
     run(
-            "nobody saves a child",
-            () -> {
-              var order = order();
-              body(() -> order.addLine("y"));
-            })
-        .differs("[]", GUARDS)
-        .warns("Purchase.lines was changed");
+        "nobody saves a child",
+        () -> {
+          var order = order();
+          body(() -> order.addLine("y"));
+        });
     run(
-            "caller saves the argument",
-            () -> {
-              var order = order();
-              body(order::add);
-              purchases.save(order);
-            })
-        .warns("Purchase.amount was changed")
-        .callerSaves();
+        "caller saves the argument",
+        () -> {
+          var order = order();
+          body(order::add);
+          purchases.save(order);
+        });
   }
 
   private void earlierChanges() {
     run(
-            "both set an attribute",
-            () -> order().setNote("a"),
-            () -> body(() -> order().setNote("b")),
-            this::mail)
-        .warns("Purchase.note was discarded");
+        "both set an attribute",
+        () -> order().setNote("a"),
+        () -> body(() -> order().setNote("b")),
+        this::mail);
     run(
-            "both change an embedded value",
-            () -> order().address().setStreet("b"),
-            () -> body(() -> order().address().setCity("b")),
-            this::mail)
-        .differs("[city=b, mailed=true]", GUARDS)
-        .warns("Purchase.address was discarded");
-    run("nobody saves an earlier change", () -> order().setNote("a"), this::pay)
-        .differs("[paid=true]", GUARDS)
-        .logs("request's change to " + Purchase.class.getName() + ".note");
+        "both change an embedded value",
+        () -> order().address().setStreet("b"),
+        () -> body(() -> order().address().setCity("b")),
+        this::mail);
+    run("nobody saves an earlier change", () -> order().setNote("a"), this::pay);
     ask(
-            "filter",
-            () -> {
-              em.unwrap(Session.class).enableFilter("paid");
-              return shop.call(REQUIRED, () -> purchases.findAll().size());
-            })
-        .differs("1 []", GUARDS)
-        .warns("filter 'paid'");
+        "filter",
+        () -> {
+          em.unwrap(Session.class).enableFilter("paid");
+          return shop.call(REQUIRED, () -> purchases.findAll().size());
+        });
   }
 }

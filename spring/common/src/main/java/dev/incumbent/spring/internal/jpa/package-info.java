@@ -1,7 +1,6 @@
 /**
- * Keeps a caller's JPA session out of a <i>body</i>: code that runs under a lock or leadership.
- * {@link OpenView} is the only entry point, and loads without JPA. Read {@code SuspendedSession}
- * next. See {@code docs/internals/dependencies.md} for what a new Hibernate version can break.
+ * Finds the JPA and MyBatis sessions of the caller of a <i>body</i>: code that runs under a lock or
+ * leadership. What happens to a JPA session is in the module {@code recipes/hibernate}.
  */
 @ApiStatus.Internal
 @NullMarked

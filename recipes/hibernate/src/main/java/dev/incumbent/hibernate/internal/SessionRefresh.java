@@ -1,0 +1,352 @@
+package dev.incumbent.hibernate.internal;
+
+import static dev.incumbent.hibernate.internal.Fingerprints.UNLOADED;
+
+import jakarta.persistence.OptimisticLockException;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.hibernate.Hibernate;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CollectionEntry;
+import org.hibernate.engine.spi.CollectionKey;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SelfDirtinessTracker;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.PostLoadEvent;
+import org.hibernate.event.spi.PostLoadEventListener;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.type.CollectionType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads entities again, and merges what is stored into them. Unlike {@code refresh}, this keeps
+ * unsaved changes, does not cascade, and touches nothing whose row is unchanged.
+ *
+ * <p>Each attribute has the value that the session loaded (<i>known</i>), the entity's own
+ * (<i>current</i>), and the row's (<i>stored</i>):
+ *
+ * <pre>
+ *          known   current   stored   result
+ * status   NEW     NEW       PAID     PAID, as if it had been loaded
+ * note     ""      "gift"    ""       "gift", which is still unsaved
+ * total    10      12        9        a conflict
+ * </pre>
+ *
+ * <p>A collection is one attribute. It is replaced instead of changed, because the request may be
+ * iterating over it.
+ */
+final class SessionRefresh {
+  private static final String CONFLICT =
+      "Another writer has changed %s since this request read it. Try the request again.";
+  private static final String REPLACED =
+      "The request changed %s through a reference from before another writer's change. Get the"
+          + " collection from its entity again after a lock.";
+
+  enum Occasion {
+    BEFORE_BODY,
+    /** The body has written through other sessions. This finds no conflicts. */
+    AFTER_BODY,
+    /** The rows are locked. Only the collections that will be written matter. */
+    BEFORE_FLUSH,
+    /** The rows are locked, and another session will copy all of the entity's values. */
+    BEFORE_MERGE
+  }
+
+  /** Throws at a flush if the request has changed an object that the session no longer tracks. */
+  record FlushGuard(BooleanSupplier isViolated, String message) {}
+
+  /** The entities whose version has been advanced. */
+  final List<Object> advanced = new ArrayList<>();
+
+  /** The entities that have kept their outdated version, so that Hibernate rejects an update. */
+  final List<Object> outdated = new ArrayList<>();
+
+  /** Whether an entity has received a value that can be read only through this connection. */
+  boolean needsConnection;
+
+  private final SessionImplementor session;
+  private final PersistenceContext context;
+  private final Fingerprints fingerprints;
+  private final Occasion occasion;
+  private final Predicate<Object> mayAdvance;
+  private final List<FlushGuard> guards;
+
+  /** {@code guards} receives those that the merge makes necessary. */
+  SessionRefresh(
+      SessionImplementor session,
+      Occasion occasion,
+      Predicate<Object> mayAdvance,
+      List<FlushGuard> guards) {
+    this.session = session;
+    this.occasion = occasion;
+    this.mayAdvance = mayAdvance;
+    this.guards = guards;
+    context = session.getPersistenceContext();
+    fingerprints = new Fingerprints(session.getFactory());
+  }
+
+  static OptimisticLockException conflict(String what) {
+    return new OptimisticLockException(CONFLICT.formatted(what));
+  }
+
+  /** Uses one query for each class, on the connection of {@code lender}. */
+  void run(List<EntityState> states, SessionImplementor lender) {
+    if (states.isEmpty()) {
+      return;
+    }
+    Map<PersistentCollection<?>, Object> elements = new IdentityHashMap<>();
+    StoredRows.read(lender, rows -> read(rows, states, elements))
+        .forEach(
+            (state, stored) -> {
+              if (stored == null) {
+                forget(state);
+              } else {
+                merge(state, stored, elements);
+              }
+            });
+  }
+
+  /** Also puts the fingerprint of each loaded collection's stored elements in {@code elements}. */
+  private Map<EntityState, Object @Nullable []> read(
+      StoredRows rows, List<EntityState> states, Map<PersistentCollection<?>, Object> elements) {
+    Map<EntityState, Object @Nullable []> values = new LinkedHashMap<>();
+    List<Runnable> loads = new ArrayList<>();
+    boolean areLocked = occasion == Occasion.BEFORE_FLUSH || occasion == Occasion.BEFORE_MERGE;
+    for (var ofClass :
+        states.stream().collect(Collectors.groupingBy(it -> it.persister)).values()) {
+      List<?> ids = ofClass.stream().map(it -> it.entry.getId()).toList();
+      var copies = rows.load(ofClass.get(0).persister, ids, areLocked).iterator();
+      for (EntityState state : ofClass) {
+        Object row = copies.next();
+        values.put(state, row == null ? null : values(rows, state, row));
+        for (var own : row == null ? List.<PersistentCollection<?>>of() : compared(state)) {
+          CollectionEntry entry = context.getCollectionEntry(own);
+          CollectionPersister type = entry.getLoadedPersister();
+          var copy = rows.collection(type, entry.getLoadedKey(), row);
+          loads.add(
+              () -> {
+                copy.forceInitialization();
+                elements.put(own, fingerprints.ofElements(type, copy));
+              });
+        }
+      }
+    }
+    loads.forEach(Runnable::run);
+    return values;
+  }
+
+  private static Object[] values(StoredRows rows, EntityState state, Object row) {
+    return IntStream.range(0, state.types.length)
+        .mapToObj(
+            i ->
+                state.known[i] == UNLOADED || state.types[i].isCollectionType()
+                    ? UNLOADED
+                    : rows.value(state.persister, row, i))
+        .toArray();
+  }
+
+  /** Includes a collection that the entity has replaced, whose rows a flush would delete. */
+  private List<PersistentCollection<?>> compared(EntityState state) {
+    List<PersistentCollection<?>> all = new ArrayList<>();
+    for (int i = 0; i < state.types.length; i++) {
+      for (var it : collections(state, i)) {
+        if (occasion != Occasion.BEFORE_FLUSH || state.mayBeWritten(it) || isReplaced(state, i)) {
+          all.add(it);
+        }
+      }
+    }
+    return all;
+  }
+
+  private static List<PersistentCollection<?>> collections(EntityState state, int i) {
+    Object value = isReplaced(state, i) ? state.known[i] : state.current[i];
+    var all = EntityState.collections(state.types[i], value);
+    return all.isEmpty()
+        ? all
+        : all.stream()
+            .filter(it -> it.wasInitialized() && state.findPersister(it) != null)
+            .toList();
+  }
+
+  private static boolean isReplaced(EntityState state, int i) {
+    return state.types[i].isCollectionType()
+        && !(state.current[i] instanceof PersistentCollection<?> it
+            && state.findPersister(it) != null);
+  }
+
+  private void merge(
+      EntityState state, Object[] stored, Map<PersistentCollection<?>, Object> elements) {
+    boolean hasChanged = false;
+    int version = -1;
+    for (int i = 0; i < stored.length; i++) {
+      for (var own : collections(state, i)) {
+        hasChanged |=
+            elements.containsKey(own) && mergeCollection(state, i, own, elements.get(own));
+      }
+      if (EntityState.isVersion(state.persister, i)) {
+        version = i;
+      } else if (stored[i] != UNLOADED) {
+        hasChanged |= mergeValue(state, i, stored[i]);
+      }
+    }
+    if (version >= 0
+        && !fingerprints.isStoredAs(state.types[version], state.known[version], stored[version])) {
+      mergeVersion(state, version, stored[version]);
+    }
+    MergedValues.forget(state.entity);
+    if (hasChanged && !state.isUnsaved()) {
+      afterLoad(state);
+    }
+  }
+
+  private boolean mergeValue(EntityState state, int i, @Nullable Object stored) {
+    Type type = state.types[i];
+    Object current = state.current[i];
+    boolean isNew = state.hasNewValue(i);
+    if (fingerprints.areEqual(
+        type, isNew || !type.isEntityType() ? state.known[i] : current, stored)) {
+      return false;
+    }
+    boolean isLocator = stored instanceof Blob || stored instanceof Clob;
+    if (isNew && !isSaved(state, i, stored)) {
+      // Two locators never compare as equal.
+      if (isLocator || fingerprints.isStoredAs(type, state.known[i], stored)) {
+        return false;
+      }
+      return failUnlessAfterBody(state, i);
+    }
+    requireLoadable(state, i);
+    needsConnection |= isLocator;
+    // An embedded value is updated in place, because the request may have a reference to it.
+    Object target = type.isComponentType() ? current : null;
+    state.load(i, type.replace(stored, target, session, state.entity, new IdentityHashMap<>()));
+    return true;
+  }
+
+  /** Equal values are not enough: the request and another writer may both have added one. */
+  private boolean isSaved(EntityState state, int i, @Nullable Object stored) {
+    return (occasion == Occasion.AFTER_BODY || MergedValues.mayBeSaved(state.entity))
+        && fingerprints.isStoredAs(state.types[i], state.current[i], stored);
+  }
+
+  private boolean failUnlessAfterBody(EntityState state, int i) {
+    if (occasion != Occasion.AFTER_BODY) {
+      throw conflict(EntityState.name(state.persister, i));
+    }
+    return false;
+  }
+
+  private boolean mergeCollection(
+      EntityState state, int i, PersistentCollection<?> own, @Nullable Object stored) {
+    CollectionEntry entry = context.getCollectionEntry(own);
+    CollectionPersister persister = entry.getLoadedPersister();
+    if (fingerprints.ofSnapshot(persister, own).equals(stored)) {
+      return false;
+    } else if (!state.types[i].isCollectionType()) {
+      // An embedded value may be immutable, so its collection cannot be replaced.
+      return failUnlessAfterBody(state, i);
+    }
+    var type = (CollectionType) state.types[i];
+    Object current = fingerprints.of(type, state.current[i]);
+    boolean isSaved =
+        MergedValues.hasCollection(state.entity, i, current)
+            || (MergedValues.mayBeSaved(state.entity) && Fingerprints.matches(current, stored));
+    if (state.isUnsaved(i) && !isSaved) {
+      return failUnlessAfterBody(state, i);
+    }
+    requireLoadable(state, i);
+    Object key = entry.getLoadedKey();
+    untrack(own);
+    own.clearDirty();
+    String name = EntityState.name(state.persister, i);
+    guards.add(
+        new FlushGuard(
+            () -> own.isDirty() && context.isEntryFor(state.entity), REPLACED.formatted(name)));
+    state.load(i, type.getCollection(key, session, state.entity, false));
+    Hibernate.initialize(state.current[i]);
+    return true;
+  }
+
+  /** A load would make the session join the other's JTA transaction, which would then flush it. */
+  private void requireLoadable(EntityState state, int i) {
+    if (occasion == Occasion.BEFORE_MERGE
+        && (state.types[i].isAssociationType() || state.types[i].isComponentType())
+        && session.getTransactionCoordinator().getTransactionCoordinatorBuilder().isJta()) {
+      throw conflict(EntityState.name(state.persister, i));
+    }
+  }
+
+  private void untrack(PersistentCollection<?> collection) {
+    CollectionEntry entry = context.removeCollectionEntry(collection);
+    if (entry != null && entry.getLoadedPersister() != null) {
+      context.getBatchFetchQueue().removeBatchLoadableCollection(entry);
+      context.removeCollectionByKey(
+          new CollectionKey(entry.getLoadedPersister(), entry.getLoadedKey()));
+    }
+    collection.unsetSession(session);
+  }
+
+  /** An unsaved change may have been checked against the old version, so that must stay. */
+  private void mergeVersion(EntityState state, int i, Object stored) {
+    if (occasion != Occasion.AFTER_BODY && state.isUnsaved()) {
+      throw conflict(state.entry.getEntityName());
+    } else if (!mayAdvance.test(state.entity)) {
+      outdated.add(state.entity);
+    } else if (state.isReadOnly()) {
+      state.load(i, stored);
+    } else {
+      var lockMode = state.entry.getLockMode();
+      state.entry.forceLocked(state.entity, stored);
+      state.entry.setLockMode(lockMode);
+      advanced.add(state.entity);
+    }
+  }
+
+  /** Lets {@code @PostLoad} methods derive their transient fields again. */
+  private void afterLoad(EntityState state) {
+    if (state.entity instanceof SelfDirtinessTracker tracker) {
+      tracker.$$_hibernate_clearDirtyAttributes();
+    }
+    var event = new PostLoadEvent((EventSource) session);
+    event.setId(state.entry.getId()).setPersister(state.persister).setEntity(state.entity);
+    SessionListeners.registry(session.getFactory())
+        .getEventListenerGroup(EventType.POST_LOAD)
+        .fireEventOnEachListener(event, PostLoadEventListener::onPostLoad);
+  }
+
+  /** The row is gone. A later change fails, as Hibernate's own update would. */
+  private void forget(EntityState state) {
+    String name = state.entry.getEntityName();
+    if (occasion != Occasion.AFTER_BODY && state.isUnsaved()) {
+      throw conflict(name);
+    }
+    // Not by detach, which cascades.
+    for (int i = 0; i < state.types.length; i++) {
+      EntityState.collections(state.types[i], state.current[i]).forEach(this::untrack);
+    }
+    context.removeEntityHolder(state.entry.getEntityKey());
+    context.removeEntry(state.entity);
+    Leftovers.markDeleted(state.entity, state.persister);
+    List<?> before = fingerprints(state);
+    guards.add(new FlushGuard(() -> !before.equals(fingerprints(state)), CONFLICT.formatted(name)));
+  }
+
+  private List<@Nullable Object> fingerprints(EntityState state) {
+    Object[] values = state.persister.getValues(state.entity);
+    return IntStream.range(0, values.length)
+        .<@Nullable Object>mapToObj(i -> fingerprints.of(state.types[i], values[i]))
+        .toList();
+  }
+}

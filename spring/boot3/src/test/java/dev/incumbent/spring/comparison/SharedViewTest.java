@@ -1,0 +1,351 @@
+package dev.incumbent.spring.comparison;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.spring.comparison.Entities.Profile;
+import dev.incumbent.spring.comparison.Entities.Purchase;
+import dev.incumbent.spring.comparison.Shop.Mode;
+import dev.incumbent.testing.PostgresServer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The three rules of T-1, for requests that meet another writer or lose their lease. */
+@Tag("spring")
+@Timeout(600)
+@Isolated
+class SharedViewTest {
+  private static final String CONFLICT = "Another writer has changed";
+  private static final String UNSAVED = "but did not save it";
+  private static final String LOST = "lost its lock or leadership";
+
+  private static PostgresServer server;
+  private static Shop shop;
+  private static Scenarios steps;
+
+  private record Deposit(long id, List<Integer> amounts, Optional<String> note) {}
+
+  private record Holder(Object value) {}
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = PostgresServer.begin(List.of("fsync=off"));
+    shop = new Shop(server.url(server.port()), List.of());
+    steps = new Scenarios(shop);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    shop.close();
+    server.stop();
+  }
+
+  @AfterEach
+  void reportsNothing() {
+    assertThat(shop.misuses()).isEmpty();
+    assertThat(shop.warnings).isEmpty();
+  }
+
+  @Test
+  void t1_theBodySeesAnotherWritersValuesAndTheRequestKeepsItsOwn() {
+    String outcome =
+        request(
+            () -> steps.whole().setNote("gift"),
+            other("UPDATE purchase SET amount = 10, city = 'b', customer_id = 2"),
+            other("INSERT INTO purchase_items VALUES (1, 'b'); DELETE FROM line"),
+            () ->
+                steps.body(
+                    () -> {
+                      Purchase order = steps.order();
+                      assertThat(order.lines()).isEmpty();
+                      order.items().add("c");
+                      order.add();
+                    }));
+    assertThat(outcome)
+        .isEqualTo("[amount=11, city=b, customer_id=2, items=a,b,c, lines=, note=gift]");
+  }
+
+  @Test
+  void t1_theBodyDoesNotRunIfBothHaveChangedOneAttribute() {
+    Map<String, Consumer<Purchase>> changes =
+        Map.of(
+            "UPDATE purchase SET amount = amount + 1", Purchase::add,
+            "UPDATE purchase SET city = 'b'", order -> order.address().setStreet("b"),
+            "INSERT INTO purchase_items VALUES (1, 'b')", order -> order.items().add("c"),
+            "DELETE FROM purchase_items", order -> order.setItems(List.of("c")),
+            "DELETE FROM line; DELETE FROM purchase_items; DELETE FROM purchase", Purchase::pay);
+    changes.forEach(
+        (sql, change) ->
+            assertThat(
+                    request(
+                        () -> change.accept(steps.whole()),
+                        other(sql),
+                        () -> steps.call(Methods::bare, steps::count)))
+                .contains(CONFLICT)
+                .doesNotContain("customer.total"));
+  }
+
+  @Test
+  void aRowThatAnotherWriterDeletedIsNotFoundAndNotInsertedAgain() {
+    Runnable delete = other("DELETE FROM line; DELETE FROM purchase_items; DELETE FROM purchase");
+    Runnable find = () -> assertThat(steps.purchases.findById(1L)).isEmpty();
+    assertThat(request(steps::whole, delete, () -> steps.body(find)))
+        .isEqualTo("[items=, lines=, orders=0]");
+    for (Consumer<Purchase> use :
+        List.<Consumer<Purchase>>of(Purchase::pay, steps.purchases::save)) {
+      assertThat(
+              withOrder(
+                  order -> {
+                    delete.run();
+                    steps.body(() -> use.accept(order));
+                  }))
+          .contains("Another writer has", "orders=0");
+    }
+  }
+
+  @Test
+  void aChangeToAReplacedCollectionFails() {
+    String outcome =
+        withOrder(
+            order -> {
+              List<String> items = order.items();
+              other("INSERT INTO purchase_items VALUES (1, 'b')").run();
+              steps.body(() -> items.add("c"));
+            });
+    assertThat(outcome).contains("Get the collection from its entity again", "[items=a,b]");
+  }
+
+  @Test
+  void t1_aLaterUpdateKeepsTheNextHoldersWrite() {
+    Runnable next = other("UPDATE purchase SET amount = amount + 10");
+    assertThat(
+            request(
+                steps::pay, next, steps::mail, next, () -> steps.tx(() -> steps.order().refund())))
+        .isEqualTo("[amount=20, mailed=true]");
+    assertThat(request(steps::pay, next, () -> steps.tx(() -> steps.order().add())))
+        .contains(CONFLICT, "[amount=10, paid=true]");
+  }
+
+  /** Hibernate updates such an entity in every flush. */
+  @Test
+  void aValueWithoutEqualsDoesNotUndoTheNextHoldersWrite() {
+    String outcome =
+        request(
+            () -> steps.body(() -> steps.em.find(Profile.class, 1L).visit()),
+            other("UPDATE profile SET visits = 10"),
+            steps::mail);
+    assertThat(outcome).isEqualTo("[mailed=true, profile.visits=10]");
+  }
+
+  @Test
+  void t1_concurrentRequestsThatWriteAfterTheirLockLoseNoUpdate() {
+    Runnable add = () -> steps.body(() -> steps.order().add());
+    // Each request changes the row after its lock, while the next holder adds to it.
+    Runnable write = () -> steps.tx(() -> steps.order().setCustomer(null));
+    Runnable again =
+        () ->
+            steps.body(
+                () ->
+                    steps.order().setCustomer(steps.em.getReference(Entities.Customer.class, 1L)));
+    Scenario request =
+        steps.run("deposit", steps::order, add, again, () -> ignoringConflict(write));
+    assertThat(shop.request(Mode.LOCK, 60, request.request).changes()).contains("amount=60");
+  }
+
+  private static void ignoringConflict(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      assertThat(e).hasStackTraceContaining(CONFLICT);
+    }
+  }
+
+  @Test
+  void t1_aVersionAdvancesOnlyForABodyWithPlainValues() {
+    Runnable bump = other("UPDATE ticket SET amount = 10, version = version + 1");
+    Runnable add = () -> steps.ticket().add();
+    for (Object plain : List.of(1L, new long[] {1}, new Deposit(1, List.of(2), Optional.of("a")))) {
+      assertThat(request(steps::ticket, bump, () -> call(plain, add)))
+          .isEqualTo("[ticket.amount=11]");
+    }
+    for (Object other :
+        List.of(new Object(), new Holder(new Purchase()), List.of(new Purchase()))) {
+      assertThat(request(steps::ticket, bump, () -> call(other, add)))
+          .startsWith("failed")
+          .endsWith("[ticket.amount=10]");
+    }
+  }
+
+  @Test
+  void t1_aVersionProtectsTheRequestsOwnChanges() {
+    Runnable bump = other("UPDATE ticket SET amount = 10, version = version + 1");
+    Runnable mail = () -> steps.ticket().mail();
+    Runnable pay = () -> call(1L, () -> steps.ticket().pay());
+    assertThat(request(mail, bump, pay)).contains(CONFLICT, "[ticket.amount=10]");
+    Runnable remove = () -> steps.em.remove(steps.ticket());
+    for (Runnable later : List.of(mail, remove)) {
+      assertThat(request(steps::ticket, bump, pay, () -> steps.tx(later)))
+          .contains(CONFLICT, "[ticket.amount=10, ticket.paid=true]");
+    }
+    Runnable refresh = () -> steps.em.refresh(steps.ticket());
+    assertThat(request(steps::ticket, bump, pay, () -> steps.tx(refresh), () -> steps.tx(mail)))
+        .isEqualTo("[ticket.amount=10, ticket.mailed=true, ticket.paid=true]");
+  }
+
+  @Test
+  void t1_whatABodyLeftUnsavedIsNeverWritten() {
+    List<Consumer<Purchase>> changes =
+        List.of(
+            Purchase::pay,
+            order -> order.address().setCity("b"),
+            order -> order.items().add("b"),
+            order -> order.setItems(null),
+            order -> order.addLine("y"),
+            order -> order.lines().clear(),
+            order -> steps.plain(Methods::readOnly, () -> steps.em.persist(Purchase.withId(2))),
+            order -> steps.plain(Methods::readOnly, () -> steps.em.remove(order)));
+    for (Consumer<Purchase> change : changes) {
+      Runnable body = () -> steps.call(Methods::bare, () -> change.accept(steps.order()));
+      for (Runnable later :
+          List.<Runnable>of(
+              () -> steps.tx(steps::count),
+              () -> steps.body(steps::count),
+              () -> steps.tx(steps.purchases::count))) {
+        assertThat(request(body, later)).contains(UNSAVED).endsWith("[]");
+      }
+    }
+  }
+
+  @Test
+  void anUnsavedChangeIsNotMergedAfterTheRollbackThatItCaused() {
+    String outcome =
+        withOrder(
+            order -> {
+              steps.call(Methods::bare, order::add);
+              assertThatThrownBy(steps::mail).hasStackTraceContaining(UNSAVED);
+              steps.purchases.save(order);
+            });
+    assertThat(outcome).contains(UNSAVED).endsWith("[]");
+  }
+
+  @Test
+  void t1_aStaleHoldersChangeIsNeverWritten() {
+    List<Consumer<Purchase>> attempts =
+        List.of(
+            steps.purchases::save,
+            order -> steps.plain(Methods::notSupported, () -> steps.purchases.save(order)),
+            order -> steps.body(() -> steps.purchases.save(order)));
+    List<Consumer<Purchase>> changes =
+        List.of(
+            Purchase::pay,
+            order -> order.items().add("b"),
+            order -> order.addLine("y" + order.lines().size()));
+    for (Methods.Choice method :
+        List.of(Methods::bare, Scenarios.REQUIRED, Methods::notSupported)) {
+      for (boolean isLoadedBefore : List.of(true, false)) {
+        for (Consumer<Purchase> change : changes) {
+          for (Consumer<Purchase> attempt : attempts) {
+            var order = new AtomicReference<Purchase>();
+            Runnable body =
+                () -> {
+                  order.set(steps.em.find(Purchase.class, 1L));
+                  change.accept(order.get());
+                };
+            String outcome =
+                request(
+                    isLoadedBefore ? steps::whole : () -> {},
+                    () -> loseLease(method, body),
+                    () -> attempt.accept(order.get()));
+            assertThat(outcome).contains(LOST).endsWith("[]");
+          }
+        }
+      }
+    }
+  }
+
+  /** Saving the parent would insert the child before any flush. */
+  @Test
+  void aStaleHoldersChildInALazyCollectionIsNeverInserted() {
+    Runnable stale = () -> loseLease(Methods::bare, () -> steps.order().addLine("y"));
+    assertThat(request(stale, () -> steps.purchases.save(steps.order())))
+        .contains(LOST)
+        .endsWith("[]");
+  }
+
+  @Test
+  void aStaleHoldersNewEntityIsNeverInserted() {
+    Purchase order = Purchase.withId(2);
+    String outcome =
+        request(
+            () -> loseLease(Scenarios.REQUIRED, () -> steps.em.persist(order)),
+            () -> steps.tx(() -> steps.em.persist(order)));
+    assertThat(outcome).contains(LOST).endsWith("[]");
+  }
+
+  @Test
+  void theRequestContinuesAfterALostLease() {
+    Runnable lose = () -> loseLease(Scenarios.REQUIRED, () -> steps.order().add());
+    assertThat(request(steps::order, lose, steps::pay, steps::mail))
+        .isEqualTo("[mailed=true, paid=true]");
+    String outcome =
+        withOrder(
+            order -> {
+              loseLease(Scenarios.REQUIRED, steps::count);
+              steps.purchases.save(order.mail());
+            });
+    assertThat(outcome).isEqualTo("[mailed=true]");
+  }
+
+  @Test
+  void eachCallReadsTheViewWithOneQueryAndAReentryWithNone() {
+    var counts = steps.em.getEntityManagerFactory().unwrap(SessionFactory.class).getStatistics();
+    counts.setStatisticsEnabled(true);
+    String outcome =
+        request(
+            () -> shop.rows.addOrders(1000),
+            steps.purchases::findAll,
+            counts::clear,
+            () -> steps.call(Methods::bare, () -> steps.call(Methods::bare, () -> {})));
+    assertThat(outcome).isEqualTo("[orders=1000]");
+    assertThat(counts.getEntityLoadCount()).isEqualTo(1000);
+    assertThat(counts.getPrepareStatementCount()).isOne();
+  }
+
+  private static void loseLease(Methods.Choice method, Runnable body) {
+    Runnable stale =
+        () -> {
+          body.run();
+          CurrentLeadership.find().orElseThrow().giveUp("as if the lease had ended");
+        };
+    assertThatThrownBy(() -> steps.call(method, stale));
+  }
+
+  private static void call(Object argument, Runnable body) {
+    Methods.PENDING.set(body);
+    shop.context.getBean(Methods.Locked.class).withArgument(argument);
+  }
+
+  private static Runnable other(String sql) {
+    return () -> shop.rows.execute(sql);
+  }
+
+  private static String withOrder(Consumer<Purchase> request) {
+    return request(() -> request.accept(steps.whole()));
+  }
+
+  private static String request(Runnable... request) {
+    return shop.request(Mode.LOCK, 1, steps.run("request", request).request).toString();
+  }
+}
