@@ -40,12 +40,13 @@ public final class Submission {
   }
 
   /**
-   * Ends the wait once the condition holds, such as {@code future::isCancelled}.
+   * Ends the wait once this or an earlier condition holds, such as {@code future::isCancelled}.
    *
    * @param condition polled on another thread during the wait; it must neither block nor throw
    */
   public void discardWhen(BooleanSupplier condition) {
-    isDiscarded = condition;
+    BooleanSupplier earlier = isDiscarded;
+    isDiscarded = () -> earlier.getAsBoolean() || condition.getAsBoolean();
   }
 
   /** Whether the task has not been given up, by the clock of {@link System#nanoTime}. */

@@ -1,18 +1,16 @@
 package dev.incumbent.micrometer;
 
 import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.election.CurrentLeadership.Propagation;
 import dev.incumbent.election.Leadership;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.context.ThreadLocalAccessor;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the {@link CurrentLeadership} through Micrometer's context propagation, and so through
  * Reactor's operators. It requires {@code io.micrometer:context-propagation}, and has no effect
- * until you {@link #register} it.
+ * until you {@link #register} it. You need it only if the operators must find the leadership: their
+ * commits are checked without it.
  *
  * <p>Not guaranteed: that the release waits for the other threads (S-5).
  *
@@ -21,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class LeadershipAccessor implements ThreadLocalAccessor<Leadership> {
   /** The key of the leadership in a snapshot, or in Reactor's {@code Context}. */
   public static final String KEY = "dev.incumbent.leadership";
-
-  /** Setting the previous value again would lose the leaderships outside it. */
-  private static final ThreadLocal<@Nullable Deque<Propagation>> OPEN = new ThreadLocal<>();
 
   /** Registers an accessor with the global {@link ContextRegistry}. Idempotent. */
   public static void register() {
@@ -51,12 +46,8 @@ public final class LeadershipAccessor implements ThreadLocalAccessor<Leadership>
   }
 
   private static void open(@Nullable Leadership leadership) {
-    Deque<Propagation> open = OPEN.get();
-    if (open == null) {
-      open = new ArrayDeque<>();
-      OPEN.set(open);
-    }
-    open.push(CurrentLeadership.propagate(leadership));
+    // Setting the previous value again would lose the leaderships outside it.
+    OpenScopes.push(CurrentLeadership.propagate(leadership)::close);
   }
 
   @Override
@@ -66,12 +57,6 @@ public final class LeadershipAccessor implements ThreadLocalAccessor<Leadership>
 
   @Override
   public void restore() {
-    Deque<Propagation> open = OPEN.get();
-    if (open != null) {
-      open.pop().close();
-      if (open.isEmpty()) {
-        OPEN.remove();
-      }
-    }
+    OpenScopes.closeLast();
   }
 }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.test.TestCoordinator;
 import io.micrometer.context.ContextRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +54,31 @@ class LeadershipAccessorTest {
   @Test
   void hasNoEffectUntilItIsRegistered() throws Exception {
     assertThat(lead("relay").call(this::afterTwoThreadChanges)).isEmpty();
+  }
+
+  @Test
+  void aPipelineRemembersItsWorkWithoutRegistration() throws Exception {
+    Leadership leadership = lead("relay");
+    Mono<List<Leadership>> remembered =
+        Mono.delay(Duration.ofMillis(1)).publishOn(pool).map(it -> Lineage.current().leaderships());
+
+    assertThat(leadership.<List<Leadership>>call(remembered::block)).containsExactly(leadership);
+    assertThat(remembered.block()).isEmpty();
+    assertThat(Lineage.capture().isEmpty()).isTrue();
+  }
+
+  @Test
+  void aTaskKeepsItsLineageButAnotherPipelineDoesNotInheritIt() throws Exception {
+    Lineage lineage = lead("relay").call(Lineage::capture);
+    Mono<Boolean> remembers =
+        Mono.just(1).hide().map(it -> !Lineage.current().isEmpty()).contextWrite(it -> it);
+    Lineage.Scope task = lineage.enter();
+    try (task) {
+      List<Boolean> seen = new ArrayList<>();
+      remembers.subscribe(seen::add);
+      Mono.just(1).hide().map(it -> remembers.subscribe(seen::add)).contextCapture().block();
+      assertThat(seen).containsExactly(true, false);
+    }
   }
 
   @Test

@@ -2,8 +2,6 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.spring.PropagationTest.OldAdvice;
-import dev.incumbent.spring.PropagationTest.OneDecorator;
 import dev.incumbent.spring.PropagationTest.Work;
 import dev.incumbent.spring.PropagationTest.Writer;
 import dev.incumbent.test.FenceAudit;
@@ -12,6 +10,8 @@ import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,16 +54,19 @@ class FenceAuditSpringTest {
   }
 
   @Test
-  void findsAnAsyncWriteBesideASecondDecorator() {
-    try (Replica a = start(Work.class, OldAdvice.class, OneDecorator.class);
+  void acceptsAnAsyncWriteAndFindsOneOnABareThread() {
+    try (Replica a = start(Work.class);
         FenceAudit audit = audit(a)) {
       a.bean(Work.class).lead(() -> a.bean(Writer.class).write().join());
 
-      if (PropagationTest.IGNORES_SEVERAL_DECORATORS) {
-        assertFindsInsert(audit);
-      } else {
-        audit.assertAllWritesFenced();
-      }
+      audit.assertAllWritesFenced();
+
+      Supplier<Integer> insert =
+          () -> a.bean(JdbcTemplate.class).update("INSERT INTO entry VALUES ('bare')");
+      a.bean(Work.class)
+          .lead(() -> CompletableFuture.supplyAsync(insert, it -> new Thread(it).start()).join());
+
+      assertFindsInsert(audit);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.incumbent.micrometer.LeadershipAccessor;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import io.micrometer.context.ContextRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
@@ -16,15 +17,18 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.task.SimpleAsyncTaskExecutorBuilder;
+import org.springframework.boot.task.SimpleAsyncTaskSchedulerBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.task.TaskDecorator;
@@ -32,17 +36,16 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.support.PeriodicTrigger;
 
-/** The property {@code incumbent.propagate-leadership}, and the warning without it. */
+/** The property {@code incumbent.propagate-leadership}. */
 @Tag("spring")
 @Isolated
 class PropagationTest {
   static final boolean IGNORES_SEVERAL_DECORATORS = SpringBootVersion.getVersion().startsWith("3.");
-
-  private static final String WARNING = "@Async methods are not fenced";
-
-  @RegisterExtension final ConsoleLog log = new ConsoleLog();
 
   private final TestCoordinator coordinator = TestCoordinator.start();
 
@@ -83,8 +86,6 @@ class PropagationTest {
     try (Replica a = start(true, Work.class, TwoDecorators.class)) {
       Work work = a.bean(Work.class);
       Writer writer = a.bean(Writer.class);
-      // The check at startup has run them once.
-      a.bean(OneDecorator.class).ran.clear();
       work.lead(() -> writer.write().join());
       assertThat(a.bean(OneDecorator.class).ran).containsExactlyInAnyOrder("first", "second");
 
@@ -114,31 +115,63 @@ class PropagationTest {
     try (Replica a = start(false, Work.class, TwoDecorators.class)) {
       assertThat(carriesLeadership(a, bootsExecutor(a))).isFalse();
       assertThat(hasAccessor()).isFalse();
-      assertThat(log.text()).doesNotContain(WARNING);
+      assertThat(a.bean(OneDecorator.class).ran).hasSize(IGNORES_SEVERAL_DECORATORS ? 0 : 2);
     }
   }
 
   @Test
-  void theOldAdviceAloneStillWorksWithoutAWarning() {
+  void theApplicationsOwnDecoratorCanPropagateIt() {
     try (Replica a = start(false, Work.class, OldAdvice.class)) {
       assertThat(carriesLeadership(a, bootsExecutor(a))).isTrue();
-      assertThat(log.text()).doesNotContain(WARNING);
     }
   }
 
   @Test
-  void warnsExactlyIfASecondDecoratorDisablesTheOldAdvice() {
-    try (Replica a = start(false, Work.class, OldAdvice.class, OneDecorator.class)) {
-      assertThat(carriesLeadership(a, bootsExecutor(a))).isEqualTo(!IGNORES_SEVERAL_DECORATORS);
-      assertThat(log.text().contains(WARNING)).isEqualTo(IGNORES_SEVERAL_DECORATORS);
+  @Tag("ci")
+  void everyWayToScheduleKeepsTheLeadership() throws Exception {
+    Duration period = Duration.ofMillis(5);
+    try (Replica a = start(true, Work.class, OwnSchedulers.class);
+        var built = a.bean(SimpleAsyncTaskSchedulerBuilder.class).build()) {
+      for (TaskScheduler it :
+          List.of(
+              built,
+              a.bean("simple", TaskScheduler.class),
+              a.bean("pooled", TaskScheduler.class))) {
+        assertKeepsLeadership(a, 1, task -> it.schedule(task, Instant.now()));
+        assertKeepsLeadership(a, 3, task -> it.schedule(task, new PeriodicTrigger(period)));
+        assertKeepsLeadership(a, 3, task -> it.scheduleAtFixedRate(task, period));
+        assertKeepsLeadership(a, 3, task -> it.scheduleWithFixedDelay(task, period));
+      }
     }
   }
 
-  @Test
-  void warnsIfTheApplicationsOwnExecutorIgnoresTheOldAdvice() {
-    try (Replica a = start(false, Work.class, OldAdvice.class, OwnExecutor.class)) {
-      assertThat(carriesLeadership(a, a.bean("own", Executor.class))).isFalse();
-      assertThat(log.text()).contains(WARNING, "incumbent.propagate-leadership=true");
+  private static void assertKeepsLeadership(
+      Replica replica, int run, Function<Runnable, Future<?>> schedule) throws Exception {
+    for (boolean leads : List.of(true, false)) {
+      CompletableFuture<Boolean> found = new CompletableFuture<>();
+      AtomicInteger runs = new AtomicInteger();
+      Runnable task =
+          () -> {
+            if (runs.incrementAndGet() == run) {
+              found.complete(CurrentLeadership.find().isPresent());
+            }
+          };
+      Future<?> scheduled =
+          leads ? replica.bean(Work.class).lead(() -> schedule.apply(task)) : schedule.apply(task);
+      assertThat(Await.answer(found)).isEqualTo(leads);
+      scheduled.cancel(false);
+    }
+  }
+
+  static class OwnSchedulers {
+    @Bean
+    SimpleAsyncTaskScheduler simple() {
+      return new SimpleAsyncTaskScheduler();
+    }
+
+    @Bean
+    ThreadPoolTaskScheduler pooled() {
+      return new ThreadPoolTaskScheduler();
     }
   }
 

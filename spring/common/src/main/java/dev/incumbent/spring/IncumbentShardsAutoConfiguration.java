@@ -5,12 +5,15 @@ import dev.incumbent.LeadOptions;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.shards.ShardMetrics;
 import dev.incumbent.shards.Shards;
+import dev.incumbent.threads.internal.Daemon;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
@@ -275,7 +278,17 @@ public class IncumbentShardsAutoConfiguration {
     @Override
     public synchronized void stop(Runnable callback) {
       running = false;
-      var unused = switchOff().thenRun(callback);
+      CompletableFuture<Void> left = switchOff();
+      elections.awaitAtShutdown(left);
+      Daemon.start("incumbent-shards-stop", () -> awaitServed(left, callback));
+    }
+
+    /** The web server is needed while a shard is served, but not for the last shards' tasks. */
+    private void awaitServed(CompletableFuture<Void> left, Runnable callback) {
+      while (!left.isDone() && groups.stream().anyMatch(it -> !it.owned().isEmpty())) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+      }
+      var unused = left.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenRun(callback);
     }
 
     @Override

@@ -21,11 +21,12 @@ import org.springframework.context.Lifecycle;
  * <p>Guarantees: the component starts after the fences are claimed (<a
  * href="{@docRoot}/guarantees.html#S-4">S-4</a>). It is stopped at the stop signal, and the release
  * waits for that (S-5). If it fails to start or stops by itself, the replica reports that, releases
- * the election and rejoins it after a backoff (L-6). The threads of a Kafka listener container or a
- * Spring Integration poller are fenced, and a Kafka record that the fence rejects is not skipped.
+ * the election and rejoins it after a backoff (L-6). A Kafka, JMS or RabbitMQ listener container
+ * and a Spring Integration poller are fenced, and a Kafka record that the fence rejects is not
+ * skipped.
  *
- * <p>Not guaranteed: fencing of any other component's threads. Its {@code start()} and {@code
- * stop()} run under the leadership, so it can use {@link
+ * <p>Not guaranteed: fencing of the threads that any other component creates itself. Its {@code
+ * start()} and {@code stop()} run under the leadership, so it can use {@link
  * dev.incumbent.election.Leadership#executor}.
  *
  * <p>A component has failed if {@code start()} throws, if it is not running for 5 s, or if the same

@@ -42,8 +42,8 @@ import java.lang.annotation.Target;
  * data source are fenced, so the database rejects those of a former leader (<a
  * href="{@docRoot}/guarantees.html#S-3">S-3</a>).
  *
- * <p>Not guaranteed: fencing of any other effect, such as an HTTP call, or of work that the method
- * starts on other threads.
+ * <p>Not guaranteed: fencing of any other effect, such as an HTTP call, or of a task on a thread
+ * that Spring does not provide, such as that of a bare JDK pool.
  *
  * <p><b>Catching up.</b> A method catches up once, and its schedule does not move. Runners and
  * listeners catch up in order on a new thread, where an exception is logged and does not stop the

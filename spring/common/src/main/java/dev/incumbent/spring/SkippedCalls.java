@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -87,7 +88,11 @@ final class SkippedCalls {
     }
     try {
       for (LatestCall call : scheduled) {
-        var unused = jobs.orElseThrow().schedule(call, Instant.now());
+        // The thread that notices the election may be doing other work.
+        CurrentLeadership.runDetached(
+            () -> {
+              var unused = jobs.orElseThrow().schedule(call, Instant.now());
+            });
       }
     } catch (RejectedExecutionException e) {
       LOG.log(Level.DEBUG, "The scheduler is shutting down", e);

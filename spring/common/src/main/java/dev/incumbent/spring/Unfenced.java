@@ -20,7 +20,8 @@ import java.lang.annotation.Target;
  *
  * <p>Annotate either a {@link LeaderOnly} method or a method of another bean that it calls. A
  * transaction that is already fenced stays fenced, as do {@link LeaderOnly} methods that the
- * annotated method calls.
+ * annotated method calls. The tasks that it starts are not fenced either, unless the leadership is
+ * propagated to them.
  *
  * <p>Not guaranteed: S-3. A leader that was paused can run these statements after another replica
  * has taken over.

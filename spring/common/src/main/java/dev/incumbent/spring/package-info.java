@@ -16,6 +16,7 @@
  *   <li><b>The database:</b> {@code ApplicationDatabase} chooses the data source, and {@code
  *       FencedDataSourcePostProcessor} fences it, except in {@link Unfenced} methods. {@code
  *       DatabaseSetup}, {@code PoolBudget} and {@code DefaultPool} check and size its pool. {@code
+ *       OwnIncumbentSetup} serves an application that connects by itself. {@code
  *       CallerTransaction}, {@code FinishedTransaction} and the package {@code internal.jpa} handle
  *       what a caller already has open. {@code FenceBeans} finds other fences.
  *   <li><b>Elections:</b> {@code LeaderElections} has one {@code ElectionCandidate} per election,
@@ -26,8 +27,10 @@
  *   <li><b>Leader-only methods:</b> {@code LeaderOnlyPostProcessor} finds each {@code
  *       LeaderOnlyMethod}. {@code LeaderOnlyInterceptor} runs a call, skips it, or throws {@link
  *       NotLeadingException}. {@code PendingAnswer}, {@code RenewalDetector} and {@code
- *       SkippedCalls} handle calls while the leader is unknown or changes. {@code
- *       LeadershipPropagation} passes the leadership to executors.
+ *       SkippedCalls} handle calls while the leader is unknown or changes.
+ *   <li><b>Tasks:</b> {@code AsyncLineage}, {@code ExecutorLineage} and {@code SchedulerLineage}
+ *       let a task remember the work that started it. {@code LeadershipPropagation} optionally
+ *       passes the leadership itself.
  *   <li><b>Jobs:</b> {@link ClusterJobAutoConfiguration} reads {@link ClusterJobProperties}. {@code
  *       ClusterJobRegistrar} schedules each {@code ClusterJobMethod}, which runs with {@code
  *       ClusterJobTransaction} and {@code ClusterJobObservation}. {@code ClusterJobLifecycle} holds
@@ -38,9 +41,9 @@
  *       {@code PerShardPostProcessor} finds each {@code PerShardMethod}, and {@code ShardListeners}
  *       each {@link ShardListener}.
  *   <li><b>Components:</b> {@code BoundComponent} starts and stops one through a {@code
- *       ComponentControl}: {@code KafkaContainerControl} with its {@code RejectedRecordHandler}, or
- *       {@code PollerControl}. {@code LeaderLifecycleAutoConfiguration} keeps the context from
- *       starting it.
+ *       ComponentControl}: {@code KafkaContainerControl} with its {@code RejectedRecordHandler},
+ *       {@code ListenerContainerControl} or {@code PollerControl}. {@code
+ *       LeaderLifecycleAutoConfiguration} keeps the context from starting it.
  *   <li><b>Failing and hanging work:</b> {@code WorkWatch} reports it from each method's {@code
  *       MethodCalls}. {@code HandOverPolicy} decides when another replica should try failing work,
  *       and {@code SuspensionPolicy} when a blocked replica leaves its work to the others.

@@ -1,6 +1,7 @@
 package dev.incumbent.quarkus.internal;
 
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.internal.Lineage;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.transaction.TransactionIntegration;
 import io.quarkus.arc.ClientProxy;
@@ -41,7 +42,7 @@ final class FencedPool {
               boolean isAgroals = method.getDeclaringClass() == AgroalDataSource.class;
               if (isAgroals
                   && method.getReturnType() == Connection.class
-                  && CurrentLeadership.find().isPresent()) {
+                  && (CurrentLeadership.find().isPresent() || !Lineage.current().isEmpty())) {
                 // getReadOnlyConnection(), which some drivers treat as a mere hint.
                 return fenced.getConnection();
               } else if (method.getName().equals("unwrap")

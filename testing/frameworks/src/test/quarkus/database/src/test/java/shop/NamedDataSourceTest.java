@@ -3,6 +3,8 @@ package shop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.smallrye.mutiny.Uni;
+import java.util.UUID;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
@@ -96,8 +98,49 @@ public class NamedDataSourceTest {
     assertThat(notes.lead(() -> executor.supplyAsync(CurrentLeadership::find).get())).isEmpty();
   }
 
+  @Test
+  void checksTheTasksOfAManagedExecutorAndMutiny() throws Exception {
+    Callable<Object> managed = () -> executor.supplyAsync(notes::delete).get();
+    Callable<Object> mutiny =
+        () ->
+            Uni.createFrom()
+                .item(1)
+                .emitOn(task -> new Thread(task).start())
+                .map(it -> notes.delete())
+                .await()
+                .indefinitely();
+    notes.lead(managed);
+    notes.lead(mutiny);
+
+    // As a successor's claim does.
+    changeToken("+ 1");
+    try {
+      assertThatThrownBy(() -> notes.lead(managed)).hasStackTraceContaining("StaleTokenException");
+      assertThatThrownBy(() -> notes.lead(mutiny)).hasStackTraceContaining("StaleTokenException");
+      managed.call();
+      mutiny.call();
+    } finally {
+      changeToken("- 1");
+    }
+  }
+
+  private void changeToken(String change) throws Exception {
+    try (Connection connection = qualified.getConnection()) {
+      connection
+          .createStatement()
+          .executeUpdate(
+              "UPDATE PUBLIC.incumbent_fence SET token = token " + change + " WHERE scope = 'relay'");
+    }
+  }
+
   @ApplicationScoped
   public static class Notes {
+    @jakarta.enterprise.context.control.ActivateRequestContext
+    @Transactional
+    Object delete() {
+      return Note.delete("id", UUID.randomUUID());
+    }
+
     @ClusterLock(name = "notes")
     Leadership lock() {
       save();

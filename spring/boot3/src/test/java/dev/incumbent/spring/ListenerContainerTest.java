@@ -1,0 +1,195 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.qpid.server.SystemLauncher;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.amqp.rabbit.annotation.EnableRabbit;
+import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.amqp.rabbit.config.AbstractRabbitListenerContainerFactory;
+import org.springframework.amqp.rabbit.config.DirectRabbitListenerContainerFactory;
+import org.springframework.amqp.rabbit.config.SimpleRabbitListenerContainerFactory;
+import org.springframework.amqp.rabbit.connection.CachingConnectionFactory;
+import org.springframework.amqp.rabbit.core.RabbitTemplate;
+import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jms.annotation.EnableJms;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
+import org.springframework.jms.config.JmsListenerEndpointRegistry;
+import org.springframework.jms.core.JmsTemplate;
+
+/** Bound JMS and RabbitMQ containers, on real brokers. */
+@Tag("spring")
+@Isolated
+class ListenerContainerTest extends TaskFixture {
+  private static final String AMQP_BROKER =
+      """
+      {"name": "test", "modelVersion": "9.0",
+       "authenticationproviders": [{"name": "plain", "type": "Plain", "secureOnlyMechanisms": [],
+         "users": [{"name": "guest", "password": "guest", "type": "managed"}]}],
+       "ports": [{"name": "amqp", "port": %d, "bindingAddress": "127.0.0.1",
+         "authenticationProvider": "plain",
+         "virtualhostaliases": [{"name": "default", "type": "defaultAlias"}]}],
+       "virtualhostnodes": [{"name": "default", "type": "Memory", "defaultVirtualHostNode": true,
+         "virtualHostInitialConfiguration": "{\\"type\\": \\"Memory\\"}"}]}
+      """;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void s3_checksTheCommitsOfAJmsListener(boolean hasTransactionManager) throws Exception {
+    start(Jms.class, "transactions=" + hasTransactionManager);
+    ActiveMQConnectionFactory connections = replica.bean(Jms.class).connections;
+    // The broker and its messages exist only while it has a connection.
+    try (var keeper = connections.createConnection()) {
+      keeper.start();
+      assertChecked(() -> new JmsTemplate(connections).convertAndSend("orders", "order"));
+      replica.close();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void s3_checksTheCommitsOfARabbitListener(boolean isDirect, @TempDir Path directory)
+      throws Exception {
+    int port = Ports.free();
+    Path config = Files.writeString(directory.resolve("broker.json"), AMQP_BROKER.formatted(port));
+    SystemLauncher broker = new SystemLauncher();
+    broker.startup(
+        Map.of(
+            "type",
+            "Memory",
+            "initialConfigurationLocation",
+            config.toUri().toString(),
+            "startupLoggedToSystemOut",
+            false,
+            "context",
+            Map.of("qpid.work_dir", directory.toString())));
+    try {
+      start(Rabbit.class, "port=" + port, "direct=" + isDirect);
+      var template = new RabbitTemplate(replica.bean(CachingConnectionFactory.class));
+
+      assertChecked(() -> template.convertAndSend("orders", "order"));
+      replica.close();
+    } finally {
+      broker.shutdown();
+    }
+  }
+
+  private void assertChecked(Runnable send) {
+    Leadership first = replica.leadership();
+    send.run();
+    Await.until(() -> rows(first) == 1);
+
+    reelect();
+    Leadership second = replica.leadership();
+    send.run();
+    Await.until(() -> rows(second) == 1);
+
+    replaceLeader();
+    send.run();
+    // Only the fence's check can end this leadership. The next one receives the message again.
+    awaitSuccessorOf(second);
+    Await.until(() -> rows(replica.leadership()) == 1);
+    assertThat(rows(second)).isEqualTo(1);
+  }
+
+  private int rows(Leadership writer) {
+    return replica
+        .bean(JdbcTemplate.class)
+        .queryForList("SELECT 1 FROM entry WHERE id = ?", writer.token().value())
+        .size();
+  }
+
+  static class Orders {
+    @Autowired JdbcTemplate jdbc;
+
+    void store() {
+      long token = Lineage.current().leaderships().get(0).token().value();
+      jdbc.update("INSERT INTO entry VALUES (?)", token);
+    }
+  }
+
+  @EnableJms
+  static class Jms extends Orders {
+    final ActiveMQConnectionFactory connections =
+        new ActiveMQConnectionFactory(
+            "vm://b" + UUID.randomUUID() + "?broker.persistent=false&broker.useJmx=false");
+
+    @JmsListener(id = "orders", destination = "orders")
+    public void on(String order) {
+      store();
+    }
+
+    @Bean
+    DefaultJmsListenerContainerFactory jmsListenerContainerFactory(
+        DataSource source, @Value("${transactions}") boolean hasTransactionManager) {
+      var factory = new DefaultJmsListenerContainerFactory();
+      factory.setConnectionFactory(connections);
+      factory.setSessionTransacted(true);
+      factory.setAutoStartup(false);
+      factory.setReceiveTimeout(100L);
+      if (hasTransactionManager) {
+        factory.setTransactionManager(new DataSourceTransactionManager(source));
+        factory.setCacheLevelName("CACHE_CONSUMER");
+      }
+      return factory;
+    }
+
+    @Bean
+    LeaderLifecycle ordersOnLeader(JmsListenerEndpointRegistry registry) {
+      return LeaderLifecycle.of("job", () -> registry.getListenerContainer("orders"));
+    }
+  }
+
+  @EnableRabbit
+  static class Rabbit extends Orders {
+    @RabbitListener(id = "orders", queues = "orders")
+    public void on(String order) {
+      store();
+    }
+
+    @Bean
+    CachingConnectionFactory connections(@Value("${port}") int port) {
+      var connections = new CachingConnectionFactory("127.0.0.1", port);
+      new RabbitTemplate(connections)
+          .execute(it -> it.queueDeclare("orders", false, false, false, null));
+      return connections;
+    }
+
+    @Bean
+    AbstractRabbitListenerContainerFactory<?> rabbitListenerContainerFactory(
+        CachingConnectionFactory connections, @Value("${direct}") boolean isDirect) {
+      AbstractRabbitListenerContainerFactory<?> factory =
+          isDirect
+              ? new DirectRabbitListenerContainerFactory()
+              : new SimpleRabbitListenerContainerFactory();
+      factory.setConnectionFactory(connections);
+      factory.setAutoStartup(false);
+      return factory;
+    }
+
+    @Bean
+    LeaderLifecycle ordersOnLeader(RabbitListenerEndpointRegistry registry) {
+      return LeaderLifecycle.of("job", () -> registry.getListenerContainer("orders"));
+    }
+  }
+}

@@ -1,0 +1,373 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.FencedLeadership;
+import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.shards.Shards;
+import dev.incumbent.testing.Await;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.springframework.boot.task.SimpleAsyncTaskExecutorBuilder;
+import org.springframework.boot.task.ThreadPoolTaskExecutorBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.core.task.support.TaskExecutorAdapter;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.support.PeriodicTrigger;
+import reactor.core.publisher.Hooks;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** With default settings, Spring's ways to start a task check its commit. */
+@Tag("spring")
+@Isolated
+class TaskCarriersTest extends TaskFixture {
+  private static final List<String> SCHEDULERS = List.of("timer", "simpleTimer", "jdkTimer");
+
+  private Map<String, Executor> carriers() {
+    Map<String, Executor> all = new LinkedHashMap<>();
+    all.put("@Async", work::async);
+    all.put("@Async on a JDK pool", work::onJdkPool);
+    all.put("a task's task", task -> work.async(() -> work.onJdkPool(task)));
+    for (String bean : List.of("pooled", "simple", "concurrent", "adapter")) {
+      all.put(bean, replica.bean(bean, Executor.class));
+    }
+    all.put("built", replica.bean(SimpleAsyncTaskExecutorBuilder.class).build());
+    for (String bean : SCHEDULERS) {
+      TaskScheduler scheduler = replica.bean(bean, TaskScheduler.class);
+      all.put(bean, (Executor) scheduler);
+      all.put(bean + " later", task -> scheduler.schedule(task, Instant.now().plusMillis(20)));
+    }
+    return all;
+  }
+
+  /** Submits a write to each carrier inside {@code caller}, and returns the outcomes. */
+  private Map<String, String> writeInTasks(Executor caller) throws Exception {
+    Map<String, String> outcomes = new LinkedHashMap<>();
+    for (var carrier : carriers().entrySet()) {
+      var outcome = new CompletableFuture<String>();
+      var returned = new CompletableFuture<Boolean>();
+      Runnable task =
+          () -> {
+            returned.join();
+            outcome.complete(CurrentLeadership.find().isEmpty() ? write() : "has a leadership");
+          };
+      caller.execute(() -> carrier.getValue().execute(task));
+      returned.complete(true);
+      outcomes.put(carrier.getKey(), Await.answer(outcome));
+    }
+    return outcomes;
+  }
+
+  private void assertAll(String outcome, Executor caller) throws Exception {
+    assertThat(writeInTasks(caller))
+        .allSatisfy((carrier, it) -> assertThat(it).as(carrier).isEqualTo(outcome));
+  }
+
+  @Test
+  @Tag("ci")
+  void s3_rejectsOnlyTheTasksOfAReplacedLeader() throws Exception {
+    start(Executing.class);
+    assertAll("stored", work::lead);
+    assertAll("stored", work::lock);
+
+    Executor former = replica.leadership().executor(Runnable::run);
+
+    reelect();
+
+    assertAll("LeadershipLostException", former);
+    assertAll("stored", Runnable::run);
+    assertAll("stored", it -> former.execute(() -> work.unfenced(it)));
+    assertAll("stored", it -> former.execute(() -> CurrentLeadership.runDetached(it)));
+  }
+
+  @Test
+  void s3_checksReactorWhereItPropagatesContext() throws Exception {
+    start(Executing.class);
+    Mono<String> write =
+        Mono.delay(Duration.ofMillis(1)).publishOn(Schedulers.boundedElastic()).map(it -> write());
+    Hooks.enableAutomaticContextPropagation();
+    try {
+      assertThat(work.<String>ask(write::block)).isEqualTo("stored");
+      replaceLeader();
+      assertThat(work.<String>ask(write::block)).isEqualTo("StaleTokenException");
+      assertThat(write.block()).isEqualTo("stored");
+    } finally {
+      Hooks.disableAutomaticContextPropagation();
+    }
+  }
+
+  @Test
+  void s3_aPeriodicTaskSurvivesAReelectionAndADelayedOneDoesNot() throws Exception {
+    start(Executing.class);
+    Duration period = Duration.ofMillis(50);
+    List<AtomicReference<String>> latest = new ArrayList<>();
+    for (String bean : SCHEDULERS) {
+      TaskScheduler it = replica.bean(bean, TaskScheduler.class);
+      for (Function<Runnable, Future<?>> schedule :
+          List.<Function<Runnable, Future<?>>>of(
+              task -> it.schedule(task, new PeriodicTrigger(period)),
+              task -> it.scheduleAtFixedRate(task, period),
+              task -> it.scheduleWithFixedDelay(task, period))) {
+        var outcome = new AtomicReference<>("none");
+        latest.add(outcome);
+        var unused = work.ask(() -> schedule.apply(() -> outcome.set(write())));
+      }
+    }
+    // The only thread of this timer is busy until after the election.
+    TaskScheduler blocked = replica.bean("otherTimer", TaskScheduler.class);
+    var elected = new CompletableFuture<Boolean>();
+    var delayed = new CompletableFuture<String>();
+    var unused = blocked.schedule(elected::join, Instant.now());
+    unused =
+        work.ask(
+            () -> blocked.schedule(() -> delayed.complete(write()), Instant.now().plusSeconds(1)));
+
+    reelect();
+    elected.complete(true);
+
+    assertThat(Await.answer(delayed)).endsWith("Exception");
+    latest.forEach(it -> it.set("none"));
+    Await.until(latest::toString, () -> latest.stream().allMatch(it -> it.get().equals("stored")));
+    replica.pause(coordinator);
+    Await.until(latest::toString, () -> latest.stream().noneMatch(it -> it.get().equals("stored")));
+  }
+
+  /** Whether a hand-over would wait for a task now. */
+  private boolean awaitsTasks() {
+    var asked = new AtomicInteger();
+    Leadership leadership = work.ask(() -> Lineage.capture().leaderships().get(0));
+    ((FencedLeadership) leadership).tasks().await(() -> -asked.incrementAndGet());
+    return asked.get() > 0;
+  }
+
+  @Test
+  void s5_awaitsAQueuedTaskButNoneThatWasDroppedCancelledOrOnlyScheduled() {
+    start(Executing.class);
+    var pooled = replica.bean("pooled", ThreadPoolTaskExecutor.class);
+    ThreadPoolExecutor pool = pooled.getThreadPoolExecutor();
+    var free = new CompletableFuture<Boolean>();
+    try {
+      pooled.execute(free::join);
+      replica.bean("jdk", Executor.class).execute(free::join);
+      Runnable task = () -> {};
+      Future<?> queued = work.ask(() -> pooled.submit(task));
+      Future<?> async = work.ask(() -> work.onJdkPool(task));
+      assertThat(awaitsTasks()).isTrue();
+      queued.cancel(false);
+      assertThat(awaitsTasks()).isTrue();
+      async.cancel(false);
+      assertThat(awaitsTasks()).isFalse();
+
+      assertThatThrownBy(() -> work.lead(() -> pooled.execute(task)))
+          .isInstanceOf(RejectedExecutionException.class);
+      pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+      work.lead(() -> work.async(task));
+      assertThat(awaitsTasks()).isFalse();
+
+      pool.purge();
+      assertThat(pool.getQueue()).as("the cancelled task").isEmpty();
+      pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardOldestPolicy());
+      work.lead(() -> work.async(task));
+      assertThat(awaitsTasks()).isTrue();
+      pooled.execute(task);
+      assertThat(awaitsTasks()).isFalse();
+
+      for (String bean : SCHEDULERS) {
+        TaskScheduler timer = replica.bean(bean, TaskScheduler.class);
+        var unused = work.ask(() -> timer.schedule(task, Instant.now().plusSeconds(3_600)));
+      }
+      assertThat(awaitsTasks()).isFalse();
+    } finally {
+      free.complete(true);
+    }
+  }
+
+  @Test
+  void s5_aShutdownAwaitsAQueuedTaskWhileTheWebServerDrains() throws Exception {
+    start(Serving.class);
+    var drained = new CompletableFuture<Boolean>();
+    var outcome = new CompletableFuture<String>();
+    var successor = new CompletableFuture<Boolean>();
+    work.async(drained::join);
+    work.lead(() -> work.async(() -> outcome.complete(write() + " " + successor.isDone())));
+    coordinator
+        .connect()
+        .lead("job", LeadOptions.defaults().candidate("b"), it -> successor.complete(true));
+    var server = replica.bean(ShutdownTest.Draining.class);
+
+    var closed = CompletableFuture.runAsync(replica::close, it -> new Thread(it).start());
+    Await.until(() -> !server.isRunning());
+    server.drained.complete(true);
+    assertThat(successor.copy()).failsWithin(Duration.ofMillis(500));
+    drained.complete(true);
+
+    assertThat(Await.answer(outcome)).isEqualTo("stored false");
+    Await.answer(closed);
+    Await.answer(successor);
+  }
+
+  @Test
+  void s5_aShardsTaskIsAwaitedWithoutDelayingTheWebServer() throws Exception {
+    start(Serving.class, "incumbent.shards.accounts.count=1");
+    var shards = replica.bean(Shards.class);
+    Await.until(() -> !shards.owned().isEmpty());
+    var server = replica.bean(ShutdownTest.Draining.class);
+    server.drained.complete(true);
+    var outcome = new CompletableFuture<String>();
+    Runnable task =
+        () -> {
+          Await.until(() -> !server.isRunning());
+          outcome.complete(write());
+        };
+    var unused = shards.call(0, () -> work.onJdkPool(task));
+
+    replica.close();
+
+    assertThat(outcome).isCompletedWithValue("stored");
+  }
+
+  @Test
+  void keepsTheExecutorsTheirDecoratorsAndTheirQueues() throws Exception {
+    start(Executing.class);
+    var pooled = replica.bean("pooled", ThreadPoolTaskExecutor.class);
+    Runnable task = () -> {};
+    work.lead(() -> pooled.execute(task));
+    assertThat(pooled).isExactlyInstanceOf(ThreadPoolTaskExecutor.class);
+    assertThat(replica.bean(Executing.class).decorated).containsExactly(task);
+
+    var timer = replica.bean("timer", ThreadPoolTaskScheduler.class);
+    timer.setRemoveOnCancelPolicy(true);
+    work.ask(() -> timer.schedule(task, Instant.now().plusSeconds(3_600))).cancel(false);
+    assertThat(timer.getScheduledThreadPoolExecutor().getQueue()).isEmpty();
+    assertThat(work.ask(() -> timer.submit(() -> 7)))
+        .succeedsWithin(Duration.ofMinutes(1))
+        .isEqualTo(7);
+
+    Executor ordered = replica.bean("ordered", Executor.class);
+    Queue<Integer> ran = new ConcurrentLinkedQueue<>();
+    var free = new CompletableFuture<Boolean>();
+    ordered.execute(free::join);
+    ordered.execute(new Ranked(2, ran));
+    work.lead(() -> ordered.execute(new Ranked(1, ran)));
+    free.complete(true);
+    Await.until(() -> ran.size() == 2);
+    assertThat(ran).containsExactly(1, 2);
+  }
+
+  private record Ranked(int rank, Queue<Integer> ran) implements Runnable, Comparable<Ranked> {
+    @Override
+    public void run() {
+      ran.add(rank);
+    }
+
+    @Override
+    public int compareTo(Ranked other) {
+      return Integer.compare(rank, other.rank);
+    }
+  }
+
+  @Import({Executing.class, ShutdownTest.Draining.class})
+  static class Serving {}
+
+  static class Executing implements AutoCloseable {
+    final Queue<Runnable> decorated = new ConcurrentLinkedQueue<>();
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+
+    @Bean
+    ThreadPoolTaskExecutor pooled(ThreadPoolTaskExecutorBuilder builder) {
+      var pool = builder.corePoolSize(1).maxPoolSize(1).queueCapacity(1).build();
+      pool.setTaskDecorator(task -> decorated.add(task) ? task : null);
+      return pool;
+    }
+
+    @Bean
+    @SuppressWarnings("serial")
+    ThreadPoolTaskExecutor ordered() {
+      return new ThreadPoolTaskExecutor() {
+        @Override
+        protected BlockingQueue<Runnable> createQueue(int capacity) {
+          return new PriorityBlockingQueue<>();
+        }
+      };
+    }
+
+    @Bean(destroyMethod = "shutdownNow")
+    ExecutorService jdk() {
+      return Executors.newSingleThreadExecutor();
+    }
+
+    @Bean
+    SimpleAsyncTaskExecutor simple() {
+      return new SimpleAsyncTaskExecutor();
+    }
+
+    @Bean
+    ConcurrentTaskExecutor concurrent() {
+      return new ConcurrentTaskExecutor(threads);
+    }
+
+    @Bean
+    TaskExecutorAdapter adapter() {
+      return new TaskExecutorAdapter(threads);
+    }
+
+    @Bean
+    ThreadPoolTaskScheduler timer() {
+      return new ThreadPoolTaskScheduler();
+    }
+
+    @Bean
+    ThreadPoolTaskScheduler otherTimer() {
+      return new ThreadPoolTaskScheduler();
+    }
+
+    @Bean
+    SimpleAsyncTaskScheduler simpleTimer() {
+      return new SimpleAsyncTaskScheduler();
+    }
+
+    @Bean
+    ConcurrentTaskScheduler jdkTimer() {
+      return new ConcurrentTaskScheduler(threads);
+    }
+
+    @Override
+    public void close() {
+      threads.shutdownNow();
+    }
+  }
+}
