@@ -94,8 +94,8 @@ public record WorkProblem(Kind kind, String name, String cause) {
      * The application's code or configuration loses work, or leaves a write unfenced.
      *
      * <p>The cause names the change to make, and is logged once as a warning. The name can also be
-     * a lock, a bean, a library, {@code locks}, {@code async}, {@code scheduler}, {@code reactor}
-     * or {@code open-in-view}.
+     * a lock, a bean, a library, {@code locks}, {@code async}, {@code scheduler} or {@code
+     * reactor}.
      *
      * <p>Tasks that outlived their lock or run are reported until an hour after the last one, for
      * at most 100 locks and jobs. At most 100 other misuses are reported, each until a restart.

@@ -28,8 +28,8 @@ import java.lang.annotation.Target;
  * holds the lock. The method must not be private or static, and cannot return a future or a
  * reactive type.
  *
- * <p>Pass ids, and load entities inside the transaction. Outside one, Hibernate returns an entity
- * as the request first read it, perhaps before the lock.
+ * <p>The entities that the request has loaded outside a transaction are read again before and after
+ * the method (T-1).
  *
  * <p>Guarantees: <a href="{@docRoot}/guarantees.html#K-1">K-1 to K-14</a>. The errors are those of
  * {@link dev.incumbent.locks.Locks#call}. If the wait is interrupted, the call throws {@link

@@ -95,11 +95,9 @@ public final class BodySessions implements AutoCloseable {
         .toException();
   }
 
-  /** JPA has no such method, so this knows those of Hibernate, EclipseLink and OpenJPA. */
+  /** JPA has no such method, so this knows those of Hibernate and EclipseLink. */
   private static boolean mayHaveEntities(EntityManager view) {
-    for (String path :
-        List.of(
-            "getStatistics.getEntityKeys", "getUnitOfWork.hasCloneMapping", "getManagedObjects")) {
+    for (String path : List.of("getStatistics.getEntityKeys", "getUnitOfWork.hasCloneMapping")) {
       try {
         Object result = view.getDelegate();
         for (String method : path.split("\\.", -1)) {

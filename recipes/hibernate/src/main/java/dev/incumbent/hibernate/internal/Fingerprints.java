@@ -126,9 +126,10 @@ record Fingerprints(SessionFactoryImplementor factory) {
   }
 
   /** A session keeps the nanoseconds and decimal places that its own update has lost. */
+  @SuppressWarnings("JavaUtilDate") // Entities use it.
   private static boolean roundsTo(Object value, Object stored) {
     if (value instanceof BigDecimal a && stored instanceof BigDecimal b) {
-      return b.scale() > 0 && a.setScale(b.scale(), RoundingMode.HALF_UP).equals(b);
+      return b.scale() > 0 && a.setScale(b.scale(), RoundingMode.HALF_UP).compareTo(b) == 0;
     } else if (value instanceof Date a && stored instanceof Date b) {
       return b.getTime() % 1000 == 0 && Math.abs(a.getTime() - b.getTime()) < 1000;
     } else if (value instanceof Temporal a

@@ -76,6 +76,9 @@ final class SessionRefresh {
   /** Whether an entity has received a value that can be read only through this connection. */
   boolean needsConnection;
 
+  /** The fingerprint of each compared collection's stored elements. */
+  private final IdentityHashMap<PersistentCollection<?>, Object> elements = new IdentityHashMap<>();
+
   private final SessionImplementor session;
   private final PersistenceContext context;
   private final Fingerprints fingerprints;
@@ -106,21 +109,19 @@ final class SessionRefresh {
     if (states.isEmpty()) {
       return;
     }
-    Map<PersistentCollection<?>, Object> elements = new IdentityHashMap<>();
-    StoredRows.read(lender, rows -> read(rows, states, elements))
+    StoredRows.read(lender, rows -> read(rows, states))
         .forEach(
             (state, stored) -> {
               if (stored == null) {
                 forget(state);
               } else {
-                merge(state, stored, elements);
+                merge(state, stored);
               }
             });
   }
 
-  /** Also puts the fingerprint of each loaded collection's stored elements in {@code elements}. */
-  private Map<EntityState, Object @Nullable []> read(
-      StoredRows rows, List<EntityState> states, Map<PersistentCollection<?>, Object> elements) {
+  /** Returns each row's values, or null if it is gone. Also fills {@link #elements}. */
+  private Map<EntityState, Object @Nullable []> read(StoredRows rows, List<EntityState> states) {
     Map<EntityState, Object @Nullable []> values = new LinkedHashMap<>();
     List<Runnable> loads = new ArrayList<>();
     boolean areLocked = occasion == Occasion.BEFORE_FLUSH || occasion == Occasion.BEFORE_MERGE;
@@ -186,8 +187,7 @@ final class SessionRefresh {
             && state.findPersister(it) != null);
   }
 
-  private void merge(
-      EntityState state, Object[] stored, Map<PersistentCollection<?>, Object> elements) {
+  private void merge(EntityState state, Object[] stored) {
     boolean hasChanged = false;
     int version = -1;
     for (int i = 0; i < stored.length; i++) {
@@ -231,7 +231,11 @@ final class SessionRefresh {
     needsConnection |= isLocator;
     // An embedded value is updated in place, because the request may have a reference to it.
     Object target = type.isComponentType() ? current : null;
-    state.load(i, type.replace(stored, target, session, state.entity, new IdentityHashMap<>()));
+    state.load(
+        i,
+        isLocator
+            ? stored
+            : type.replace(stored, target, session, state.entity, new IdentityHashMap<>()));
     return true;
   }
 

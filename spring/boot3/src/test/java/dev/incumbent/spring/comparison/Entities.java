@@ -21,6 +21,7 @@ import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.OrderColumn;
 import jakarta.persistence.Version;
+import java.sql.Blob;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -234,6 +235,13 @@ final class Entities {
     public void mail() {
       mailed = true;
     }
+  }
+
+  @Entity(name = "Scan")
+  public static class Scan {
+    @Id long id;
+    int views;
+    @Lob Blob image;
   }
 
   @Entity(name = "Payment")

@@ -1,11 +1,13 @@
 package dev.incumbent.spring.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.spring.comparison.Entities.Profile;
 import dev.incumbent.spring.comparison.Entities.Purchase;
+import dev.incumbent.spring.comparison.Entities.Scan;
 import dev.incumbent.spring.comparison.Shop.Mode;
 import dev.incumbent.testing.PostgresServer;
 import java.util.List;
@@ -147,6 +149,41 @@ class SharedViewTest {
             other("UPDATE profile SET visits = 10"),
             steps::mail);
     assertThat(outcome).isEqualTo("[mailed=true, profile.visits=10]");
+  }
+
+  @Test
+  void t1_aLaterUpdateWaitsForTheNextHoldersCommit() {
+    Runnable commit =
+        other(
+            "DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted) LOOP"
+                + " PERFORM pg_sleep(0.01); END LOOP; END $$; COMMIT");
+    String outcome =
+        request(
+            steps::pay,
+            other("BEGIN; UPDATE purchase SET amount = 10"),
+            new Thread(commit)::start,
+            steps::mail);
+    assertThat(outcome).isEqualTo("[amount=10, mailed=true, paid=true]");
+  }
+
+  @Test
+  void theBodyReadsAndKeepsAnotherWritersBlob() {
+    Runnable view = () -> steps.em.find(Scan.class, 1L).views++;
+    Runnable read =
+        () ->
+            assertThatCode(
+                    () -> assertThat(steps.em.find(Scan.class, 1L).image.length()).isEqualTo(3))
+                .doesNotThrowAnyException();
+    String outcome =
+        request(
+            other("INSERT INTO scan (id, views, image) VALUES (1, 0, lo_from_bytea(0, 'a'))"),
+            () -> steps.tx(view),
+            other("UPDATE scan SET image = lo_from_bytea(0, 'abc')"),
+            () -> steps.body(read),
+            () -> steps.body(view),
+            () -> steps.tx(view),
+            () -> steps.body(read));
+    assertThat(outcome).isEqualTo("[]");
   }
 
   @Test
