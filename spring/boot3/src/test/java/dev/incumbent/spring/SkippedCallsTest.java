@@ -45,6 +45,15 @@ class SkippedCallsTest {
   }
 
   @Test
+  void stoppedCallsCatchUpAfterAnHourAndDoNotWaitForEachOther() {
+    calls.keepStopped(bean, RUNNER, () -> Await.until(() -> runs.contains("second")));
+    calls.keepStopped(new Object(), RUNNER, () -> runs.add("second"));
+    nanos.set(Duration.ofHours(1).toNanos());
+    catchUp();
+    assertThat(runs).containsExactly("second", "last");
+  }
+
+  @Test
   void onlyTheLatestCallOfEachBeanIsKept() {
     calls.keep(bean, JOB, () -> runs.add("first"));
     calls.keep(bean, JOB, () -> runs.add("second"));

@@ -24,9 +24,7 @@ import org.springframework.transaction.annotation.Transactional;
 /**
  * Row: the work moves during a tick. The other kinds have one election, whose hand-over waits for
  * the running call.
- *
- * <p>Needs a new mechanism: a cron tick that is due while a shard or a {@code @LeaderOnly} election
- * is between two replicas is in no replica's list, so none can name it.
+ * {@link WorkTableMissedTickTest} has the ticks that are due between two owners.
  */
 class WorkTableMovedTickTest extends WorkTable {
   private static final String COUNT = "incumbent.shards.tenants.count=8";

@@ -1,5 +1,15 @@
 package dev.incumbent.spring;
 
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.ApplicationArguments;
+import java.time.Duration;
+import dev.incumbent.locks.LockBody;
+import dev.incumbent.locks.NamedLock;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.Leadership;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.CurrentLeadership;
@@ -24,30 +34,95 @@ import org.springframework.scheduling.annotation.Scheduled;
  * Row: the work returns at its stop signal, and the replica is re-elected.
  *
  * <p>Needs a new mechanism: a method that the application's own code calls once looks like a
- * request's, so its end is not reported.
+ * request's, so it is not called again.
  */
 class WorkTableStartupLoopTest extends WorkTable {
   @ParameterizedTest
   @ValueSource(classes = {Listener.class, OneShot.class})
-  void l6_aLoopThatSpringStartsOnceGetsAWarning(Class<?> loop) {
+  void l6_aLoopThatSpringStartsOnceIsCalledAgain(Class<?> loop) {
     Replica a = start("a", List.of(loop));
-    Await.until(() -> a.bean(Work.class).calls() > 0);
 
-    coordinator.revoke("work");
+    for (int i = 1; i < 3; i++) {
+      int calls = i;
+      Await.until(() -> a.bean(Work.class).calls() == calls);
+      coordinator.revoke("work");
+    }
 
-    awaitWarning(loop.getSimpleName() + ".follow() has ended after its stop signal");
-    assertThat(warnings("follow()")).singleElement().asString().contains("Incumbent.lead");
+    Await.until(() -> a.bean(Work.class).calls() == 3);
+    assertThat(warnings("follow()")).isEmpty();
     awaitNoProblem(a);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"isSet", "await", "throws"})
+  void l6_aRunnerThatWasStoppedIsCalledAgainUntilItFinishes(String how) {
+    AtomicInteger calls = new AtomicInteger();
+    Consumer<BeanFactory> body =
+        it -> {
+          if (calls.incrementAndGet() > 1) {
+            it.getBean(Work.class).hang();
+            return;
+          }
+          StopSignal stop = CurrentLeadership.find().orElseThrow().stopSignal();
+          revokeUnseen(it);
+          switch (how) {
+            case "isSet" -> assertThat(stop.isSet()).isTrue();
+            case "await" -> assertThatCode(stop::await).doesNotThrowAnyException();
+            default -> throw new IllegalStateException("the write was rejected");
+          }
+        };
+    Replica a = start("a", body, List.of(Runner.class), List.of());
+    a.bean(Work.class).awaitHang();
+    assertThat(a.bean(LeaderElections.class).getExitCode()).isOne();
+    assertThat(keepsJvmAlive()).isTrue();
+
+    released.complete(null);
+
+    Await.until(() -> a.bean(LeaderElections.class).getExitCode() == 0 && !keepsJvmAlive());
+    assertThat(calls).hasValue(2);
+  }
+
   @Test
-  void aShutdownIsNoReasonForIt() {
-    Replica a = start("a", List.of(OneShot.class));
-    Await.until(() -> a.bean(Work.class).calls() > 0);
+  void aRunnerThatFinishesWithoutLookingIsNotCalledAgain() {
+    Consumer<BeanFactory> body =
+        it -> {
+          assertThat(CurrentLeadership.find().orElseThrow().stopSignal().isSet()).isFalse();
+          // The lock follows the leadership, and so reads its signal.
+          NamedLock lock = it.getBean(ClusterLocks.class).builder("lock").buildNamed();
+          LockBody<Boolean, RuntimeException> locked =
+              held -> {
+                coordinator.revoke("work");
+                Await.until(held.stopSignal()::isSet);
+                return true;
+              };
+          catchThrowable(() -> lock.call(Duration.ofMinutes(1), locked));
+        };
+    Replica a = start("a", body, List.of(Runner.class), List.of());
 
-    a.stop();
+    assertThat(a.bean(LeaderElections.class).getExitCode()).isZero();
+    assertThat(a.bean(Work.class).calls()).isOne();
+  }
 
-    assertThat(warnings("follow()")).isEmpty();
+  @Test
+  void aRunnerThatThrowsBeforeTheStopSignalFailsTheStart() {
+    Consumer<BeanFactory> body =
+        it -> {
+          throw new IllegalStateException("the disk is full");
+        };
+
+    assertThatThrownBy(() -> start("a", body, List.of(Runner.class), List.of()))
+        .hasStackTraceContaining("the disk is full");
+  }
+
+  private void revokeUnseen(BeanFactory beans) {
+    Leadership held = beans.getBean(LeaderElections.class).findLeadership("work").orElseThrow();
+    coordinator.revoke("work");
+    Await.until(held.stopSignal()::isSet);
+  }
+
+  private static boolean keepsJvmAlive() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(it -> !it.isDaemon() && it.getName().startsWith("incumbent-keep-alive"));
   }
 
   @ParameterizedTest
@@ -68,7 +143,6 @@ class WorkTableStartupLoopTest extends WorkTable {
     coordinator.revoke(election);
 
     Await.until(() -> loops.get() == 2);
-    assertThat(warnings("calls it only once")).isEmpty();
   }
 
   private static void awaitStopSignal() {
@@ -97,6 +171,16 @@ class WorkTableStartupLoopTest extends WorkTable {
     public void follow() {
       work.run();
       awaitStopSignal();
+    }
+  }
+
+  static class Runner implements ApplicationRunner {
+    @Autowired private Work work;
+
+    @Override
+    @LeaderOnly("work")
+    public void run(ApplicationArguments arguments) {
+      work.run();
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.Elections;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.LeadershipListener;
@@ -95,6 +96,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   private volatile Optional<CandidateName> name = Optional.empty();
   private volatile boolean stopping;
   private volatile boolean hasOwnMetadata;
+  private volatile boolean survivesOutages;
   private volatile CompletableFuture<Bytes> published;
   private final CompletableFuture<String> denial = new CompletableFuture<>();
 
@@ -145,6 +147,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
       chosen.preference().ifPresent(it -> logWait(chosen.priority(), it));
     }
     name = Optional.of(chosen.candidate());
+    survivesOutages = !chosen.maxOutage().isZero();
     hasOwnMetadata = chosen.metadata().length() > 0;
     return hasOwnMetadata ? config : config.metadata(metadata(Optional.empty()));
   }
@@ -187,6 +190,12 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
 
   Optional<Leadership> findLeadership() {
     return announced;
+  }
+
+  /** Where cron ticks are recorded. A leader that survives outages must not depend on that. */
+  Optional<Elections> findRecords() {
+    return Optional.of(environment.incumbent().coordinator().elections())
+        .filter(it -> !survivesOutages);
   }
 
   /** The time of the stop signal, while the leadership waits for its running calls. */

@@ -1,5 +1,7 @@
 package dev.incumbent.spring;
 
+import java.time.InstantSource;
+import dev.incumbent.election.Elections;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
@@ -71,6 +73,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   private final CandidateProtocol protocol;
   private final HandOverPolicy handOvers;
   private final SkippedCalls skippedCalls;
+  private final TickRecords ticks;
   private final LeadershipEvents events;
   private final Map<LeaderOnlyMethod, MethodCalls> methods = new ConcurrentHashMap<>();
   private final List<BoundComponent> components = new CopyOnWriteArrayList<>();
@@ -96,10 +99,12 @@ final class ElectionCandidate implements WorkWatch.Duty {
       String election,
       IncumbentProperties properties,
       SkippedCalls skippedCalls,
+      InstantSource clock,
       LeadershipEvents events,
       BooleanSupplier mayCampaign) {
     this.mayCampaign = mayCampaign;
     this.skippedCalls = skippedCalls;
+    ticks = new TickRecords(skippedCalls, clock, this::findRecords, this::catchUp);
     this.events = events;
     this.election = election;
     this.properties = properties;
@@ -110,6 +115,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   void add(MethodCalls calls) {
     methods.put(calls.method(), calls);
+    ticks.add(calls.method());
   }
 
   void add(BoundComponent component) {
@@ -145,6 +151,30 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   SkippedCalls skippedCalls() {
     return skippedCalls;
+  }
+
+  TickRecords ticks() {
+    return ticks;
+  }
+
+  private Optional<Elections> findRecords() {
+    return campaign.flatMap(ElectionCampaign::findRecords);
+  }
+
+  private void catchUp() {
+    skippedCalls.catchUp();
+    findLeadership().ifPresent(ticks::catchUp);
+  }
+
+  /** For a call that was just kept: this replica may have been elected since that call looked. */
+  void catchUpUnless(Optional<Leadership> known) {
+    if (findLeadership().filter(it -> !known.equals(Optional.of(it))).isPresent()) {
+      catchUp();
+    }
+  }
+
+  boolean isStartupThread() {
+    return Thread.currentThread().equals(startupThread);
   }
 
   boolean hasListener() {
@@ -242,7 +272,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   private ElectionCampaign newCampaign(Environment shared) {
     answer.expect();
     return new ElectionCampaign(
-        shared, election, events, answer, isGuest(), skippedCalls::catchUp, components);
+        shared, election, events, answer, isGuest(), this::catchUp, components);
   }
 
   private void join(ElectionCampaign next) {
@@ -312,7 +342,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
     if (campaign.isEmpty()) {
       handle(Event.CALL);
     }
-    boolean isStarting = protocol.awaitsStart() && Thread.currentThread().equals(startupThread);
+    boolean isStarting = protocol.awaitsStart() && isStartupThread();
     if (!isStarting && !ElectionCampaign.isInListener()) {
       answer.await();
     }
@@ -393,7 +423,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   /** Every replica loses the startup thread's call. Another thread has only met a slow start. */
   private void reportEarlyCall(LeaderOnlyMethod method, Misuses misuses) {
-    if (Thread.currentThread().equals(startupThread) && method.catchUp() == CatchUp.NEVER) {
+    if (isStartupThread() && method.catchUp() == CatchUp.NEVER) {
       misuses.report(election, TOO_EARLY.formatted(method.name()));
     } else {
       misuses.warnOnce(LeaderOnly.class, TOO_EARLY.formatted(method.name()));

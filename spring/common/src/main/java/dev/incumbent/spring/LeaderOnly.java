@@ -28,8 +28,13 @@ import java.lang.annotation.Target;
  * {@code @PostConstruct}; if that loses work, it is also reported as a problem.
  *
  * <p>A new leader makes up for the {@code fixedDelay} or {@code fixedRate} call that it skipped
- * last, and in its first hour for runners and startup listeners. It does not make up for a cron
- * tick.
+ * last, and in its first hour for runners and startup listeners. It makes up for its latest skipped
+ * cron tick if no leader has started that (<a href="{@docRoot}/guarantees.html#L-12">L-12</a>).
+ *
+ * <p><b>A runner or startup listener</b> that has read a set stop signal, or has thrown after it, is
+ * called again in this replica's next leadership. One that returns without looking has finished;
+ * the signal of a lock that it holds does not count. Until then the JVM stays alive, and {@code
+ * SpringApplication.exit} returns 1. Such an exception is logged, and does not fail the start.
  *
  * <p><b>Proxies.</b> As with {@code @Transactional}, a call from within the same bean bypasses this
  * annotation, and the method must not be final, private or static. The check runs inside

@@ -93,7 +93,7 @@ record LeaderOnlyMethod(
 
   /** Whether a replica repeats a skipped call when it becomes the leader. */
   enum CatchUp {
-    /** No. This includes a cron tick, which the leader at that time has run too. */
+    /** No, except for a cron tick that {@link TickRecords} shows to have run nowhere. */
     NEVER,
     /** Yes: its schedule counts from this replica's start. */
     SCHEDULED,
@@ -106,18 +106,25 @@ record LeaderOnlyMethod(
    *
    * @param scheduler the scheduler's qualifier, or empty for the default one
    * @param isOnce whether it is scheduled with only an initial delay
+   * @param crons its cron schedules; none if one of them fires more than once a minute
    */
-  record Timing(String scheduler, boolean hasFixedDelay, boolean isOnce, boolean isAsync) {
-    static final Timing NONE = new Timing("", false, false, false);
+  record Timing(
+      String scheduler,
+      boolean hasFixedDelay,
+      boolean isOnce,
+      boolean isAsync,
+      List<CronTicks.Trigger> crons) {
+    static final Timing NONE = new Timing("", false, false, false, List.of());
 
-    static Timing of(Method method, List<Scheduled> active) {
+    static Timing of(Method method, List<Scheduled> active, ConfigurableListableBeanFactory beans) {
       return active.isEmpty()
           ? NONE
           : new Timing(
               active.get(0).scheduler(),
               active.stream().anyMatch(Timing::hasFixedDelay),
               active.stream().noneMatch(Timing::repeats),
-              LeaderOnlyMethod.isAsync(method));
+              LeaderOnlyMethod.isAsync(method),
+              CronTicks.triggersOf(active, new EmbeddedValueResolver(beans)));
     }
 
     private static boolean hasFixedDelay(Scheduled it) {
@@ -202,7 +209,7 @@ record LeaderOnlyMethod(
         method.getReturnType() == void.class || schedule != Schedule.NONE,
         method.getParameterCount() == 0,
         catchUp(method, active, beans),
-        Timing.of(method, active),
+        Timing.of(method, active, beans),
         listener(method),
         fences);
   }

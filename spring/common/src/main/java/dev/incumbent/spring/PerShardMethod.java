@@ -1,5 +1,9 @@
 package dev.incumbent.spring;
 
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicReference;
+import java.time.Instant;
+import java.time.Duration;
 import static dev.incumbent.spring.LeaderOnlyInterceptor.HAS_SPRING_JDBC;
 
 import dev.incumbent.election.Coordinator;
@@ -42,7 +46,12 @@ final class PerShardMethod {
 
   private static final long SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** Longer than the repair of a member that died before a tick. */
+  private static final Duration REPAIR_TIME = Duration.ofMinutes(5);
+
   private final LeaderOnlyMethod method;
+  private final CronTicks ticks;
+  private final InstantSource clock;
   private final Shards shards;
   private final int maxFailures;
   private final SkippedCalls skipped;
@@ -54,9 +63,16 @@ final class PerShardMethod {
   /** By bean, for a method that catches up. */
   private final Map<Object, Call> latest = Collections.synchronizedMap(new IdentityHashMap<>());
 
+  /** The latest cron tick, for as long as an arriving shard may have missed it. */
+  private final AtomicReference<Optional<Tick>> latestTick = new AtomicReference<>(Optional.empty());
+
+  private record Tick(Instant at, Call call) {}
+
   PerShardMethod(
       LeaderOnlyMethod method, Shards shards, int maxFailures, LeaderElections elections) {
     this.method = method;
+    ticks = new CronTicks(method.timing().crons());
+    clock = elections::now;
     this.shards = shards;
     this.maxFailures = maxFailures;
     skipped = elections.newSkippedCalls();
@@ -95,6 +111,7 @@ final class PerShardMethod {
       latest.put(call.bean, call);
       skipped.awaitTurn(call.bean, method);
     }
+    ticks.findLatest(clock.instant()).ifPresent(it -> latestTick.set(Optional.of(new Tick(it, call))));
     call.run();
     calls.clearError();
     callers.check(call.visited.size());
@@ -103,12 +120,31 @@ final class PerShardMethod {
   /** Starts the catch-up calls that are due, and warns about runs that hold up other shards. */
   void check(long nowNanos) {
     running.forEach(it -> it.warnIfSlow(nowNanos));
+    Objects.requireNonNull(latestTick.get()).filter(it -> !it.call.busy).ifPresent(this::checkTick);
     for (Call call : new ArrayList<>(latest.values())) {
       if (!call.busy && !call.visited.containsAll(shards.owned())) {
         call.busy = true;
         skipped.keep(call.bean, method, call::catchUp);
         skipped.catchUp();
       }
+    }
+  }
+
+  /** Shards record no ticks, so a new owner cannot know whether the previous one ran this one. */
+  private void checkTick(Tick tick) {
+    List<Integer> arrived = shards.owned().stream().filter(tick.call.visited::add).toList();
+    if (!arrived.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "%s has possibly missed its tick at %s for %s shards of '%s' that have arrived since, starting with %s. See docs/guides/shards.md#nightly-work-on-every-shard."
+              .formatted(
+                  method.name(),
+                  tick.at,
+                  arrived.size(),
+                  shards.name(),
+                  arrived.stream().limit(MAX_REPORTED).toList()));
+    } else if (clock.instant().isAfter(tick.at.plus(REPAIR_TIME)) && shards.status().unowned() == 0) {
+      latestTick.updateAndGet(it -> it.filter(other -> !other.equals(tick)));
     }
   }
 

@@ -56,6 +56,22 @@ final class SkippedCalls {
     find(bean, method).orElseThrow().skipped.set(Optional.of(again));
   }
 
+  /** Keeps a call that its stop signal has ended, however long ago this replica started. */
+  synchronized void keepStopped(Object bean, LeaderOnlyMethod method, Runnable again) {
+    keep(bean, method, again);
+    find(bean, method).orElseThrow().isStopped = true;
+  }
+
+  /** A call has come to its own end. */
+  void finished(Object bean, LeaderOnlyMethod method) {
+    find(bean, method).filter(it -> !it.isKept()).ifPresent(it -> it.isStopped = false);
+  }
+
+  /** Whether a stopped call has yet to come to its own end. */
+  boolean hasStopped() {
+    return calls.stream().anyMatch(it -> it.isStopped);
+  }
+
   /** Forgets the kept call, because a newer one replaces it. */
   void forget(Object bean, LeaderOnlyMethod method) {
     find(bean, method).ifPresent(it -> it.skipped.set(Optional.empty()));
@@ -77,14 +93,21 @@ final class SkippedCalls {
     List<LatestCall> scheduled = new ArrayList<>();
     List<LatestCall> others = new ArrayList<>();
     for (LatestCall call : calls) {
-      boolean isJob = call.method.catchUp() == CatchUp.SCHEDULED;
-      if (call.isKept() && (isJob || isStartup)) {
-        (isJob && jobs.isPresent() ? scheduled : others).add(call);
+      boolean isJob = call.method.catchUp() != CatchUp.STARTUP;
+      if (!call.isKept() || !(isJob || isStartup || call.isStopped)) {
+        continue;
+      }
+      if (isJob && jobs.isPresent()) {
+        scheduled.add(call);
+      } else if (call.isStopped && others.stream().anyMatch(it -> it.isStopped)) {
+        // The two were running together, and the first may never return.
+        startInOrder(List.of(call));
+      } else {
+        others.add(call);
       }
     }
     if (!others.isEmpty()) {
-      new SimpleAsyncTaskExecutor("incumbent-catch-up-")
-          .execute(() -> others.forEach(LatestCall::run));
+      startInOrder(others);
     }
     try {
       for (LatestCall call : scheduled) {
@@ -99,12 +122,17 @@ final class SkippedCalls {
     }
   }
 
+  private static void startInOrder(List<LatestCall> due) {
+    new SimpleAsyncTaskExecutor("incumbent-catch-up-").execute(() -> due.forEach(LatestCall::run));
+  }
+
   private static final class LatestCall implements SchedulingAwareRunnable {
     private final Object bean;
     private final LeaderOnlyMethod method;
     private final AtomicReference<Optional<Runnable>> skipped =
         new AtomicReference<>(Optional.empty());
     private final ReentrantLock repeating = new ReentrantLock();
+    private volatile boolean isStopped;
 
     LatestCall(Object bean, LeaderOnlyMethod method) {
       this.bean = bean;

@@ -1,0 +1,76 @@
+package dev.incumbent.election.internal;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.spi.ForwardingLeadership;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One call's view of a leadership, which shows whether that call has read a set stop signal. Work
+ * that returns after that was interrupted, and work that never looked has finished. Incumbent's own
+ * code must therefore not read the signal through it.
+ *
+ * <p>Threads: thread-safe.
+ */
+public final class WatchedLeadership extends ForwardingLeadership {
+  private final StopSignal signal = new WatchedSignal();
+  private volatile boolean wasRead;
+  private volatile boolean hasStage;
+
+  public WatchedLeadership(Leadership granted) {
+    super(granted);
+  }
+
+  /** Whether the work has found the signal set, or has a stage that the signal has completed. */
+  public boolean hasSeenStop() {
+    return wasRead || (hasStage && granted.stopSignal().isSet());
+  }
+
+  @Override
+  public StopSignal stopSignal() {
+    return signal;
+  }
+
+  @Override
+  public <T> T call(Callable<T> work) throws Exception {
+    return granted.call(() -> CurrentLeadership.call(this, work));
+  }
+
+  private final class WatchedSignal implements StopSignal {
+    @Override
+    public Optional<Cause> cause() {
+      Optional<Cause> cause = granted.stopSignal().cause();
+      note(cause.isPresent());
+      return cause;
+    }
+
+    @Override
+    public void await() throws InterruptedException {
+      granted.stopSignal().await();
+      note(true);
+    }
+
+    @Override
+    public boolean await(Duration atMost) throws InterruptedException {
+      boolean isSet = granted.stopSignal().await(atMost);
+      note(isSet);
+      return isSet;
+    }
+
+    @Override
+    public CompletionStage<Cause> asStage() {
+      hasStage = true;
+      return granted.stopSignal().asStage();
+    }
+
+    private void note(boolean isSet) {
+      if (isSet) {
+        wasRead = true;
+      }
+    }
+  }
+}
