@@ -1,5 +1,8 @@
 package dev.incumbent.fencing.internal;
 
+import dev.incumbent.error.RejectedException;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.Failure;
 import dev.incumbent.election.WorkProblem;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,13 @@ public final class MissingHooks {
         System.getLogger("dev.incumbent.client").log(System.Logger.Level.WARNING, cause);
       }
     }
+  }
+
+  /** Reports the hook, and returns the error for the call that needs it. */
+  public static RejectedException rejection(String library, String consequence) {
+    report(library, consequence);
+    String cause = CAUSE.formatted(library, consequence);
+    return new RejectedException(Failure.of(FailureCode.REJECTED, cause));
   }
 
   public static List<WorkProblem> problems() {

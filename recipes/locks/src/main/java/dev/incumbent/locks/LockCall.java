@@ -66,13 +66,12 @@ final class LockCall {
         return reenter(call, body);
       }
     }
-    if (config.isInTransaction()) {
+    if (config.isInTransaction() || DsTransactions.isActive()) {
       throw rejected(
           "Cannot acquire %s inside a transaction, which would commit after the release."
                   .formatted(this)
               + " Acquire the lock first, and begin and commit the transaction in its body.");
     }
-    DsTransactions.noteLock();
     try {
       acquire();
       Observation following = LockFollower.start(holds);

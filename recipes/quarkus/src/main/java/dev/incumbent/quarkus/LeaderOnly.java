@@ -22,7 +22,8 @@ import java.lang.annotation.Target;
  * <p><b>On a replica that is not the leader</b>, calls to a {@code void} or {@code @Scheduled}
  * method are skipped. Any other method throws {@link dev.incumbent.error.RejectedException},
  * because its caller expects a result. So does every call from a job, or from inside a transaction
- * that began without this leadership.
+ * that began without this leadership. So does a call from the work of another election, unless the
+ * method is scheduled, an observer or a {@link #broadcast}.
  *
  * <p><b>At startup</b>, a call waits until the replica is elected, or sees the leader renew its
  * lease, for up to {@code incumbent.startup-wait}. <b>At shutdown</b>, a running call gets the stop
@@ -56,4 +57,12 @@ public @interface LeaderOnly {
    */
   @Nonbinding
   String[] fences() default {};
+
+  /**
+   * Declares that this is an {@code @Incoming} method whose every message reaches every replica.
+   * Otherwise the application does not start, because a standby would drop its messages. While the
+   * leader changes, all replicas can skip a message, or two can handle it.
+   */
+  @Nonbinding
+  boolean broadcast() default false;
 }

@@ -159,14 +159,13 @@ class BeanTableTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Methods", "Prototype"})
-  void reportsABeanThatIsCreatedTooEarly(String bean) throws Exception {
+  void rejectsABeanThatIsCreatedTooEarly(String bean) throws Exception {
     with(bean + " OrderedProcessor")
         .run(
             it ->
-                assertThat(misuses(it))
-                    .singleElement()
-                    .asString()
-                    .contains("'" + bean + "'", "no effect", "@Lazy"));
+                assertThat(it)
+                    .getFailure()
+                    .hasMessageContainingAll("'" + bean + "'", "no effect", "@Lazy"));
   }
 
   @ParameterizedTest

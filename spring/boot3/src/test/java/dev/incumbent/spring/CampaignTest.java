@@ -197,11 +197,10 @@ class CampaignTest {
   }
 
   @Test
-  void aMessageListenerGetsAWarningThatNamesTheAlternative() {
-    start(List.of(Orders.class), "a").close();
-    assertThat(log.text())
-        .containsOnlyOnce("Orders.on() has @KafkaListener and @LeaderOnly")
-        .contains("bind the container to the election with a LeaderLifecycle bean");
+  void aMessageListenerIsRejectedWithTheAlternative() {
+    assertThatThrownBy(() -> start(List.of(Orders.class), "a"))
+        .hasStackTraceContaining("Orders.on() has @KafkaListener and @LeaderOnly")
+        .hasStackTraceContaining("bind the container to the election with a LeaderLifecycle bean");
   }
 
   @Test

@@ -1,5 +1,10 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.error.RejectedException;
+import java.time.Duration;
+import dev.incumbent.locks.NamedLock;
+import dev.incumbent.locks.Locks;
+import dev.incumbent.Incumbent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -83,25 +88,21 @@ class DynamicDataSourceTest {
   }
 
   @Test
-  void callerThatLocksTwiceStoresItsWritesAndIsReported() throws Exception {
+  void k8_rejectsALockInsideTheTransaction() throws Exception {
     try (Replica replica = start("PostgreSQL")) {
-      Runnable twice =
-          () -> {
-            transfers.locked(() -> entries.add("2"));
-            transfers.locked(() -> entries.add("3"));
-          };
-      transfers.plain(twice);
-      assertThat(checks.takeEntries()).containsExactly("2", "3");
-      transfers.plain(
+      NamedLock plain = Locks.builder(replica.bean(Incumbent.class), "plain").buildNamed();
+      Runnable locking =
           () -> {
             entries.add("1");
-            twice.run();
-            entries.add("4");
-          });
-      assertThat(checks.takeEntries()).containsExactly("1", "2", "3", "4");
-      assertThat(problems(replica)).contains("misuse", "inside a @DSTransactional method");
+            assertThatThrownBy(() -> plain.call(Duration.ofMinutes(1), it -> it))
+                .isInstanceOf(RejectedException.class);
+            transfers.locked(() -> entries.add("2"));
+          };
+      assertThatThrownBy(() -> transfers.plain(locking))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("inside a @DSTransactional method");
+      assertThat(checks.takeEntries()).isEmpty();
 
-      // The thread's later transactions are atomic again.
       checks.run(transfers::plain, transfers::locked, entries::add);
     }
   }

@@ -245,9 +245,7 @@ class KafkaLifecycleTest {
     send(8);
 
     awaitAllSaved();
-    assertThat(problems(replica))
-        .anyMatch(it -> it.startsWith("FAILING"))
-        .noneMatch(it -> it.contains("can lose records"));
+    assertThat(problems(replica)).anyMatch(it -> it.startsWith("FAILING"));
   }
 
   private static Leadership endedLock(Replica replica) {
@@ -308,23 +306,43 @@ class KafkaLifecycleTest {
   }
 
   @Test
-  void reportsAResultThatTheCommitDoesNotWaitFor() {
-    try (Replica a = start("a", PlainFutures.class, "incumbent.campaign=false")) {
-      assertThat(problems(a))
-          .singleElement()
-          .asString()
-          .contains("MISUSE", "ordersOnLeader", "return void");
-    }
-    try (Replica a =
-        start("a", Futures.class, "incumbent.campaign=false", "errors=TRANSACTIONAL")) {
-      assertThat(problems(a)).singleElement().asString().contains("can lose records");
-    }
-    try (Replica a = start("a", FilteredFutures.class)) {
-      if (SpringBootVersion.getVersion().startsWith("3.")) {
-        assertThat(problems(a)).singleElement().asString().contains("can lose records");
-      } else {
+  void rejectsAResultThatTheCommitDoesNotWaitFor() {
+    assertThatThrownBy(() -> start("a", PlainFutures.class))
+        .hasStackTraceContaining("'ordersOnLeader' can lose records")
+        .hasStackTraceContaining("return void");
+    assertThatThrownBy(() -> start("a", Futures.class, "errors=TRANSACTIONAL"))
+        .hasStackTraceContaining("can lose records");
+    if (SpringBootVersion.getVersion().startsWith("3.")) {
+      assertThatThrownBy(() -> start("a", FilteredFutures.class))
+          .hasStackTraceContaining("can lose records");
+    } else {
+      try (Replica a = start("a", FilteredFutures.class)) {
         assertRedeliversRejectedRecord(a);
       }
+    }
+  }
+
+  @Test
+  void retryAndDeadLetterContainersAreBoundWithTheirListener() throws Exception {
+    try (Replica a = start("a", OrdersApplication.Retries.class)) {
+      send(1);
+
+      Await.until(() -> "the dead letter: " + column("what"), () -> column("what").size() == 1);
+      assertThat(column("what")).containsExactly("dead order 0");
+      assertThat(a.bean(Store.class).failures).hasValue(2);
+      Await.answer(a.bean(CampaignSwitch.class).switchOff());
+      assertThat(a.bean(KafkaListenerEndpointRegistry.class).getListenerContainers())
+          .hasSize(3)
+          .noneMatch(MessageListenerContainer::isRunning);
+    }
+  }
+
+  @Test
+  void aDeadLetterHandlerThatIsTurnedOffIsNotBound() {
+    try (Replica a = start("a", OrdersApplication.Retries.class, "dead-letters=false")) {
+      assertThat(a.bean(LeaderElections.class).bindComponents())
+          .extracting(it -> ((MessageListenerContainer) it.component()).getListenerId())
+          .containsExactly("orders", "orders-retry");
     }
   }
 

@@ -17,7 +17,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 
-/** A key that contains an object's identity is reported, and keeps its text. */
+/** A key that contains an object's identity is rejected. */
 class KeyOperandsTest {
   public static class Id {
     public final long value = 42;
@@ -116,20 +116,18 @@ class KeyOperandsTest {
   }
 
   @Test
-  void reportsTheClassOnceAndStillRunsTheCall() {
+  void k3_rejectsTheCallAndNamesTheClass() {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
         .withPropertyValues("incumbent.coordinator=mem:" + UUID.randomUUID())
         .withBean(Editor.class)
         .run(
             context -> {
-              for (Object id : List.of(new RecordId(42), new Id(), new Id())) {
-                assertThat(context.getBean(Editor.class).edit("acme", id)).isSameAs(id);
-              }
-              assertThat(BeanTableTest.misuses(context))
-                  .singleElement()
-                  .asString()
-                  .contains("Editor.edit()", Id.class.getName(), "toString()");
+              Editor editor = context.getBean(Editor.class);
+              assertThat(editor.edit("acme", new RecordId(42))).isEqualTo(new RecordId(42));
+              assertThatThrownBy(() -> editor.edit("acme", new Id()))
+                  .isInstanceOf(IllegalArgumentException.class)
+                  .hasMessageContainingAll("Editor.edit()", Id.class.getName(), "toString()");
             });
   }
 

@@ -239,11 +239,9 @@ class LeaderLifecycleTest {
   }
 
   @Test
-  void warnsOfLeaderOnlyOnStart() {
-    start("a", Annotated.class).stop();
-
-    assertThat(log.text())
-        .containsOnlyOnce("@LeaderOnly on Annotated.start() does not follow the leader");
+  void rejectsLeaderOnlyOnStart() {
+    assertThatThrownBy(() -> start("a", Annotated.class))
+        .hasStackTraceContaining("@LeaderOnly on Annotated.start() does not follow the leader");
   }
 
   static class Feed implements SmartLifecycle {

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,7 @@ import org.springframework.messaging.support.GenericMessage;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** A skipped {@code @LeaderOnly} call is a problem only if the application's setup loses it. */
+/** A skipped {@code @LeaderOnly} call is rejected only if the application's setup loses it. */
 @Tag("spring")
 @Isolated
 class LostCallsTest {
@@ -65,33 +66,10 @@ class LostCallsTest {
   }
 
   @Test
-  void l6_reportsAListenerOnceItHasSkippedAMessage() {
-    try (Replica leader = startLeader(Listeners.class);
-        Replica standby = start("b", Listeners.class)) {
-      send(leader, "orders");
-      assertThat(leader.bean(Listeners.class).handled()).containsExactly("orders");
-      assertThat(problems(leader)).isEmpty();
-      assertThat(problems(standby)).isEmpty();
-
-      send(standby, "orders");
-      send(standby, "orders");
-
-      assertThat(standby.bean(Listeners.class).handled()).isEmpty();
-      assertMisuse(standby, "Listeners.order() has @ServiceActivator", "broadcast = true");
-      assertThat(log.text()).containsOnlyOnce("A call was skipped");
-    }
-  }
-
-  @Test
-  void l6_reportsAListenerThatThrowsBecauseItReturnsAValue() {
-    try (Replica leader = startLeader(Listeners.class);
-        Replica standby = start("b", Listeners.class)) {
-      assertThatThrownBy(() -> send(standby, "quotes"))
-          .hasRootCauseInstanceOf(NotLeadingException.class);
-
-      assertThat(problems(leader)).isEmpty();
-      assertMisuse(standby, "Listeners.quote() has @ServiceActivator", "broadcast = true");
-    }
+  void l6_rejectsAListenerWithoutBroadcastEvenIfItReturnsAValue() {
+    assertThatThrownBy(() -> start("a", Quotes.class))
+        .rootCause()
+        .hasMessageContainingAll("Quotes.quote() has @ServiceActivator", "broadcast = true");
   }
 
   @Test
@@ -107,29 +85,30 @@ class LostCallsTest {
       assertThat(leader.bean(Listeners.class).handled()).containsExactly("prices");
       assertThat(standby.bean(Listeners.class).handled()).isEmpty();
       assertThat(problems(standby)).isEmpty();
-      assertThat(log.text()).contains("Listeners.order() has").doesNotContain("Listeners.price()");
     }
   }
 
   @Test
-  void l6_reportsAComponentWhoseStartWasSkipped() {
-    try (Replica leader = startLeader(Feed.class);
-        Replica standby = start("b", Feed.class)) {
-      leader.context().start();
-      standby.context().start();
-
-      assertThat(problems(leader)).isEmpty();
-      assertMisuse(standby, "Feed.start() does not follow the leader");
-    }
+  void l6_rejectsACallWhileBeansAreCreated() {
+    assertThatThrownBy(() -> start("a", Cache.class, EarlyLoader.class))
+        .rootCause()
+        .isInstanceOf(NotLeadingException.class)
+        .hasMessageContainingAll("Cache.load() did not run", "ApplicationRunner");
   }
 
   @Test
-  void l6_reportsACallWhileBeansAreCreatedUnlessSpringRepeatsIt() {
+  void l6_onlyReportsAnEarlyCallOfAMethodThatSpringCallsToo() {
     try (Replica only = start("a", Cache.class, EarlyCaller.class)) {
-      assertMisuse(only, "Cache.load() did not run", "before the application had started");
+      assertMisuse(only, "Cache.on() did not run", "before the application had started");
       assertThat(log.text())
-          .containsOnlyOnce("Cache.load() did not run")
+          .containsOnlyOnce("Cache.on() did not run")
           .containsOnlyOnce("Cache.refresh() did not run");
+    }
+  }
+
+  static class EarlyLoader {
+    EarlyLoader(Cache cache) {
+      cache.load();
     }
   }
 
@@ -137,6 +116,10 @@ class LostCallsTest {
   static class Cache {
     @LeaderOnly("job")
     public void load() {}
+
+    @EventListener
+    @LeaderOnly("job")
+    public void on(String event) {}
 
     @Scheduled(fixedDelay = 60_000)
     @LeaderOnly("job")
@@ -146,7 +129,7 @@ class LostCallsTest {
   static class EarlyCaller {
     EarlyCaller(Cache cache) {
       for (int i = 0; i < 2; i++) {
-        cache.load();
+        cache.on("changed");
         cache.refresh();
       }
     }
@@ -161,22 +144,10 @@ class LostCallsTest {
       return handled;
     }
 
-    @ServiceActivator(inputChannel = "orders")
-    @LeaderOnly("job")
-    public void order(String message) {
-      handled.add(message);
-    }
-
     @ServiceActivator(inputChannel = "prices")
     @LeaderOnly(value = "job", broadcast = true)
     public void price(String message) {
       handled.add(message);
-    }
-
-    @ServiceActivator(inputChannel = "quotes")
-    @LeaderOnly("job")
-    public String quote(String message) {
-      return message;
     }
 
     @LeaderOnly("job")
@@ -190,17 +161,11 @@ class LostCallsTest {
     public void poll() {}
   }
 
-  static class Feed implements Lifecycle {
-    @Override
+  static class Quotes {
+    @ServiceActivator(inputChannel = "quotes")
     @LeaderOnly("job")
-    public void start() {}
-
-    @Override
-    public void stop() {}
-
-    @Override
-    public boolean isRunning() {
-      return false;
+    public String quote(String message) {
+      return message;
     }
   }
 }

@@ -42,24 +42,33 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A library that lacks the starter's hook still works, and is reported once. */
+/** A library that lacks the starter's hook fails the call that needs it. */
 @Tag("spring")
 @Isolated // A second copy of Spring Boot configures the JVM's logging.
 class MissingHooksTest {
   @ParameterizedTest
   @CsvSource({
     "openView, org.springframework.orm, spring-orm, is rejected",
-    "openView, getEventEngine, hibernate-core, is rejected",
+    "openView, getEventEngine, hibernate-core, is rejected"
+  })
+  void reportsAJpaLibrary(String scenario, String hook, String library, String consequence)
+      throws Exception {
+    assertThat(ChangedLibrary.run(hook, getClass(), scenario, library))
+        .singleElement()
+        .asString()
+        .contains(library, consequence);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "myBatisScope, SqlSessionHolder, mybatis-spring, outdated rows",
     "bindEndpoints, messageListenerContainer, spring-integration-kafka, without the fence",
     "bindEndpoints, getTransactionManager, spring-kafka, without a rollback",
     "lock, getXID, dynamic-datasource, after a lock's release"
   })
-  void namesTheLibraryAndTheConsequence(
-      String scenario, String hook, String library, String consequence) throws Exception {
-    assertThat(ChangedLibrary.run(hook, getClass(), scenario, library))
-        .singleElement()
-        .asString()
+  void failsWhereTheHookIsNeeded(String scenario, String hook, String library, String consequence)
+      throws Exception {
+    assertThat(ChangedLibrary.failureOf(hook, getClass(), scenario))
         .contains(library, consequence);
   }
 
@@ -127,21 +136,13 @@ class MissingHooksTest {
     ComponentControl.of("source", new KafkaMessageSource<>(consumers, new ConsumerProperties("a")));
   }
 
-  /** The replica's health must list the library that is given, or else no problem. */
-  static void lock(String[] libraries) {
+  static void lock(String[] unused) {
     org.h2.Driver.load();
     List<Class<?>> beans =
         List.of(DynamicDataSourceTest.Database.class, DynamicDataSourceTest.Transfers.class);
     try (Replica replica = Replica.start(beans, "a", Replica.memory("hooks" + UUID.randomUUID()))) {
       replica.bean(DynamicDataSourceTest.Transfers.class).locked(() -> {});
-      Object problems = replica.bean(ReplicaStatus.class).details().get("problems");
-      if (libraries.length == 0) {
-        assertThat(problems).isNull();
-      } else {
-        assertThat(String.valueOf(problems))
-            .containsOnlyOnce("misuse")
-            .contains("name=" + libraries[0]);
-      }
+      assertThat(replica.bean(ReplicaStatus.class).details().get("problems")).isNull();
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import org.springframework.scheduling.annotation.Scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -213,16 +214,17 @@ class MisuseTest {
     assertThat(log.text().lines().filter(it -> it.contains("Harmless.bill() was called directly")))
         .hasSize(2)
         .allMatch(it -> it.contains("WARN") && it.contains("spring.ClusterJob "));
-    assertThat(log.text().lines().filter(it -> it.contains("does not evaluate")))
+    assertThat(log.text().lines().filter(it -> it.contains("it runs on every replica")))
         .hasSize(2)
-        .allMatch(it -> it.contains("WARN") && it.contains("spring.LeaderOnly "));
+        .allMatch(it -> it.contains("WARN") && it.contains("spring.ClusterLock "));
   }
 
   static class Harmless {
     @ClusterJob(name = "bill", cron = "-")
     public void bill() {}
 
-    @LeaderOnly("#{tenant}")
+    @Scheduled(cron = "-")
+    @ClusterLock(name = "relay")
     public void relay() {}
   }
 

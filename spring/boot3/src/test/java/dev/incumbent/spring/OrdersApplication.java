@@ -1,5 +1,10 @@
 package dev.incumbent.spring;
 
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.kafka.core.KafkaAdmin;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.annotation.DltHandler;
+import org.springframework.kafka.annotation.RetryableTopic;
 import dev.incumbent.election.CurrentLeadership;
 import java.util.List;
 import java.util.Map;
@@ -282,6 +287,32 @@ class OrdersApplication {
     @KafkaHandler
     Mono<Void> on(String order) {
       return Mono.fromRunnable(() -> store.save(order));
+    }
+  }
+
+  @EnableScheduling
+  static class Retries extends Bound {
+    @RetryableTopic(attempts = "2", autoStartDltHandler = "${dead-letters:}")
+    @KafkaListener(id = "orders", idIsGroup = false, topics = "${topic}", autoStartup = "false")
+    void on(String order) {
+      store.failures.incrementAndGet();
+      throw new IllegalStateException("a poison record");
+    }
+
+    @DltHandler
+    void onDeadLetter(String order) {
+      store.save(CurrentLeadership.find().map(it -> "dead ").orElse("unfenced ") + order);
+    }
+
+    @Bean
+    static KafkaTemplate<String, String> kafkaTemplate(
+        DefaultKafkaProducerFactory<String, String> producers) {
+      return new KafkaTemplate<>(producers);
+    }
+
+    @Bean
+    static KafkaAdmin admin(@Value("${broker}") String broker) {
+      return new KafkaAdmin(Map.of("bootstrap.servers", broker));
     }
   }
 }

@@ -165,15 +165,10 @@ class StartupTest {
   }
 
   @Test
-  void anExpressionInAnElectionNameGetsAWarningAndStaysTheName() {
-    try (Replica replica = start(List.of(Regional.class), database, "region=eu")) {
-      assertThat(replica.bean(LeaderElections.class).names())
-          .containsExactly("plain-eu", "sync-#{region}");
-      assertThat(log.text())
-          .containsOnlyOnce("does not evaluate")
-          .contains("Regional.sync()", "'sync-#{region}'", "${...}")
-          .doesNotContain("is ignored");
-    }
+  void rejectsAnExpressionInAnElectionName() {
+    assertThatThrownBy(() -> start(List.of(Regional.class), database, "region=eu"))
+        .rootCause()
+        .hasMessageContainingAll("Regional.sync()", "'sync-#{region}'", "${...}", "stop all replicas");
   }
 
   @Test

@@ -81,17 +81,9 @@ class TransactionAwareBeanTest {
   }
 
   @Test
-  void unforeseenProxyOfABeanIsReportedWithARemedyThatWorks() throws Exception {
-    try (Replica replica =
-        Replica.start(List.of(ProxyFromElsewhere.class, Transfers.class), "a", url)) {
-      assertThat(replica.bean(Incumbent.class).coordinator().problems())
-          .anyMatch(it -> it.cause().contains("Set incumbent.data-source=pool"));
-      replica
-          .bean(Transfers.class)
-          .locked(
-              () -> replica.bean(JdbcTemplate.class).update("INSERT INTO entry VALUES ('debit')"));
-      assertThat(checks.takeEntries()).containsExactly("debit");
-    }
+  void unforeseenProxyOfABeanIsRejectedWithARemedyThatWorks() throws Exception {
+    assertThatThrownBy(() -> start(ProxyFromElsewhere.class))
+        .hasStackTraceContaining("Set incumbent.data-source=pool");
     check(start(ProxyFromElsewhere.class, "incumbent.data-source=pool"));
   }
 
@@ -122,10 +114,15 @@ class TransactionAwareBeanTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(classes = {TemplateOnField.class, JpaOnField.class})
-  void beanThatCanBypassTheFenceIsReportedAndStillRollsBack(Class<?> database) {
-    try (Replica replica = Replica.start(List.of(database, Transfers.class), "a", url)) {
+  @Test
+  void rejectsJpaOnTheTarget() {
+    assertThatThrownBy(() -> start(JpaOnField.class))
+        .hasStackTraceContaining("Bean 'direct' can write without the fence");
+  }
+
+  @Test
+  void templateThatCanBypassTheFenceIsReportedAndStillRollsBack() {
+    try (Replica replica = Replica.start(List.of(TemplateOnField.class, Transfers.class), "a", url)) {
       assertThat(replica.bean(Incumbent.class).coordinator().problems())
           .anyMatch(it -> it.cause().startsWith("Bean 'direct' can write without the fence"));
       Runnable failing =

@@ -13,17 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Beside the rows: a method returns Kotlin's {@code Job}, as {@code = scope.launch { … }} does. */
 class WorkTableKotlinJobTest extends WorkTable {
-  @Test
-  void aLeaderOnlyOrLockedMethodIsReportedAndStillRuns() {
-    Replica a = start("a", List.of(Launching.class));
-
-    assertThat(problems(a))
-        .hasSize(2)
-        .allMatch(it -> it.startsWith("misuse") && it.contains("runBlocking"))
-        .anyMatch(it -> it.contains("Launching.relay() returns a Kotlin Job"))
-        .anyMatch(it -> it.contains("Launching.pay() returns a Kotlin Job"));
-    assertThat(a.bean(Launching.class).relay().isActive()).isTrue();
-    assertThat(a.bean(Launching.class).pay().isActive()).isTrue();
+  @ParameterizedTest
+  @ValueSource(classes = {Launching.class, LaunchingLock.class})
+  void aLeaderOnlyOrLockedMethodIsRejected(Class<?> bean) {
+    assertThatThrownBy(() -> start("a", List.of(bean)))
+        .rootCause()
+        .hasMessageContainingAll(bean.getSimpleName(), "returns a Kotlin Job", "runBlocking");
   }
 
   @ParameterizedTest
@@ -37,7 +32,9 @@ class WorkTableKotlinJobTest extends WorkTable {
     public Job relay() {
       return JobKt.Job((Job) null);
     }
+  }
 
+  static class LaunchingLock {
     @ClusterLock(name = "orders")
     public CompletableJob pay() {
       return JobKt.Job((Job) null);

@@ -1,5 +1,8 @@
 package dev.incumbent.spring;
 
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.testing.Await;
@@ -24,8 +27,15 @@ class WorkTableOtherElectionTest extends WorkTable {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CLUSTER_JOB")
-  void l6_warnsAtTheFirstCallAndReportsOneThatIsSkipped(WorkKind kind) {
-    Replica a = start("a", kind, BOOK, List.of(Ledger.class));
+  void l6_warnsAtTheFirstCallAndRejectsOneThatWouldBeSkipped(WorkKind kind) {
+    AtomicInteger thrown = new AtomicInteger();
+    Consumer<BeanFactory> book =
+        it -> {
+          if (catchThrowable(() -> BOOK.accept(it)) instanceof NotLeadingException) {
+            thrown.incrementAndGet();
+          }
+        };
+    Replica a = start("a", kind, book, List.of(Ledger.class));
     Await.until(() -> a.bean(Ledger.class).entries() > 1);
     assertThat(warnings("Ledger.book() is called by the work of another election")).hasSize(1);
     assertThat(problems(a)).isEmpty();
@@ -37,6 +47,26 @@ class WorkTableOtherElectionTest extends WorkTable {
     awaitProblem(a, "misuse ledger: A call of Ledger.book() by the work of another election");
     awaitCalls(a, 3);
     assertThat(warnings("Ledger.book()")).hasSize(2);
+    assertThat(thrown).hasPositiveValue();
+  }
+
+  @Test
+  void aScheduledMethodABroadcastAndAnEventListenerAreStillSkipped() {
+    Replica a = start("a", List.of(Skipped.class));
+    Await.until(() -> a.leads("ledger"));
+    AtomicInteger returned = new AtomicInteger();
+    Consumer<BeanFactory> calls =
+        it -> {
+          it.getBean(Skipped.class).poll();
+          it.getBean(Skipped.class).price();
+          it.getBean(Skipped.class).on("event");
+          returned.incrementAndGet();
+        };
+
+    Replica b = start("b", WorkKind.LEADER_ONLY, calls, List.of(Skipped.class));
+
+    Await.until(() -> returned.get() > 0);
+    assertThat(problems(b)).singleElement().asString().contains("Skipped.on()");
   }
 
   @Test
@@ -109,5 +139,19 @@ class WorkTableOtherElectionTest extends WorkTable {
     @EventListener(LeadershipStarted.class)
     @LeaderOnly("ledger")
     public void withoutIt() {}
+  }
+
+  @EnableScheduling
+  static class Skipped {
+    @Scheduled(fixedDelay = 60_000)
+    @LeaderOnly("ledger")
+    public void poll() {}
+
+    @LeaderOnly(value = "ledger", broadcast = true)
+    public void price() {}
+
+    @EventListener
+    @LeaderOnly("ledger")
+    public void on(String event) {}
   }
 }

@@ -23,7 +23,7 @@ import org.springframework.beans.factory.annotation.Autowired;
  * Row: the work calls a {@code @PerShard} method.
  *
  * <p>Needs a new mechanism: a call from a thread without the caller's leadership looks like a
- * request's. A job's call from another thread is reported like a leader's, and does not fail.
+ * request's.
  */
 class WorkTablePerShardCallTest extends WorkTable {
   private static final String COUNT = "incumbent.shards.tenants.count=4";
@@ -44,7 +44,7 @@ class WorkTablePerShardCallTest extends WorkTable {
 
   @ParameterizedTest
   @EnumSource
-  void l6_warnsAtTheFirstCallAndReportsShardsThatAreLeftOut(WorkKind kind) {
+  void l6_warnsAtTheFirstCallAndRejectsOneThatLeavesOutShards(WorkKind kind) {
     Replica a = start("a", kind, bill, List.of(Tenants.class), COUNT);
     awaitOwned(a, 4);
     calls = true;
@@ -58,9 +58,7 @@ class WorkTablePerShardCallTest extends WorkTable {
     awaitCalls(a, 2);
     assertThat(problems(a)).singleElement().asString().startsWith("misuse tenants: ");
     assertThat(warnings(FIRST_CALL)).hasSize(1);
-    assertThat(thrown.get() > 0)
-        .as("only a job's call throws")
-        .isEqualTo(kind == WorkKind.CLUSTER_JOB);
+    assertThat(thrown).hasPositiveValue();
   }
 
   @ParameterizedTest

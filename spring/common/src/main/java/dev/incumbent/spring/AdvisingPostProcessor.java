@@ -18,7 +18,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Advises the beans that {@code @Transactional} can reach, and reports the others.
+ * Advises the beans that {@code @Transactional} can reach, and rejects the others.
  *
  * <p>A bean in a circular reference is injected before it is initialized. Spring keeps that early
  * proxy only if post-processing ends with the plain bean. But schedulers, message listeners and
@@ -29,6 +29,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 abstract class AdvisingPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
     implements SmartInitializingSingleton {
   private static final long serialVersionUID = 1L;
+  private static final String TEST_OVERRIDES = "org.springframework.test.context.bean.override";
 
   private record Swap(Object bean, Object proxy) {}
 
@@ -144,11 +145,19 @@ abstract class AdvisingPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
       if (type != null
           && isEligible(type)
           && (!beans.containsSingleton(name) || lacksAdvice(name))) {
-        report(
-            name,
-            "was created before the post-processors, so Incumbent's annotations on it have no effect");
+        rejectEarlyBean(name);
       }
     }
+  }
+
+  /** A test's {@code @TestBean} is registered without post-processing too, and is no mistake. */
+  private void rejectEarlyBean(String name) {
+    String problem =
+        "was created before the post-processors, so Incumbent's annotations on it have no effect";
+    if (Stream.of(beans.getSingletonNames()).noneMatch(it -> it.startsWith(TEST_OVERRIDES))) {
+      throw new IllegalStateException(describe(name, problem));
+    }
+    report(name, problem);
   }
 
   private boolean lacksAdvice(String singleton) {
@@ -157,8 +166,11 @@ abstract class AdvisingPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
   }
 
   private void report(String name, String problem) {
-    String cause = "Bean '%s' %s. Inject it with @Lazy.".formatted(name, problem);
-    beans.getBean(Misuses.class).report(name, cause);
+    beans.getBean(Misuses.class).report(name, describe(name, problem));
+  }
+
+  private static String describe(String name, String problem) {
+    return "Bean '%s' %s. Inject it with @Lazy.".formatted(name, problem);
   }
 
   private final class Unwrapper implements BeanPostProcessor {

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import java.lang.reflect.Method;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import java.util.Optional;
@@ -68,6 +69,14 @@ final class AsyncListenerAdapter extends HandlerAdapter {
       return true;
     }
     return false;
+  }
+
+  /** The listener's method, unless it has several or none. */
+  static Optional<Method> findMethod(ContainerProperties properties) {
+    Object handler = field(unwrap(properties.getMessageListener()), "handlerMethod");
+    return field(handler, "invokerHandlerMethod") instanceof InvocableHandlerMethod single
+        ? Optional.of(single.getMethod())
+        : Optional.empty();
   }
 
   private static @Nullable Object unwrap(@Nullable Object listener) {

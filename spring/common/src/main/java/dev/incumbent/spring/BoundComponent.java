@@ -75,10 +75,6 @@ final class BoundComponent {
     return control.component == component;
   }
 
-  Optional<String> findMisuse() {
-    return control.findMisuse().map(it -> name + " " + it);
-  }
-
   Lifecycle component() {
     return control.component;
   }

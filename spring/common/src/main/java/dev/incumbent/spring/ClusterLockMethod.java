@@ -43,7 +43,7 @@ import org.springframework.util.function.SingletonSupplier;
 final class ClusterLockMethod {
   private static final ParameterNameDiscoverer PARAMETERS = new DefaultParameterNameDiscoverer();
   private static final String NO_TO_STRING =
-      "The key contains a %s, which has no toString(), so calls with equal values may not exclude each other. Use its fields in the key, or implement toString().";
+      "It contains a %s, which has no toString(), so calls with equal values would not exclude each other. Use its fields in the key, or implement toString().";
   private static final String BOXED =
       "It joins a boxed %s, such as a nullable one, whose text differs from that of the same value unboxed, so the two would not exclude each other. Join its property instead, as in #id.value.";
 
@@ -173,9 +173,8 @@ final class ClusterLockMethod {
       return (arguments, body) -> named.call(wait, body);
     }
     Locks group = builder.build();
-    Misuses misuses = beans.getBean(Misuses.class);
     return (arguments, body) ->
-        group.callAll(keys(key.get(), arguments, group, misuses), wait, body);
+        group.callAll(keys(key.get(), arguments, group), wait, body);
   }
 
   @Nullable Object call(@Nullable Object[] arguments, LockBody<@Nullable Object, Exception> body)
@@ -184,7 +183,7 @@ final class ClusterLockMethod {
   }
 
   private Collection<?> keys(
-      SpelExpression expression, @Nullable Object[] arguments, Locks group, Misuses misuses) {
+      SpelExpression expression, @Nullable Object[] arguments, Locks group) {
     var context = new MethodBasedEvaluationContext(null, method, arguments, PARAMETERS);
     context.setBeanResolver(new BeanFactoryResolver(beans));
     var operands = new KeyOperands(context);
@@ -203,9 +202,11 @@ final class ClusterLockMethod {
           throw new IllegalArgumentException(BOXED.formatted(boxed.get().getSimpleName()));
         }
       }
-      keys.stream()
-          .flatMap(it -> operands.withoutToString(String.valueOf(it)))
-          .forEach(it -> misuses.report(name, describe(NO_TO_STRING.formatted(it.getTypeName()))));
+      Optional<Class<?>> opaque =
+          keys.stream().flatMap(it -> operands.withoutToString(String.valueOf(it))).findAny();
+      if (opaque.isPresent()) {
+        throw new IllegalArgumentException(NO_TO_STRING.formatted(opaque.get().getTypeName()));
+      }
       return keys;
     } catch (ExpressionException | IllegalArgumentException e) {
       String problem =

@@ -14,7 +14,7 @@ import org.springframework.util.ClassUtils;
  * <p>Threads: one thread starts and stops; the component's threads use the other methods.
  */
 class ComponentControl {
-  private static final boolean HAS_KAFKA =
+  static final boolean HAS_KAFKA =
       isPresent("org.springframework.kafka.listener.MessageListenerContainer");
   private static final boolean HAS_INTEGRATION =
       isPresent("org.springframework.integration.endpoint.AbstractPollingEndpoint");
@@ -29,7 +29,7 @@ class ComponentControl {
   }
 
   static ComponentControl of(String name, Lifecycle component) {
-    return (HAS_KAFKA ? KafkaContainerControl.find(component) : Optional.<ComponentControl>empty())
+    return (HAS_KAFKA ? KafkaContainerControl.find(name, component) : Optional.<ComponentControl>empty())
         .or(() -> HAS_INTEGRATION ? PollerControl.find(name, component) : Optional.empty())
         .or(() -> ListenerContainerControl.find(component))
         .orElseGet(() -> new ComponentControl(component));
@@ -46,11 +46,6 @@ class ComponentControl {
 
   void doStart() {
     component.start();
-  }
-
-  /** How the component can lose work, as the rest of a sentence that starts with its name. */
-  Optional<String> findMisuse() {
-    return Optional.empty();
   }
 
   /** Throws if it is running, but cannot continue under this leadership. */

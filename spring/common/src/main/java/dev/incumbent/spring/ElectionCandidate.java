@@ -405,11 +405,11 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   /** A skipped call is routine on a standby, and a warning if it may have run nowhere. */
-  void skipped(LeaderOnlyMethod method, Misuses misuses) {
+  void skipped(LeaderOnlyMethod method, boolean isListener, Misuses misuses) {
     lastSkipNanos = System.nanoTime();
     boolean isExpected = isOutOfService() || ElectionCampaign.isInListener();
     if (!isExpected && environment.isEmpty()) {
-      reportEarlyCall(method, misuses);
+      reportEarlyCall(method, isListener, misuses);
       return;
     }
     Optional<String> problem = campaign.filter(it -> !isExpected).flatMap(this::findProblem);
@@ -421,12 +421,18 @@ final class ElectionCandidate implements WorkWatch.Duty {
     }
   }
 
-  /** Every replica loses the startup thread's call. Another thread has only met a slow start. */
-  private void reportEarlyCall(LeaderOnlyMethod method, Misuses misuses) {
-    if (isStartupThread() && method.catchUp() == CatchUp.NEVER) {
-      misuses.report(election, TOO_EARLY.formatted(method.name()));
+  /**
+   * Every replica loses the startup thread's call. Another thread has only met a slow start, and a
+   * listener of many events may not need the early ones.
+   */
+  private void reportEarlyCall(LeaderOnlyMethod method, boolean isListener, Misuses misuses) {
+    String message = TOO_EARLY.formatted(method.name());
+    if (!isStartupThread() || method.catchUp() != CatchUp.NEVER) {
+      misuses.warnOnce(LeaderOnly.class, message);
+    } else if (isListener || method.schedule() != Schedule.NONE) {
+      misuses.report(election, message);
     } else {
-      misuses.warnOnce(LeaderOnly.class, TOO_EARLY.formatted(method.name()));
+      throw new NotLeadingException(message);
     }
   }
 

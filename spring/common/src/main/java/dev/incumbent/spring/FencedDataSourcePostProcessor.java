@@ -96,9 +96,8 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
     if (shared.isPresent()) {
       shared.get().updateAndGet(it -> fence(it, pool));
     } else if (poolBean.isPresent()) {
-      // Other beans may already have the pool, so only the proxy's own connections can be fenced.
-      startupChecks.add(() -> aware.reportUnfenced(poolBean.get()));
-      return around(bean);
+      // Other beans may already have the pool.
+      afterStartup(() -> aware.rejectUnfenced(poolBean.get()));
     } else {
       var target = new ReplacedTarget(pool, around(pool));
       proxy.setTargetDataSource(target.fenced());
@@ -108,7 +107,7 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
       targetUsers =
           (user, name) -> {
             if (adopt.test(user)) {
-              afterStartup(() -> aware.reportBypass(name));
+              afterStartup(() -> aware.reportBypass(name, user));
             }
           };
       // Beans that are still being created are post-processed later.

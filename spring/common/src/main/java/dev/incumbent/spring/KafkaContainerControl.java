@@ -21,13 +21,15 @@ final class KafkaContainerControl extends ComponentControl {
   /** The field of Spring Integration's Kafka endpoints. It has no getter. */
   private static final String CONTAINER_FIELD = "messageListenerContainer";
 
+  private static final String NOT_AWAITED =
+      " can lose records: its listener returns an asynchronous result, but Spring Kafka commits the offset without waiting for it. Wait for the result in the listener, and return void.";
+
   private final AbstractMessageListenerContainer<?, ?> container;
   private final Executor threads;
   private final RejectedRecords rejected = new RejectedRecords();
-  private final boolean keepsRejected;
 
   private KafkaContainerControl(
-      Lifecycle component, AbstractMessageListenerContainer<?, ?> container) {
+      String name, Lifecycle component, AbstractMessageListenerContainer<?, ?> container) {
     super(component);
     this.container = container;
     ContainerProperties properties = container.getContainerProperties();
@@ -35,11 +37,13 @@ final class KafkaContainerControl extends ComponentControl {
     threads = own != null ? own : new SimpleAsyncTaskExecutor(container.getListenerId() + "-C-");
     properties.setListenerTaskExecutor(this::execute);
     RejectedRecordHandler.install(container, rejected);
-    keepsRejected = AsyncListenerAdapter.install(properties, rejected);
+    if (!AsyncListenerAdapter.install(properties, rejected)) {
+      throw new IllegalStateException(name + NOT_AWAITED);
+    }
     container.pause();
   }
 
-  static Optional<ComponentControl> find(Lifecycle component) {
+  static Optional<ComponentControl> find(String name, Lifecycle component) {
     Object target =
         Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(component), component);
     if (isEndpoint(target.getClass())) {
@@ -49,13 +53,13 @@ final class KafkaContainerControl extends ComponentControl {
               ? fields.getPropertyValue(CONTAINER_FIELD)
               : null;
       if (!(target instanceof AbstractMessageListenerContainer)) {
-        MissingHooks.report(
+        throw MissingHooks.rejection(
             "spring-integration-kafka",
-            "the consumers of a bound endpoint write without the fence");
+            "the consumers of a bound endpoint would write without the fence");
       }
     }
     return target instanceof AbstractMessageListenerContainer<?, ?> container
-        ? Optional.of(new KafkaContainerControl(component, container))
+        ? Optional.of(new KafkaContainerControl(name, component, container))
         : Optional.empty();
   }
 
@@ -85,15 +89,6 @@ final class KafkaContainerControl extends ComponentControl {
       taskEnded();
       throw e;
     }
-  }
-
-  @Override
-  Optional<String> findMisuse() {
-    return keepsRejected
-        ? Optional.empty()
-        : Optional.of(
-            "can lose records: its listener returns an asynchronous result, but Spring Kafka commits"
-                + " the offset without waiting for it. Wait for the result in the listener, and return void.");
   }
 
   @Override

@@ -91,4 +91,8 @@ public final class LeaderLifecycle {
   public LeaderLifecycle fences(String... beanNames) {
     return new LeaderLifecycle(election, component, stopTimeout, List.of(beanNames));
   }
+
+  LeaderLifecycle with(Lifecycle other) {
+    return new LeaderLifecycle(election, () -> other, stopTimeout, fences);
+  }
 }

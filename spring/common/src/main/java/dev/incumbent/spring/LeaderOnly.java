@@ -18,14 +18,14 @@ import java.lang.annotation.Target;
  *
  * <p><b>On a replica that is not the leader</b>, calls to a {@code void} or {@code @Scheduled}
  * method are skipped. Any other method throws {@link NotLeadingException}, because its caller
- * expects a result. That includes calls from the work of another election, which get a warning. A
- * call from a {@link ClusterJob} throws.
+ * expects a result. So does a call from the work of another election, unless the method is
+ * scheduled, an event listener or a {@link #broadcast}. A call from a {@link ClusterJob} throws.
  *
  * <p><b>At startup</b>, a call waits until the replica is elected, or sees the leader renew its
  * lease. So the first run of a job, a runner and a startup listener all run on the leader. If the
  * coordinator does not answer within {@code incumbent.startup-wait}, the call is skipped with a
- * warning. So is a call made while beans are still being created, for example from
- * {@code @PostConstruct}; if that loses work, it is also reported as a problem.
+ * warning. A call made while beans are still being created, as from {@code @PostConstruct}, would
+ * run nowhere. It throws, unless the method is scheduled, a runner or an event listener.
  *
  * <p>A new leader makes up for the {@code fixedDelay} or {@code fixedRate} call that it skipped
  * last, and in its first hour for runners and startup listeners. It makes up for its latest skipped
@@ -112,9 +112,8 @@ public @interface LeaderOnly {
 
   /**
    * Declares that this is a message listener whose every message reaches every replica, as with one
-   * consumer group per replica. Otherwise a listener gets a warning at startup, and the first
-   * message that it skips is reported as a {@link dev.incumbent.election.WorkProblem.Kind#MISUSE}.
-   * It does not change which calls run.
+   * consumer group per replica. Otherwise the application does not start, because a standby would
+   * drop its messages.
    *
    * <p>Not guaranteed: that each message is handled once. While the leader changes, all replicas
    * can skip a message, or two can handle it. To lose none, use a {@link LeaderLifecycle}.

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import org.springframework.context.ApplicationListener;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -53,6 +54,8 @@ record LeaderOnlyMethod(
 
   private static final String DROPS_MESSAGES =
       "%s has @%s and @LeaderOnly: a standby receives its share of the messages and drops them. Remove @LeaderOnly, and bind the container to the election with a LeaderLifecycle bean. If every replica receives every message, set broadcast = true on @LeaderOnly instead.";
+  private static final String NOT_EVALUATED =
+      "The election of %s is named '%s', but #{...} is not evaluated. Use a property placeholder, ${...}. That renames the election, so stop all replicas before you deploy it.";
   private static final String NEVER_STARTS =
       "@LeaderOnly on %s does not follow the leader: Spring calls it once, so a standby never starts, and a former leader never stops. Remove the annotation, and bind the bean to the election with a LeaderLifecycle bean.";
 
@@ -148,22 +151,39 @@ record LeaderOnlyMethod(
   }
 
   /**
-   * Explains why a skipped call loses work, unless the leader gets a call of its own.
+   * Rejects a method whose skipped call loses work, because the leader gets no call of its own.
    *
    * @param type the class of the bean, which may have inherited {@code method}
    */
-  Optional<String> findLossIfSkipped(Class<?> type, Method method) {
+  void requireNoLossIfSkipped(Class<?> type, Method method) {
+    if (schedule != Schedule.NONE || catchUp != CatchUp.NEVER) {
+      return;
+    }
     if (Lifecycle.class.isAssignableFrom(type)
         && method.getName().equals("start")
         && method.getParameterCount() == 0) {
-      return Optional.of(NEVER_STARTS.formatted(name));
+      throw new IllegalStateException(NEVER_STARTS.formatted(name));
     }
-    return listener
-        .filter(it -> !isBroadcast(method))
-        .map(it -> DROPS_MESSAGES.formatted(name, it));
+    if (listener.isPresent() && !isBroadcast(method)) {
+      throw new IllegalStateException(DROPS_MESSAGES.formatted(name, listener.get()));
+    }
   }
 
-  private static boolean isBroadcast(Method method) {
+  static boolean isEventListener(Method method) {
+    return AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
+        || (ApplicationListener.class.isAssignableFrom(method.getDeclaringClass())
+            && method.getName().equals("onApplicationEvent"));
+  }
+
+  private static String election(String declared, String user, ConfigurableListableBeanFactory beans) {
+    String election = Objects.requireNonNullElse(beans.resolveEmbeddedValue(declared), declared);
+    if (election.contains("#{")) {
+      throw new IllegalStateException(NOT_EVALUATED.formatted(user, election));
+    }
+    return election;
+  }
+
+  static boolean isBroadcast(Method method) {
     LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
     return annotation != null && annotation.broadcast();
   }
@@ -181,9 +201,7 @@ record LeaderOnlyMethod(
     requireNotSuspending(method, "@LeaderOnly");
     requireEffective(method, LeaderOnly.class);
     requireDoneOnReturn(method, "@LeaderOnly", beans);
-    String election =
-        Objects.requireNonNullElse(
-            beans.resolveEmbeddedValue(annotation.value()), annotation.value());
+    String election = election(annotation.value(), name(method), beans);
     List<String> fences = FenceBeans.names(annotation.fences(), beans);
     return Optional.of(of(method, election, fences, beans));
   }
@@ -217,9 +235,10 @@ record LeaderOnlyMethod(
   /** Describes a {@link LeaderLifecycle} bean, which takes part in its election like a method. */
   static LeaderOnlyMethod of(
       String bean, LeaderLifecycle binding, ConfigurableListableBeanFactory beans) {
+    String name = "LeaderLifecycle '" + bean + "'";
     return new LeaderOnlyMethod(
-        "LeaderLifecycle '" + bean + "'",
-        Objects.requireNonNullElse(beans.resolveEmbeddedValue(binding.election), binding.election),
+        name,
+        election(binding.election, name, beans),
         Schedule.NONE,
         true,
         false,

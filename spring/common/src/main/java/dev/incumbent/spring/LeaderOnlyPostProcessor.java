@@ -1,6 +1,5 @@
 package dev.incumbent.spring;
 
-import dev.incumbent.spring.internal.Misuses;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +32,6 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  */
 final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
   private static final long serialVersionUID = 1L;
-  private static final String NOT_EVALUATED =
-      "@LeaderOnly on %s does not evaluate #{...}, so all replicas share one election named '%s'. Use a property placeholder, ${...}.";
   private static final String KOTLIN_JOB =
       "%s returns a Kotlin Job, whose coroutine continues without the method's lock or leadership. Replace launch or async with runBlocking.";
 
@@ -86,11 +83,11 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
     List<LeaderOnlyMethod> methods = new ArrayList<>();
     for (Method method : MethodIntrospector.selectMethods(type, LeaderOnlyPostProcessor::isOurs)) {
       interceptor.find(method).ifPresent(methods::add);
-      interceptor.find(method).ifPresent(it -> warnOfDeclaration(it, type, method));
+      interceptor.find(method).ifPresent(it -> it.requireNoLossIfSkipped(type, method));
       if (isKotlinJob(method.getReturnType())
           && (interceptor.find(method).isPresent()
               || AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class))) {
-        elections.misuses().report(beanName, KOTLIN_JOB.formatted(LeaderOnlyMethod.name(method)));
+        throw new IllegalStateException(KOTLIN_JOB.formatted(LeaderOnlyMethod.name(method)));
       }
       if (AnnotatedElementUtils.hasAnnotation(method, Unfenced.class)) {
         LeaderOnlyMethod.requireEffective(method, Unfenced.class);
@@ -109,18 +106,6 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
   private static boolean isKotlinJob(Class<?> type) {
     return type.getName().equals("kotlinx.coroutines.Job")
         || Stream.of(type.getInterfaces()).anyMatch(LeaderOnlyPostProcessor::isKotlinJob);
-  }
-
-  private void warnOfDeclaration(LeaderOnlyMethod declared, Class<?> type, Method method) {
-    Misuses misuses = beans.getBean(Misuses.class);
-    if (declared.election().contains("#{")) {
-      // Evaluating it would rename an election that earlier versions are running.
-      misuses.warnOnce(
-          LeaderOnly.class, NOT_EVALUATED.formatted(declared.name(), declared.election()));
-    }
-    declared
-        .findLossIfSkipped(type, method)
-        .ifPresent(it -> misuses.warnOnce(LeaderOnly.class, it));
   }
 
   private static boolean isOurs(Method method) {

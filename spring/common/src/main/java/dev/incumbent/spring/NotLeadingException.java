@@ -2,7 +2,8 @@ package dev.incumbent.spring;
 
 /**
  * Thrown when a {@link LeaderOnly} method that returns a value is called on a replica that is not
- * the leader. The method did not run.
+ * the leader. A {@code void} method throws it too if no replica would run the call: from the work of
+ * another election, or while the beans are being created. The method did not run.
  */
 public final class NotLeadingException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
@@ -13,5 +14,9 @@ public final class NotLeadingException extends IllegalStateException {
             + " did not run: this replica is not the leader of election '"
             + election
             + "'. Call it on the leader, or make it void so that other replicas skip it.");
+  }
+
+  NotLeadingException(String message) {
+    super(message);
   }
 }

@@ -22,9 +22,8 @@ import java.lang.annotation.Target;
  * startup listener catch up on shards that arrive after their latest call. As with
  * {@code @Transactional}, a call from within the same bean bypasses the annotation.
  *
- * <p>A job or a leader that calls the method covers only its own replica's shards, which is
- * reported. The call of a {@link ClusterJob} throws {@link IllegalStateException} unless that
- * replica owns all of them.
+ * <p>A job or a leader that calls the method covers only its own replica's shards, so the call
+ * throws {@link IllegalStateException} unless that replica owns all of them.
  *
  * <p>To keep a shard's state in memory, load and store it in a {@link ShardListener}.
  *

@@ -6,8 +6,8 @@ import dev.incumbent.spring.internal.Misuses;
 import java.util.Optional;
 
 /**
- * Reports calls of one {@link PerShard} method from a job or a leader. Those run on one replica, so
- * the shards of the others are left out. A job fails, because its run would count as a success.
+ * Rejects calls of one {@link PerShard} method from a job or a leader that leave out shards. Such
+ * callers run on one replica, so no other replica makes the call.
  *
  * <p>Threads: thread-safe.
  */
@@ -19,7 +19,7 @@ record PerShardCallers(String method, Shards shards, Misuses misuses) {
    * Checks the calling thread's work.
    *
    * @param covered how many shards the call will run for, or has run for
-   * @throws IllegalStateException if it is a job, and that is not all of them
+   * @throws IllegalStateException if it is a job or a leader, and that is not all of them
    */
   void check(int covered) {
     Optional<String> job = ClusterJobMethod.findCurrentJob().map(it -> "Job '" + it + "'");
@@ -37,9 +37,7 @@ record PerShardCallers(String method, Shards shards, Misuses misuses) {
           "%s cannot run %s for every shard of '%s', because this replica does not own them all.%s"
               .formatted(caller, method, shards.name(), REMEDY);
       misuses.reportOncePer(this, shards.name(), message);
-      if (job.isPresent()) {
-        throw new IllegalStateException(message);
-      }
+      throw new IllegalStateException(message);
     }
   }
 

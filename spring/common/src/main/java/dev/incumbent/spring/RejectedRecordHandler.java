@@ -60,9 +60,9 @@ final class RejectedRecordHandler implements CommonErrorHandler {
     String second = "transactionManager";
     BeanWrapperImpl bean = new BeanWrapperImpl(properties);
     if (bean.isWritableProperty(second) && !bean.isReadableProperty(second)) {
-      MissingHooks.report(
+      throw MissingHooks.rejection(
           "spring-kafka",
-          "a container with a transactionManager retries a failed record without a rollback");
+          "a container with a transactionManager would retry a failed record without a rollback");
     }
     return properties.getKafkaAwareTransactionManager() != null
         || (bean.isReadableProperty(second) && bean.getPropertyValue(second) != null);

@@ -1,5 +1,8 @@
 package dev.incumbent.spring;
 
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcOperations;
+import org.springframework.jdbc.core.JdbcOperations;
+import org.jspecify.annotations.Nullable;
 import dev.incumbent.spring.internal.Misuses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,10 +53,10 @@ record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) 
         .findFirst();
   }
 
-  void reportUnfenced(String target) {
+  void rejectUnfenced(String target) {
     String cause =
         "Data source '%s' is a TransactionAwareDataSourceProxy whose target is not fenced, and MyBatis and transaction managers use that target. Set incumbent.data-source=%s.";
-    beans.getBean(Misuses.class).report(name, cause.formatted(name, target));
+    throw new IllegalStateException(cause.formatted(name, target));
   }
 
   /** Throws if a target that the fence has replaced is also a bean. */
@@ -66,9 +69,13 @@ record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) 
     }
   }
 
-  void reportBypass(String user) {
+  /** A template may only read, or join fenced transactions. JPA's transactions are never fenced. */
+  void reportBypass(String user, @Nullable Object bean) {
     String cause =
         "Bean '%s' can write without the fence, because it uses the target of the TransactionAwareDataSourceProxy '%s' directly. Declare that target as a bean, and set incumbent.data-source to it.";
+    if (!(bean instanceof JdbcOperations || bean instanceof NamedParameterJdbcOperations)) {
+      throw new IllegalStateException(cause.formatted(user, name));
+    }
     beans.getBean(Misuses.class).report(name, cause.formatted(user, name));
   }
 }

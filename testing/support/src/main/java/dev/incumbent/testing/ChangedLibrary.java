@@ -1,5 +1,6 @@
 package dev.incumbent.testing;
 
+import java.lang.reflect.InvocationTargetException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.incumbent.election.WorkProblem;
@@ -55,6 +56,20 @@ public final class ChangedLibrary extends ClassLoader {
       return (List<String>) causes.invoke(null);
     } finally {
       thread.setContextClassLoader(own);
+    }
+  }
+
+  /** Like {@link #run}, for a scenario that must fail. Returns the message of its root cause. */
+  public static String failureOf(String name, Class<?> test, String method, String... arguments)
+      throws ReflectiveOperationException {
+    try {
+      throw new AssertionError("It succeeded, and reported " + run(name, test, method, arguments));
+    } catch (InvocationTargetException e) {
+      Throwable root = e;
+      while (root.getCause() != null) {
+        root = root.getCause();
+      }
+      return String.valueOf(root.getMessage());
     }
   }
 

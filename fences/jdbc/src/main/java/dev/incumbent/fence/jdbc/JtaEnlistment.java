@@ -29,7 +29,7 @@ final class JtaEnlistment {
       find("com.atomikos.icatch.CompositeTransaction", "setRollbackOnly");
 
   private static final String UNCHECKED =
-      "a connection that serves several JTA transactions can write without the fence's check";
+      "a connection that serves several JTA transactions could write without the fence's check";
 
   private final Connection pooled;
   private volatile @Nullable Object transaction;
@@ -40,21 +40,21 @@ final class JtaEnlistment {
 
   /** Remembers the connection's current JTA transaction, or that it has none. */
   void remember() throws SQLException {
-    reportMissingHooks();
     transaction = current();
   }
 
-  private void reportMissingHooks() {
+  /** Throws if the pool no longer shows its transactions. */
+  void requireHooks() {
     if ((ATOMIKOS_MANAGER == null || ATOMIKOS_TRANSACTION == null || ATOMIKOS_ROLLBACK == null)
         && DriverProxy.isOf("com.atomikos.", pooled)) {
-      MissingHooks.report("atomikos", UNCHECKED + ", or report a rejected commit as successful");
+      throw MissingHooks.rejection("atomikos", UNCHECKED + ", or report a rejected commit as successful");
     }
     // By parts of the name, to include a later major version and Tomcat's repackaged copy.
     String type = pooled.getClass().getName();
     if (type.contains(".dbcp")
         && type.contains(".managed.")
         && (DBCP_CONTEXT == null || !DBCP_CONTEXT.getDeclaringClass().isInstance(pooled))) {
-      MissingHooks.report("commons-dbcp", UNCHECKED);
+      throw MissingHooks.rejection("commons-dbcp", UNCHECKED);
     }
   }
 

@@ -11,15 +11,11 @@ final class MysqlLocators {
 
   static boolean isLocator(Object value) {
     Class<?> type = value.getClass();
-    // The driver's class named Blob is a copy in memory.
-    if (value instanceof Blob
-        && type.getName().startsWith("com.mysql.")
-        && !type.getName().endsWith(".Blob")
-        && !MissingHooks.isPresent(LOCATOR, type.getClassLoader())) {
-      MissingHooks.report(
-          "mysql-connector-j",
-          "with emulateLocators, a Blob's writes in autocommit mode are not fenced");
-    }
-    return type.getName().equals(LOCATOR);
+    // If the driver renames it, any of its blobs may be one. The class named Blob is a copy.
+    return type.getName().equals(LOCATOR)
+        || (value instanceof Blob
+            && type.getName().startsWith("com.mysql.")
+            && !type.getName().endsWith(".Blob")
+            && !MissingHooks.isPresent(LOCATOR, type.getClassLoader()));
   }
 }

@@ -56,14 +56,14 @@ final class PostgresObjects {
 
   /** The driver's other methods all call one of these. */
   private static final class FencedLargeObjects extends LargeObjectManager {
-    // The JVM accepts a method that no longer overrides one, and nothing would call it.
-    static {
+    /** The JVM accepts a method that no longer overrides one, and nothing would call it. */
+    private static void requireHooks() {
       try {
         LargeObjectManager.class.getMethod("open", long.class, int.class, boolean.class);
         LargeObjectManager.class.getMethod("createLO", int.class);
         LargeObjectManager.class.getMethod("delete", long.class);
       } catch (NoSuchMethodException e) {
-        MissingHooks.report("pgjdbc", "writes through its LargeObjectManager can bypass the fence");
+        throw MissingHooks.rejection("pgjdbc", "writes through its LargeObjectManager could bypass the fence");
       }
     }
 
@@ -71,6 +71,7 @@ final class PostgresObjects {
 
     FencedLargeObjects(BaseConnection driver, FencedConnection fenced) throws SQLException {
       super(driver);
+      requireHooks();
       this.fenced = fenced;
     }
 

@@ -1,5 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
+import java.lang.reflect.Proxy;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.incumbent.testing.ChangedLibrary.NOTHING;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
-/** A pool or driver that lacks the fence's hook still works, and is reported once. */
+/** A pool or driver that lacks the fence's hook fails the call that needs it. */
 final class MissingHooksTest {
   @ParameterizedTest
   @CsvSource({
@@ -36,10 +38,10 @@ final class MissingHooksTest {
   })
   @Tag("h2")
   @ResourceLock("Atomikos")
-  void reportsAJtaPool(String pool, String hook, String library) throws Exception {
-    assertThat(run(hook, pool, H2Database.INSTANCE))
-        .singleElement()
-        .asString()
+  void rejectsAJtaPool(String pool, String hook, String library) {
+    assertThatThrownBy(() -> run(hook, pool, H2Database.INSTANCE))
+        .rootCause()
+        .message()
         .contains(library, "without the fence's check");
   }
 
@@ -54,24 +56,20 @@ final class MissingHooksTest {
 
   @Test
   @Tag("mariadb")
-  void reportsAnUnknownLocatorOfMysqlsDriver() throws Exception {
+  void fencesAnUnknownLocatorOfMysqlsDriver() throws Exception {
     Database locators = MysqlDatabase.mysql().with("emulateLocators=true");
 
-    assertThat(run("BlobFromLocator", "readBlobs", locators))
-        .singleElement()
-        .asString()
-        .contains("mysql-connector-j", "not fenced");
-    assertThat(run("BlobFromLocator", "readBlobs", MysqlDatabase.mysql())).isEmpty();
+    assertThat(run("BlobFromLocator", "readBlobs", locators)).isEmpty();
     assertThat(run(NOTHING, "readBlobs", locators)).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"createLO", NOTHING})
+  @Test
   @Tag("postgresql")
-  void reportsOnlyALargeObjectMethodThatTheFenceNoLongerOverrides(String hook) throws Exception {
-    assertThat(run(hook, "createLargeObjects", PostgresDatabase.require()))
-        .hasSize(hook.equals(NOTHING) ? 0 : 1)
-        .allMatch(it -> it.contains("pgjdbc") && it.contains("bypass the fence"));
+  void rejectsLargeObjectsOnlyIfTheFenceNoLongerOverridesAMethod() throws Exception {
+    assertThat(run(NOTHING, "createLargeObjects", PostgresDatabase.require())).isEmpty();
+    assertThatThrownBy(() -> run("createLO", "createLargeObjects", PostgresDatabase.require()))
+        .rootCause()
+        .hasMessageContainingAll("pgjdbc", "bypass the fence");
   }
 
   private static List<String> run(String hook, String scenario, Database database)
@@ -154,6 +152,7 @@ final class MissingHooksTest {
       try (ResultSet rows = leader.connection.createStatement().executeQuery(query)) {
         while (rows.next()) {
           assertThat(rows.getBlob(2).length()).isPositive();
+          assertThat(Proxy.isProxyClass(rows.getBlob(2).getClass())).as("is fenced").isTrue();
         }
       }
     }

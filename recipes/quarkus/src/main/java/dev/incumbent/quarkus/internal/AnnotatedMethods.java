@@ -135,6 +135,11 @@ public final class AnnotatedMethods {
         "Quarkus ignores annotations on an interface's default method. Move it to the bean's class.");
     boolean isLocked = called.isAnnotationPresent(ClusterLock.class);
     require(isLocked || annotation != LockKey.class, "The method takes no lock. Add @ClusterLock.");
+    require(
+        annotation != LeaderOnly.class
+            || !has(called, "Incomings?")
+            || called.getAnnotation(LeaderOnly.class).broadcast(),
+        "A standby would receive its share of the messages and drop them. Remove the annotation. If every replica receives every message, set broadcast = true instead.");
     boolean isAsynchronous =
         supertypes(method.getReturnType()).anyMatch(it -> it.getName().matches(ASYNCHRONOUS))
             || method.toString().contains("kotlin.coroutines.Continuation");

@@ -1,5 +1,6 @@
 package dev.incumbent.quarkus.internal;
 
+import java.util.stream.Stream;
 import static dev.incumbent.error.FailureCode.REJECTED;
 import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
 import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
@@ -38,6 +39,8 @@ final class LeaderMethods {
       "its caller is a job, which can run on any replica. Call a method without @LeaderOnly.";
   private static final String IN_TRANSACTION =
       "its caller's transaction would commit unfenced. Put @LeaderOnly on the method that begins the transaction.";
+  private static final String FROM_OTHER =
+      "the work of another election called it, and this replica does not lead '%s'. Use one election for both, or call a method without @LeaderOnly.";
   private static final String ON_STANDBY =
       "this replica does not lead '%s'. Call it on the leader, or make it void so that other replicas skip it.";
 
@@ -57,6 +60,9 @@ final class LeaderMethods {
         it -> {
           LeaderOnly declared = it.method().getAnnotation(LeaderOnly.class);
           ElectionName name = new ElectionName(settings.resolve(declared.value())).composed();
+          require(
+              !name.value().contains("#{"),
+              "#{...} is not evaluated. Use a property placeholder, ${...}. That renames the election, so stop all replicas before you deploy it.");
           List<String> own = settings.resolve(declared.fences());
           require(
               own.equals(fences.computeIfAbsent(name, any -> own)),
@@ -69,6 +75,13 @@ final class LeaderMethods {
     if (settings.campaigns()) {
       elections.values().forEach(it -> it.campaign(settings.candidate(), settings.startupWait()));
     }
+  }
+
+  /** Whether the leader gets a call of its own, or the caller does not know the method. */
+  static boolean mayBeSkipped(Method method) {
+    return AnnotatedMethods.has(method, "Schedule[ds]")
+        || method.getAnnotation(LeaderOnly.class).broadcast()
+        || Stream.of(method.getParameters()).anyMatch(it -> it.isAnnotationPresent(Observes.class));
   }
 
   /** Quarkus checks security at 150, and begins transactions at 200. */
@@ -108,6 +121,9 @@ final class LeaderMethods {
       // Quarkus requires a @Scheduled method that is not asynchronous to be void too.
       if (method.getReturnType() != void.class) {
         throw notRun(REJECTED, method, ON_STANDBY.formatted(candidate.election));
+      }
+      if (caller.isPresent() && !mayBeSkipped(method)) {
+        throw notRun(REJECTED, method, FROM_OTHER.formatted(candidate.election));
       }
       candidate.skipped(AnnotatedMethods.name(method), caller.isPresent());
       return null;

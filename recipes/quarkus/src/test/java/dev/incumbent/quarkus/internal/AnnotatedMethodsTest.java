@@ -1,5 +1,8 @@
 package dev.incumbent.quarkus.internal;
 
+import jakarta.enterprise.event.Observes;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Retention;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,6 +42,42 @@ final class AnnotatedMethodsTest {
   void rejectsADefaultMethodBecauseItWouldRunOnEveryReplica() {
     assertThatThrownBy(() -> AnnotatedMethods.find(Defaulted.class))
         .hasMessageContaining("default method");
+  }
+
+  @Test
+  void rejectsAMessageListenerWithoutBroadcast() {
+    assertThatThrownBy(() -> AnnotatedMethods.find(Orders.class))
+        .hasMessageContainingAll("Orders.on()", "drop them", "broadcast = true");
+  }
+
+  @Test
+  void anotherElectionsWorkMaySkipOnlyABroadcastOrAnObserver() {
+    assertThat(AnnotatedMethods.find(Prices.class))
+        .filteredOn(LeaderMethods::mayBeSkipped)
+        .extracting(Method::getName)
+        .containsExactlyInAnyOrder("on", "observe");
+  }
+
+  /** It is recognized by its simple name. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Incoming {}
+
+  static class Orders {
+    @Incoming
+    @LeaderOnly("orders")
+    void on(String order) {}
+  }
+
+  static class Prices {
+    @Incoming
+    @LeaderOnly(value = "prices", broadcast = true)
+    void on(String price) {}
+
+    @LeaderOnly("prices")
+    void observe(@Observes String event) {}
+
+    @LeaderOnly("prices")
+    void book() {}
   }
 
   @Test

@@ -43,7 +43,11 @@ public final class OpenView implements AutoCloseable {
    */
   public OpenView(@Nullable Object @Nullable [] arguments) {
     rejectUnknownView();
-    clearMyBatisCaches();
+    if (!clearMyBatisCaches()) {
+      throw MissingHooks.rejection(
+          "mybatis-spring",
+          "a lock or a @LeaderOnly method could read outdated rows from its caller's session cache");
+    }
     if (HAS_JPA && (isInScope() || !views().isEmpty())) {
       // A connection from before the leadership may lead to a read replica.
       releaseConnection();
@@ -68,7 +72,7 @@ public final class OpenView implements AutoCloseable {
 
   @Override
   public void close() {
-    clearMyBatisCaches();
+    var unused = clearMyBatisCaches();
     if (sessions != null) {
       sessions.close();
       // The body's connection belongs to its leadership.
@@ -162,10 +166,10 @@ public final class OpenView implements AutoCloseable {
     }
   }
 
-  /** MyBatis writes nothing by itself, so its session needs no more than this. */
-  private static void clearMyBatisCaches() {
+  /** MyBatis writes nothing by itself, so its session needs no more. Returns false if it fails. */
+  private static boolean clearMyBatisCaches() {
     if (!isInScope()) {
-      return;
+      return true;
     }
     for (var resource : TransactionSynchronizationManager.getResourceMap().entrySet()) {
       Object holder = resource.getValue();
@@ -173,10 +177,9 @@ public final class OpenView implements AutoCloseable {
       if (holder.getClass().getName().equals("org.mybatis.spring.SqlSessionHolder")) {
         ((SqlSessionHolder) holder).getSqlSession().clearCache();
       } else if (HAS_MYBATIS && resource.getKey() instanceof SqlSessionFactory) {
-        MissingHooks.report(
-            "mybatis-spring",
-            "a lock or a @LeaderOnly method can read outdated rows from its caller's session cache");
+        return false;
       }
     }
+    return true;
   }
 }

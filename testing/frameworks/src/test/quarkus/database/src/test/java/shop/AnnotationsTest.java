@@ -160,6 +160,9 @@ public class AnnotationsTest {
       assertThatThrownBy(() -> work.lead(() -> ""))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("does not lead 'relay'");
+      assertThatThrownBy(() -> work.leadHourly(() -> work.leadOrSkip(() -> {})))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("another election");
       assertThat(health.getReadiness().isDown()).isFalse();
       assertThat(health.getReadiness().getPayload().toString())
           .contains("\"election relay\":\"standby\"");
@@ -278,6 +281,11 @@ public class AnnotationsTest {
     @Transactional(rollbackOn = Exception.class)
     Object lead(Callable<Object> body) throws Exception {
       return body.call();
+    }
+
+    @LeaderOnly("hourly")
+    void leadHourly(Runnable body) {
+      body.run();
     }
 
     @LeaderOnly("relay")
