@@ -1,9 +1,9 @@
 package dev.incumbent.fencing.internal;
 
-import dev.incumbent.error.RejectedException;
-import dev.incumbent.error.FailureCode;
-import dev.incumbent.error.Failure;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,10 +1,5 @@
 package dev.incumbent.spring;
 
-import dev.incumbent.error.RejectedException;
-import java.time.Duration;
-import dev.incumbent.locks.NamedLock;
-import dev.incumbent.locks.Locks;
-import dev.incumbent.Incumbent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -14,12 +9,17 @@ import com.baomidou.dynamic.datasource.annotation.DSTransactional;
 import com.baomidou.dynamic.datasource.aop.DynamicDataSourceAnnotationAdvisor;
 import com.baomidou.dynamic.datasource.aop.DynamicLocalTransactionInterceptor;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.Incumbent;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.JdbcFence;
+import dev.incumbent.locks.Locks;
+import dev.incumbent.locks.NamedLock;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.stacks.StackChecks;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executors;

@@ -68,8 +68,7 @@ class MissingHooksTest {
   })
   void failsWhereTheHookIsNeeded(String scenario, String hook, String library, String consequence)
       throws Exception {
-    assertThat(ChangedLibrary.failureOf(hook, getClass(), scenario))
-        .contains(library, consequence);
+    assertThat(ChangedLibrary.failureOf(hook, getClass(), scenario)).contains(library, consequence);
   }
 
   @ParameterizedTest

@@ -168,7 +168,8 @@ class StartupTest {
   void rejectsAnExpressionInAnElectionName() {
     assertThatThrownBy(() -> start(List.of(Regional.class), database, "region=eu"))
         .rootCause()
-        .hasMessageContainingAll("Regional.sync()", "'sync-#{region}'", "${...}", "stop all replicas");
+        .hasMessageContainingAll(
+            "Regional.sync()", "'sync-#{region}'", "${...}", "stop all replicas");
   }
 
   @Test

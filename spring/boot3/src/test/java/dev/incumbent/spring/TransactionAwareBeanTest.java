@@ -122,7 +122,8 @@ class TransactionAwareBeanTest {
 
   @Test
   void templateThatCanBypassTheFenceIsReportedAndStillRollsBack() {
-    try (Replica replica = Replica.start(List.of(TemplateOnField.class, Transfers.class), "a", url)) {
+    try (Replica replica =
+        Replica.start(List.of(TemplateOnField.class, Transfers.class), "a", url)) {
       assertThat(replica.bean(Incumbent.class).coordinator().problems())
           .anyMatch(it -> it.cause().startsWith("Bean 'direct' can write without the fence"));
       Runnable failing =

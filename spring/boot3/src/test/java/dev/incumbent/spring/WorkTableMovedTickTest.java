@@ -23,8 +23,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /**
  * Row: the work moves during a tick. The other kinds have one election, whose hand-over waits for
- * the running call.
- * {@link WorkTableMissedTickTest} has the ticks that are due between two owners.
+ * the running call. {@link WorkTableMissedTickTest} has the ticks that are due between two owners.
  */
 class WorkTableMovedTickTest extends WorkTable {
   private static final String COUNT = "incumbent.shards.tenants.count=8";

@@ -1,8 +1,8 @@
 package dev.incumbent.spring;
 
-import java.lang.reflect.Method;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

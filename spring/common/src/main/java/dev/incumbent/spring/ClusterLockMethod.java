@@ -173,8 +173,7 @@ final class ClusterLockMethod {
       return (arguments, body) -> named.call(wait, body);
     }
     Locks group = builder.build();
-    return (arguments, body) ->
-        group.callAll(keys(key.get(), arguments, group), wait, body);
+    return (arguments, body) -> group.callAll(keys(key.get(), arguments, group), wait, body);
   }
 
   @Nullable Object call(@Nullable Object[] arguments, LockBody<@Nullable Object, Exception> body)
@@ -182,8 +181,7 @@ final class ClusterLockMethod {
     return lock.get().call(arguments, body);
   }
 
-  private Collection<?> keys(
-      SpelExpression expression, @Nullable Object[] arguments, Locks group) {
+  private Collection<?> keys(SpelExpression expression, @Nullable Object[] arguments, Locks group) {
     var context = new MethodBasedEvaluationContext(null, method, arguments, PARAMETERS);
     context.setBeanResolver(new BeanFactoryResolver(beans));
     var operands = new KeyOperands(context);

@@ -29,7 +29,9 @@ class ComponentControl {
   }
 
   static ComponentControl of(String name, Lifecycle component) {
-    return (HAS_KAFKA ? KafkaContainerControl.find(name, component) : Optional.<ComponentControl>empty())
+    return (HAS_KAFKA
+            ? KafkaContainerControl.find(name, component)
+            : Optional.<ComponentControl>empty())
         .or(() -> HAS_INTEGRATION ? PollerControl.find(name, component) : Optional.empty())
         .or(() -> ListenerContainerControl.find(component))
         .orElseGet(() -> new ComponentControl(component));

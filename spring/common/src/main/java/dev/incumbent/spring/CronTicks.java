@@ -71,6 +71,8 @@ final class CronTicks {
   }
 
   private Optional<Instant> after(Instant instant) {
-    return triggers.stream().flatMap(it -> it.next(instant).stream()).min(Comparator.naturalOrder());
+    return triggers.stream()
+        .flatMap(it -> it.next(instant).stream())
+        .min(Comparator.naturalOrder());
   }
 }

@@ -1,6 +1,5 @@
 package dev.incumbent.spring;
 
-import dev.incumbent.election.Elections;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.LeadershipListener;
@@ -13,6 +12,7 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
 import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;

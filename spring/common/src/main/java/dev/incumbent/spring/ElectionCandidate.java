@@ -1,11 +1,10 @@
 package dev.incumbent.spring;
 
-import java.time.InstantSource;
-import dev.incumbent.election.Elections;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Elections;
 import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
@@ -21,6 +20,7 @@ import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
 import dev.incumbent.spring.internal.Misuses;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

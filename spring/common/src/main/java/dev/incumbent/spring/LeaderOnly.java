@@ -31,8 +31,8 @@ import java.lang.annotation.Target;
  * last, and in its first hour for runners and startup listeners. It makes up for its latest skipped
  * cron tick if no leader has started that (<a href="{@docRoot}/guarantees.html#L-12">L-12</a>).
  *
- * <p><b>A runner or startup listener</b> that has read a set stop signal, or has thrown after it, is
- * called again in this replica's next leadership. One that returns without looking has finished;
+ * <p><b>A runner or startup listener</b> that has read a set stop signal, or has thrown after it,
+ * is called again in this replica's next leadership. One that returns without looking has finished;
  * the signal of a lock that it holds does not count. Until then the JVM stays alive, and {@code
  * SpringApplication.exit} returns 1. Such an exception is logged, and does not fail the start.
  *

@@ -1,6 +1,5 @@
 package dev.incumbent.spring;
 
-import org.springframework.context.ApplicationListener;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -18,6 +17,7 @@ import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
@@ -175,7 +175,8 @@ record LeaderOnlyMethod(
             && method.getName().equals("onApplicationEvent"));
   }
 
-  private static String election(String declared, String user, ConfigurableListableBeanFactory beans) {
+  private static String election(
+      String declared, String user, ConfigurableListableBeanFactory beans) {
     String election = Objects.requireNonNullElse(beans.resolveEmbeddedValue(declared), declared);
     if (election.contains("#{")) {
       throw new IllegalStateException(NOT_EVALUATED.formatted(user, election));

@@ -1,9 +1,5 @@
 package dev.incumbent.spring;
 
-import java.time.InstantSource;
-import java.util.concurrent.atomic.AtomicReference;
-import java.time.Instant;
-import java.time.Duration;
 import static dev.incumbent.spring.LeaderOnlyInterceptor.HAS_SPRING_JDBC;
 
 import dev.incumbent.election.Coordinator;
@@ -15,6 +11,9 @@ import dev.incumbent.spring.internal.jpa.OpenView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -29,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.util.ReflectionUtils;
 
@@ -64,7 +64,8 @@ final class PerShardMethod {
   private final Map<Object, Call> latest = Collections.synchronizedMap(new IdentityHashMap<>());
 
   /** The latest cron tick, for as long as an arriving shard may have missed it. */
-  private final AtomicReference<Optional<Tick>> latestTick = new AtomicReference<>(Optional.empty());
+  private final AtomicReference<Optional<Tick>> latestTick =
+      new AtomicReference<>(Optional.empty());
 
   private record Tick(Instant at, Call call) {}
 
@@ -111,7 +112,9 @@ final class PerShardMethod {
       latest.put(call.bean, call);
       skipped.awaitTurn(call.bean, method);
     }
-    ticks.findLatest(clock.instant()).ifPresent(it -> latestTick.set(Optional.of(new Tick(it, call))));
+    ticks
+        .findLatest(clock.instant())
+        .ifPresent(it -> latestTick.set(Optional.of(new Tick(it, call))));
     call.run();
     calls.clearError();
     callers.check(call.visited.size());
@@ -143,7 +146,8 @@ final class PerShardMethod {
                   arrived.size(),
                   shards.name(),
                   arrived.stream().limit(MAX_REPORTED).toList()));
-    } else if (clock.instant().isAfter(tick.at.plus(REPAIR_TIME)) && shards.status().unowned() == 0) {
+    } else if (clock.instant().isAfter(tick.at.plus(REPAIR_TIME))
+        && shards.status().unowned() == 0) {
       latestTick.updateAndGet(it -> it.filter(other -> !other.equals(tick)));
     }
   }

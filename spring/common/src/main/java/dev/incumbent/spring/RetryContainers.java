@@ -41,7 +41,8 @@ record RetryContainers(ConfigurableListableBeanFactory beans) {
   private boolean isDeadLetterOff(MessageListenerContainer main) {
     return AsyncListenerAdapter.findMethod(main.getContainerProperties())
             .map(it -> AnnotatedElementUtils.findMergedAnnotation(it, RetryableTopic.class))
-            .map(it -> new EmbeddedValueResolver(beans).resolveStringValue(it.autoStartDltHandler()))
+            .map(
+                it -> new EmbeddedValueResolver(beans).resolveStringValue(it.autoStartDltHandler()))
             .filter("false"::equalsIgnoreCase)
             .isPresent()
         || beans.getBeanProvider(RetryTopicConfiguration.class).stream()
@@ -51,6 +52,7 @@ record RetryContainers(ConfigurableListableBeanFactory beans) {
   }
 
   private static String[] topics(MessageListenerContainer container) {
-    return Objects.requireNonNullElse(container.getContainerProperties().getTopics(), new String[0]);
+    return Objects.requireNonNullElse(
+        container.getContainerProperties().getTopics(), new String[0]);
   }
 }

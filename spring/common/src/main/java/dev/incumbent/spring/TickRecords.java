@@ -1,8 +1,5 @@
 package dev.incumbent.spring;
 
-import java.time.InstantSource;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.EndReason;
@@ -15,6 +12,7 @@ import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -72,7 +72,10 @@ final class TickRecords {
   private Instant mark = Instant.EPOCH;
 
   TickRecords(
-      SkippedCalls calls, InstantSource clock, Supplier<Optional<Elections>> coordinator, Runnable catchUpAgain) {
+      SkippedCalls calls,
+      InstantSource clock,
+      Supplier<Optional<Elections>> coordinator,
+      Runnable catchUpAgain) {
     this.calls = calls;
     this.clock = clock;
     this.coordinator = coordinator;

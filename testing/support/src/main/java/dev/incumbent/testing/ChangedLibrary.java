@@ -1,12 +1,12 @@
 package dev.incumbent.testing;
 
-import java.lang.reflect.InvocationTargetException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.fencing.internal.MissingHooks;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.sql.DriverManager;

@@ -47,7 +47,8 @@ final class JtaEnlistment {
   void requireHooks() {
     if ((ATOMIKOS_MANAGER == null || ATOMIKOS_TRANSACTION == null || ATOMIKOS_ROLLBACK == null)
         && DriverProxy.isOf("com.atomikos.", pooled)) {
-      throw MissingHooks.rejection("atomikos", UNCHECKED + ", or report a rejected commit as successful");
+      throw MissingHooks.rejection(
+          "atomikos", UNCHECKED + ", or report a rejected commit as successful");
     }
     // By parts of the name, to include a later major version and Tomcat's repackaged copy.
     String type = pooled.getClass().getName();

@@ -63,7 +63,8 @@ final class PostgresObjects {
         LargeObjectManager.class.getMethod("createLO", int.class);
         LargeObjectManager.class.getMethod("delete", long.class);
       } catch (NoSuchMethodException e) {
-        throw MissingHooks.rejection("pgjdbc", "writes through its LargeObjectManager could bypass the fence");
+        throw MissingHooks.rejection(
+            "pgjdbc", "writes through its LargeObjectManager could bypass the fence");
       }
     }
 

@@ -1,13 +1,13 @@
 package dev.incumbent.fence.jdbc;
 
-import java.lang.reflect.Proxy;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.incumbent.testing.ChangedLibrary.NOTHING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.atomikos.icatch.jta.UserTransactionManager;
 import com.atomikos.jdbc.AtomikosDataSourceBean;
 import dev.incumbent.testing.ChangedLibrary;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.util.List;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** A pool or driver that lacks the fence's hook fails the call that needs it. */

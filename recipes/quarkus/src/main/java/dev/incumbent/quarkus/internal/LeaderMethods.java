@@ -1,6 +1,5 @@
 package dev.incumbent.quarkus.internal;
 
-import java.util.stream.Stream;
 import static dev.incumbent.error.FailureCode.REJECTED;
 import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
 import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Campaigns in the elections of {@link LeaderOnly} methods, and runs their calls. Thread-safe. */

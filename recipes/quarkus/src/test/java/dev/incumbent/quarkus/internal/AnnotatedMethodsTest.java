@@ -1,8 +1,5 @@
 package dev.incumbent.quarkus.internal;
 
-import jakarta.enterprise.event.Observes;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.annotation.Retention;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +8,10 @@ import dev.incumbent.quarkus.ClusterJob;
 import dev.incumbent.quarkus.ClusterLock;
 import dev.incumbent.quarkus.LeaderOnly;
 import dev.incumbent.quarkus.LockKey;
+import jakarta.enterprise.event.Observes;
 import jakarta.transaction.Transactional;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.Method;
 import java.time.Instant;
 import java.util.List;
