@@ -36,6 +36,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +66,12 @@ public final class Shards implements AutoCloseable {
   public static final int MAX_COUNT = 16_384;
 
   private static final long COUNT_CHECK_SECONDS = 5;
+  private static final Duration FIRST_OWNER_WAIT = Duration.ofSeconds(10);
 
   private final ShardConfig config;
   private final LiveShardHost host;
   private final ShardMember member;
+  private volatile BooleanSupplier onDemand = () -> false;
 
   private Shards(Builder builder, AsyncShardWork work) {
     config = builder.config();
@@ -155,6 +158,10 @@ public final class Shards implements AutoCloseable {
             .filter(it -> it.candidate().value().equals(config.member()));
     if (current.isEmpty()) {
       requireNoTransaction(shard);
+      if (onDemand.getAsBoolean()) {
+        // Had this member joined earlier, it might own the shard by now.
+        var unused = member.awaitOwner(shard, it -> true, FIRST_OWNER_WAIT);
+      }
     }
     Leadership leadership =
         current
@@ -224,6 +231,7 @@ public final class Shards implements AutoCloseable {
    */
   public Optional<ShardOwner> awaitOwner(int shard, Duration timeout) throws InterruptedException {
     requireShard(shard);
+    var unused = onDemand.getAsBoolean();
     return member.awaitOwner(shard, it -> true, timeout);
   }
 
@@ -235,6 +243,7 @@ public final class Shards implements AutoCloseable {
   public Optional<ShardOwner> awaitOwner(int shard, ShardOwner refused, Duration timeout)
       throws InterruptedException {
     requireShard(shard);
+    var unused = onDemand.getAsBoolean();
     return member.awaitOwner(shard, Predicate.not(refused::equals), timeout);
   }
 
@@ -315,6 +324,17 @@ public final class Shards implements AutoCloseable {
         Level.INFO,
         "Joining shard group '%s' as %s. Its shard count is %s."
             .formatted(name(), config.member(), count()));
+  }
+
+  /**
+   * Lets a framework that postpones {@link #join} learn that a caller needs a shard.
+   *
+   * @param joins runs before each {@link #call} and {@link #awaitOwner}, and returns whether it has
+   *     just joined
+   */
+  @ApiStatus.Internal
+  public void onDemand(BooleanSupplier joins) {
+    onDemand = joins;
   }
 
   private void requireSameCount(ShardRoster roster) {
@@ -493,10 +513,9 @@ public final class Shards implements AutoCloseable {
     }
 
     /**
-     * Sets the hook that stores and drops a shard's state (H-6). It runs once for each {@link
-     * #onOpen} that returned, or without that hook for each start of the work: after the stop
-     * signal, the work's stage, and the last call. This member does not open the shard again before
-     * it has returned.
+     * Sets the hook that drops a shard's state (H-6). It runs once for each {@link #onOpen} that
+     * returned, or without that hook for each start of the work: after the stop signal, the work's
+     * stage, and the last call. This member does not open the shard again before it has returned.
      *
      * <p>The release waits for it within the drain timeout, which it shares with the work and the
      * calls. Failed work gets a stop signal too. If the hook throws under a valid lease, that is
@@ -505,7 +524,7 @@ public final class Shards implements AutoCloseable {
      * <p>After a lost lease or an abandonment it runs late, when another member may own the shard,
      * and must only drop the state. So check {@link Leadership#remaining}, store through a fence as
      * {@code WriterIdentity.of(leadership)}, and drop the state in {@code finally}. It does not run
-     * if the process dies.
+     * if the process dies, so store each update before you acknowledge it.
      */
     public Builder onClose(ShardHook value) {
       onClose = Optional.of(blocking(Objects.requireNonNull(value, "onClose")::run));

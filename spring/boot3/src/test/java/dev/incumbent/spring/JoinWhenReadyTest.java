@@ -1,13 +1,16 @@
 package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.boot.availability.ReadinessState.ACCEPTING_TRAFFIC;
 import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAFFIC;
 
 import dev.incumbent.shards.Shards;
+import dev.incumbent.spring.IncumbentShardsAutoConfiguration.GroupLifecycle;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -18,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -29,6 +34,7 @@ import org.springframework.context.support.GenericApplicationContext;
 class JoinWhenReadyTest {
   private static final String COUNT = "incumbent.shards.routed.count=4";
   private static final String WHEN_READY = "incumbent.shards.routed.join-when-ready=true";
+  private static final String ADDRESS = "incumbent.shards.routed.address=http://127.0.0.1:1";
   private static final String JOINED = "Joining shard group 'routed'";
 
   @RegisterExtension final ConsoleLog log = new ConsoleLog();
@@ -66,6 +72,58 @@ class JoinWhenReadyTest {
 
       Await.until(() -> owned(a) == 4);
     }
+  }
+
+  @Test
+  void aGroupWithAnAddressWaitsByDefault() {
+    Consumer<ConfigurableApplicationContext> runner =
+        context -> {
+          assertThat(context.getBean(Shards.class).ownerOf(0)).isEmpty();
+          assertThat(log.text()).doesNotContain(JOINED);
+        };
+    try (Replica a = start(runner, "a", COUNT, ADDRESS)) {
+      Await.until(() -> owned(a) == 4);
+    }
+    String never = "incumbent.shards.routed.join-when-ready=false";
+    start(it -> assertThat(log.text()).contains("as b#"), "b", COUNT, ADDRESS, never).close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"await", "call", "limit"})
+  void theDefaultWaitEndsWhenARunnerNeedsAShardOrNeverReturns(String cause) {
+    Consumer<ConfigurableApplicationContext> runner =
+        context -> {
+          Shards shards = context.getBean(Shards.class);
+          assertThatCode(
+                  () -> {
+                    switch (cause) {
+                      case "await" -> shards.awaitOwner(0, Duration.ofMinutes(1)).orElseThrow();
+                      case "call" -> shards.call(0, () -> 1);
+                      default ->
+                          context
+                              .getBean(GroupLifecycle.class)
+                              .limitWait(List.of(shards), Duration.ZERO);
+                    }
+                  })
+              .doesNotThrowAnyException();
+          Await.until(() -> shards.owned().size() == 4);
+        };
+
+    start(runner, "a", COUNT, ADDRESS).close();
+
+    assertThat(log.text()).containsOnlyOnce(JOINED);
+  }
+
+  @Test
+  void aChosenWaitDoesNotEndEarly() {
+    Consumer<ConfigurableApplicationContext> runner =
+        context -> {
+          assertThatThrownBy(() -> context.getBean(Shards.class).call(0, () -> 1))
+              .hasMessageContaining("routed");
+          assertThat(log.text()).doesNotContain(JOINED);
+        };
+
+    start(runner, "a", COUNT, ADDRESS, WHEN_READY).close();
   }
 
   @Test

@@ -7,16 +7,20 @@ import dev.incumbent.shards.ShardMetrics;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.threads.internal.Daemon;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -48,6 +52,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @ConditionalOnBean(LeaderElections.class)
 @Import(IncumbentShardsAutoConfiguration.Groups.class)
 public class IncumbentShardsAutoConfiguration {
+  /** An application whose runner never returns is never ready, and still needs its shards. */
+  private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
+
   @Bean
   static PerShardPostProcessor perShardPostProcessor(ConfigurableListableBeanFactory beans) {
     return new PerShardPostProcessor(beans);
@@ -67,9 +74,20 @@ public class IncumbentShardsAutoConfiguration {
       CampaignSwitch campaign) {
     List<Shards> groups = new ArrayList<>();
     List<Shards> unready = new ArrayList<>();
-    ShardGroupProperties.bind(context.getEnvironment())
-        .forEach((name, it) -> (it.joinWhenReady() ? unready : groups).add(group(context, name)));
+    List<Shards> waitingByDefault = new ArrayList<>();
+    for (var entry : ShardGroupProperties.bind(context.getEnvironment()).entrySet()) {
+      Shards group = group(context, entry.getKey());
+      Boolean chosen = entry.getValue().joinWhenReady();
+      // A test's context may never become ready, and gets no forwarded requests.
+      if (chosen == null && entry.getValue().address() != null && !properties.isUnfencedTest()) {
+        waitingByDefault.add(group);
+        unready.add(group);
+      } else {
+        (Boolean.TRUE.equals(chosen) ? unready : groups).add(group);
+      }
+    }
     var lifecycle = new GroupLifecycle(groups, unready, properties, elections, campaign);
+    lifecycle.limitWait(waitingByDefault, DEFAULT_WAIT);
     if (!unready.isEmpty()) {
       context.addApplicationListener(new ReadinessListener(context, lifecycle));
     }
@@ -186,7 +204,8 @@ public class IncumbentShardsAutoConfiguration {
   }
 
   /** In the last phase: joins once the web server listens, and drains before it stops. */
-  static final class GroupLifecycle implements SmartLifecycle, CampaignSwitch.Participant {
+  static final class GroupLifecycle
+      implements SmartLifecycle, DisposableBean, CampaignSwitch.Participant {
     private final List<Shards> groups;
 
     /** Those with {@code join-when-ready}. They move to {@link #groups} once, and stay there. */
@@ -195,6 +214,7 @@ public class IncumbentShardsAutoConfiguration {
     private final IncumbentProperties properties;
     private final LeaderElections elections;
     private final CampaignSwitch campaign;
+    private final ScheduledExecutorService timer = LeaderElections.newTimer("incumbent-ready-");
     private volatile boolean running;
 
     GroupLifecycle(
@@ -204,8 +224,8 @@ public class IncumbentShardsAutoConfiguration {
         LeaderElections elections,
         CampaignSwitch campaign) {
       this.campaign = campaign;
-      this.groups = groups;
-      this.unready = unready;
+      this.groups = new CopyOnWriteArrayList<>(groups);
+      this.unready = new CopyOnWriteArrayList<>(unready);
       this.properties = properties;
       this.elections = elections;
     }
@@ -218,13 +238,46 @@ public class IncumbentShardsAutoConfiguration {
       running = true;
     }
 
-    synchronized void ready() {
-      List<Shards> due = List.copyOf(unready);
-      unready.clear();
-      groups.addAll(due);
-      if (running && campaign.isOn()) {
-        join(due);
+    /** Ends the wait of these groups after the limit, or when the application needs a shard. */
+    void limitWait(List<Shards> waiting, Duration limit) {
+      for (Shards group : waiting) {
+        group.onDemand(() -> unready.contains(group) && endWait(group));
+        var unused =
+            timer.schedule(() -> endLongWait(group), limit.toMillis(), TimeUnit.MILLISECONDS);
       }
+    }
+
+    private void endLongWait(Shards group) {
+      try {
+        var unused = endWait(group);
+      } catch (RuntimeException e) {
+        String cause = "Cannot join shard group '%s': %s".formatted(group.name(), e.getMessage());
+        System.getLogger(PerShard.class.getName()).log(Level.ERROR, cause);
+      }
+    }
+
+    synchronized void ready() {
+      unready.forEach(this::endWait);
+      timer.shutdownNow();
+    }
+
+    /** Returns whether the group has joined now. If that fails, {@link #ready} fails again. */
+    private synchronized boolean endWait(Shards group) {
+      if (!unready.contains(group)) {
+        return false;
+      }
+      boolean joins = running && campaign.isOn();
+      if (joins) {
+        join(List.of(group));
+      }
+      groups.add(group);
+      unready.remove(group);
+      return joins;
+    }
+
+    @Override
+    public void destroy() {
+      timer.shutdownNow();
     }
 
     @Override

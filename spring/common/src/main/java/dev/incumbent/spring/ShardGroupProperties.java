@@ -13,7 +13,8 @@ import org.springframework.core.env.Environment;
 /**
  * What can be set under {@code incumbent.shards.NAME}: see the methods of {@link Shards.Builder}.
  *
- * @param joinWhenReady whether to join only once the application has accepted traffic
+ * @param joinWhenReady whether to join only once the application has accepted traffic. By default,
+ *     a group with an address waits for that, but not indefinitely
  */
 @ApiStatus.Internal
 public record ShardGroupProperties(
@@ -24,7 +25,7 @@ public record ShardGroupProperties(
     @Nullable Duration initialDelay,
     @Nullable Duration drainTimeout,
     @Nullable Duration rebalanceDelay,
-    boolean joinWhenReady) {
+    @Nullable Boolean joinWhenReady) {
 
   static Map<String, ShardGroupProperties> bind(Environment environment) {
     return Binder.get(environment)
