@@ -158,7 +158,7 @@ class BeanTableTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Methods", "Prototype"})
+  @ValueSource(strings = {"Methods", "Prototype", "Singleton", "Factory"})
   void rejectsABeanThatIsCreatedTooEarly(String bean) throws Exception {
     with(bean + " OrderedProcessor")
         .run(
@@ -169,11 +169,7 @@ class BeanTableTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "Singleton OrderedProcessor, Singleton.job(), @Lazy",
-    "Factory OrderedProcessor, Singleton.job(), @Lazy",
-    "PrototypeJob, PrototypeJob.job(), not a singleton"
-  })
+  @CsvSource({"PrototypeJob, PrototypeJob.job(), not a singleton"})
   void rejectsAJobThatCannotRunAsDeclared(String beans, String job, String remedy)
       throws Exception {
     with(beans)

@@ -105,11 +105,12 @@ class WorkTableMissedTickTest extends WorkTable {
       wake.run();
     }
     assertThat(mark(b)).contains(TICK);
+    assertThat(calls(a)).isZero();
     a.stop();
     b.stop();
 
     awaitElected(c);
-    assertThat(calls(a) + calls(c)).isZero();
+    assertThat(calls(c)).isZero();
     assertThat(warnings(MISSED)).isEmpty();
   }
 

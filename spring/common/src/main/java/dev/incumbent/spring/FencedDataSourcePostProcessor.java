@@ -97,7 +97,7 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
       shared.get().updateAndGet(it -> fence(it, pool));
     } else if (poolBean.isPresent()) {
       // Other beans may already have the pool.
-      afterStartup(() -> aware.rejectUnfenced(poolBean.get()));
+      aware.rejectUnfenced(poolBean.get());
     } else {
       var target = new ReplacedTarget(pool, around(pool));
       proxy.setTargetDataSource(target.fenced());

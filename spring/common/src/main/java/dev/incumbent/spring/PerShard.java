@@ -25,7 +25,7 @@ import java.lang.annotation.Target;
  * <p>A job or a leader that calls the method covers only its own replica's shards, so the call
  * throws {@link IllegalStateException} unless that replica owns all of them.
  *
- * <p>To keep a shard's state in memory, load and store it in a {@link ShardListener}.
+ * <p>To cache a shard's state in memory, load and drop it in a {@link ShardListener}.
  *
  * <p>Guarantees: those of {@link dev.incumbent.shards.Shards#call}. NOT guaranteed: one run per
  * shard and tick. A shard that is moving can miss a tick or get it twice, so process whatever is

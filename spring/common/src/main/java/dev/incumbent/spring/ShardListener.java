@@ -4,8 +4,8 @@ import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
 
 /**
- * A bean that loads a shard's state when this replica gets the shard, and stores it before the
- * shard moves. A group can have one. It may inject the group's {@link Shards} bean.
+ * A bean that loads a shard's state when this replica gets the shard, and drops it before the shard
+ * moves. A group can have one. It may inject the group's {@link Shards} bean.
  *
  * <p>Guarantees: <a href="{@docRoot}/guarantees.html#H-6">H-6</a>. {@link PerShard} methods and
  * {@link Shards#call} run only between the two hooks, which run under the shard's leadership. Both
@@ -24,8 +24,8 @@ public interface ShardListener {
   void onOpen(Shard shard) throws Exception;
 
   /**
-   * Stores the shard's state if its leadership is still valid, and drops it in any case. See {@link
-   * Shards.Builder#onClose}.
+   * Drops the shard's state. After a lost lease it cannot store anything, so store each update
+   * before you acknowledge it. See {@link Shards.Builder#onClose}.
    *
    * <p>Spring skips a {@code @Transactional} method whose transaction cannot begin, as in a
    * database outage. If the state must be dropped even then, use a {@code TransactionTemplate}

@@ -75,6 +75,7 @@ final class SkippedCalls {
   /** Forgets the kept call, because a newer one replaces it. */
   void forget(Object bean, LeaderOnlyMethod method) {
     find(bean, method).ifPresent(it -> it.skipped.set(Optional.empty()));
+    finished(bean, method);
   }
 
   /** Forgets it too, and waits if it is being repeated: a job must not overlap with itself. */

@@ -27,7 +27,8 @@
  *   <li><b>Leader-only methods:</b> {@code LeaderOnlyPostProcessor} finds each {@code
  *       LeaderOnlyMethod}. {@code LeaderOnlyInterceptor} runs a call, skips it, or throws {@link
  *       NotLeadingException}. {@code PendingAnswer}, {@code RenewalDetector} and {@code
- *       SkippedCalls} handle calls while the leader is unknown or changes.
+ *       SkippedCalls} handle calls while the leader is unknown or changes, and {@code TickRecords}
+ *       their {@code CronTicks}.
  *   <li><b>Tasks:</b> {@code AsyncLineage}, {@code ExecutorLineage} and {@code SchedulerLineage}
  *       let a task remember the work that started it. {@code LeadershipPropagation} optionally
  *       passes the leadership itself.
