@@ -7,7 +7,7 @@ from tasks import invoice
 agent = Agent(shutdown_timeout=20)
 
 
-@agent.job("invoice", cron="0 2 * * *", zone="UTC", timeout=60)
+@agent.job("invoice", cron="0 2 * * *", zone="UTC", timeout=60, max_attempts=5)
 def enqueue(run: Run) -> None:
     invoice.apply_async(task_id=run.idempotency_key)
 

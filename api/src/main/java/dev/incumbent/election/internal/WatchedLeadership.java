@@ -3,6 +3,7 @@ package dev.incumbent.election.internal;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.spi.ForwardingLeadership;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,6 +26,11 @@ public final class WatchedLeadership extends ForwardingLeadership {
     super(granted);
   }
 
+  /** Returns the leadership through which Incumbent's own code reads the signal. */
+  public static Leadership unwatched(Leadership leadership) {
+    return leadership instanceof WatchedLeadership view ? unwatched(view.granted) : leadership;
+  }
+
   /** Whether the work has found the signal set, or has a stage that the signal has completed. */
   public boolean hasSeenStop() {
     return wasRead || (hasStage && granted.stopSignal().isSet());
@@ -37,7 +43,12 @@ public final class WatchedLeadership extends ForwardingLeadership {
 
   @Override
   public <T> T call(Callable<T> work) throws Exception {
-    return granted.call(() -> CurrentLeadership.call(this, work));
+    try {
+      return granted.call(() -> CurrentLeadership.call(this, work));
+    } catch (LeadershipLostException e) {
+      boolean unused = signal.isSet(); // The rejection of a call tells the work that it must stop.
+      throw e;
+    }
   }
 
   private final class WatchedSignal implements StopSignal {

@@ -23,6 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * A cron expression in a time zone. It needs no database and reads no clock.
@@ -34,7 +36,7 @@ import java.util.regex.Pattern;
  *
  * <p>Every instant whose local time matches is scheduled. So a time that daylight saving time skips
  * does not occur on that day, and a time that it repeats occurs twice, unless you use {@link
- * #adjustForDst}.
+ * #adjustForDst}. Jobs and {@code run --cron} do that by default.
  *
  * <p>Threads: safe for use by any thread.
  */
@@ -47,6 +49,11 @@ public final class CronSchedule {
 
   /** How many values the second, the minute and the hour have. */
   private static final List<Integer> TIME_RANGES = List.of(60, 60, 24);
+
+  /** Fixed, so that all replicas agree. The calendar repeats within these 28 years. */
+  private static final Instant FIRST_CHANGE = Instant.parse("2026-01-01T00:00:00Z");
+
+  private static final Instant LAST_CHANGE = Instant.parse("2054-01-01T00:00:00Z");
 
   private static final CronParser PARSER =
       new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.SPRING53));
@@ -82,7 +89,8 @@ public final class CronSchedule {
    * Parses an expression. Ranges of days, months and weekdays may wrap, as in {@code NOV-FEB}. A
    * step in such a range continues across the end, as if every month had 31 days.
    *
-   * @throws IllegalArgumentException if it is malformed, matches no date, or has an {@code H}
+   * @throws IllegalArgumentException if it is malformed, matches no date, or has an {@code H} or a
+   *     day from {@code 28W} on
    */
   public static CronSchedule parse(String expression, ZoneId zone) {
     return parse(expression, zone, Optional.empty(), true);
@@ -131,7 +139,7 @@ public final class CronSchedule {
   }
 
   private static CronSchedule parse(
-      String expression, ZoneId zone, Optional<String> name, boolean splitsRanges) {
+      String expression, ZoneId zone, Optional<String> name, boolean isNew) {
     Objects.requireNonNull(zone, "zone");
     String text = Objects.requireNonNull(expression, "expression").strip().replaceAll("\\s+", " ");
     String resolved = text.length() <= MAX_LENGTH ? withoutHashes(text, name) : text;
@@ -145,9 +153,17 @@ public final class CronSchedule {
     if (LATE_WEEKDAY.matcher(upper).find()) {
       throw invalid(text, "not every month has the day before W (LW is the last weekday)");
     }
+    if (isNew && upper.contains("28W")) {
+      throw rejected(
+          text,
+          "28W is a Sunday if February ends on Sunday the 28th. Use 27W, or LW for the last weekday.");
+    }
     String plain = withoutFullSteps(resolved);
-    if (splitsRanges && WrappingRanges.split(plain).length() <= MAX_LENGTH) {
-      plain = WrappingRanges.split(plain);
+    plain = isNew ? WrappingRanges.split(plain) : plain;
+    if (plain.length() > MAX_LENGTH) {
+      throw rejected(
+          text.substring(0, 20) + "…",
+          "it has more than 255 characters once its wrapping ranges are split in two. Shorten it.");
     }
     CronSchedule schedule;
     boolean matchesDate;
@@ -291,6 +307,37 @@ public final class CronSchedule {
     return new CronSchedule(expression, zone, hasFixedTimes(), parts);
   }
 
+  /**
+   * {@link #adjustForDst} if the clocks skip or repeat one of its times, and otherwise this
+   * schedule. The two then have the same instants, and its stored form need not change.
+   */
+  @ApiStatus.Internal
+  public CronSchedule adjustForDstIfAffected() {
+    boolean isAffected =
+        hasFixedTimes()
+            && clockChanges(FIRST_CHANGE, LAST_CHANGE).anyMatch(it -> findTimeIn(it).isPresent());
+    return isAffected ? adjustForDst() : this;
+  }
+
+  private Stream<ZoneOffsetTransition> clockChanges(Instant from, Instant limit) {
+    return Stream.iterate(
+        zone.getRules().nextTransition(from),
+        it -> it != null && it.getInstant().isBefore(limit),
+        it -> zone.getRules().nextTransition(it.getInstant()));
+  }
+
+  /** The first of its local times that the change skips or repeats. */
+  private Optional<LocalDateTime> findTimeIn(ZoneOffsetTransition change) {
+    LocalDateTime start = change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter();
+    return nextLocal(start.minusSeconds(1)).filter(start.plus(change.getDuration().abs())::isAfter);
+  }
+
+  /** The same local times in another zone. */
+  @ApiStatus.Internal
+  public CronSchedule inZone(ZoneId other) {
+    return new CronSchedule(expression, other, adjustedForDst, parts);
+  }
+
   /** Whether {@link #adjustForDst} applies to this schedule's instants. */
   public boolean isAdjustedForDst() {
     return adjustedForDst;
@@ -389,16 +436,6 @@ public final class CronSchedule {
     if (!EVERY_HOUR.matcher(expression).matches()) {
       DefaultZone.ofHost().findProblem(zone).ifPresent(problems::add);
     }
-    if (expression.toUpperCase(Locale.ROOT).contains("28W")) {
-      problems.add(
-          "28W in the schedule '%s' is a Sunday if February ends on Sunday the 28th. Use 27W, or LW for the last weekday."
-              .formatted(this));
-    }
-    if (!WrappingRanges.split(expression).equals(expression)) {
-      problems.add(
-          "The schedule '%s' is too long for its wrapping ranges, which match only their first value. Shorten it."
-              .formatted(this));
-    }
     return problems;
   }
 
@@ -408,22 +445,16 @@ public final class CronSchedule {
    */
   public Optional<String> findDaylightSavingProblem(Instant from) {
     List<String> effects = new ArrayList<>();
-    Instant limit = from.plus(Duration.ofDays(365));
-    for (ZoneOffsetTransition change = zone.getRules().nextTransition(from);
-        change != null && change.getInstant().isBefore(limit);
-        change = zone.getRules().nextTransition(change.getInstant())) {
-      LocalDateTime start = change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter();
-      LocalDateTime end = start.plus(change.getDuration().abs());
-      Optional<LocalDateTime> affected = nextLocal(start.minusSeconds(1)).filter(end::isAfter);
+    for (var change : clockChanges(from, from.plus(Duration.ofDays(365))).toList()) {
+      LocalDateTime end = change.isGap() ? change.getDateTimeAfter() : change.getDateTimeBefore();
+      Optional<LocalDateTime> affected = findTimeIn(change);
       if (affected.isPresent()
           && nextLocal(end.minusSeconds(1)).filter(end.plusHours(1)::isAfter).isEmpty()) {
         effects.add((change.isGap() ? "skips " : "repeats ") + affected.get());
       }
     }
     String option =
-        hasFixedTimes()
-            ? " To run it once on those days, set adjustForDst on a job, or --adjust-for-dst on a command."
-            : "";
+        hasFixedTimes() ? " To run it once on those days, leave adjustForDst at its default." : "";
     return effects.isEmpty() || adjustedForDst
         ? Optional.empty()
         : Optional.of(

@@ -28,6 +28,8 @@ final class JobAttempt {
 
   enum Ending {
     RETURNED,
+    /** The code returned after it had learned that it must stop. */
+    RETURNED_EARLY,
     THREW,
     TIMED_OUT,
     /** By a shutdown, a cancellation or the end of the leadership. */
@@ -48,7 +50,7 @@ final class JobAttempt {
 
   private void execute(JobTask task) {
     // After a shortage of threads, this one can start late, and before the signal's callback.
-    if (run.leadership().stopSignal().cause().filter(JobAttempt::endsAttempt).isPresent()) {
+    if (run.peekSignal().cause().filter(JobAttempt::endsAttempt).isPresent()) {
       end(Ending.STOPPED);
       return;
     }
@@ -58,7 +60,7 @@ final class JobAttempt {
               run.leadership(),
               () -> {
                 task.run(run);
-                return Ending.RETURNED;
+                return run.hasSeenStop() ? Ending.RETURNED_EARLY : Ending.RETURNED;
               }));
     } catch (Throwable t) {
       error = t;
@@ -81,8 +83,7 @@ final class JobAttempt {
   /** Starts the code, and waits until it ends or has to be cancelled. */
   Ending run(Optional<Duration> timeout) throws InterruptedException {
     var unused =
-        run.leadership()
-            .stopSignal()
+        run.peekSignal()
             .asStage()
             .thenAccept(
                 cause -> {

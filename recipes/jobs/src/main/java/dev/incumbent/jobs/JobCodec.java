@@ -26,6 +26,9 @@ import java.util.stream.Collectors;
  * scheduled_for  that request's instant; without one, it starts the waiting retry
  * runner         the application's name
  * </pre>
+ *
+ * <p>A run's {@code revision} is 1, or null if 0.12.0 started it. That version gave every requested
+ * run its own idempotency key, which its later attempts must keep (J-3).
  */
 final class JobCodec {
   private static final String ADJUSTED = " adjusted for DST";
@@ -48,16 +51,21 @@ final class JobCodec {
     if (schedule.endsWith(ADJUSTED)) {
       return parse(scheduleColumn(schedule)).map(CronSchedule::adjustForDst);
     }
-    int space = schedule.lastIndexOf(' ');
-    if (space < 0) {
+    try {
+      String expression = schedule.substring(0, Math.max(0, schedule.lastIndexOf(' ')));
+      return zone(schedule).map(it -> CronSchedule.parseStored(expression, it));
+    } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
+  }
+
+  /** Empty without a schedule, or if this JDK does not know its zone. */
+  static Optional<ZoneId> zone(String schedule) {
+    String column = scheduleColumn(schedule);
+    String zone = column.substring(column.lastIndexOf(' ') + 1);
     try {
-      String zone = schedule.substring(space + 1);
-      return Optional.of(
-          CronSchedule.parseStored(
-              schedule.substring(0, space), ZoneId.of(zone.equals("Z") ? "UTC" : zone)));
-    } catch (IllegalArgumentException | DateTimeException e) {
+      return Optional.of(ZoneId.of(zone.equals("Z") ? "UTC" : zone));
+    } catch (DateTimeException e) {
       return Optional.empty();
     }
   }

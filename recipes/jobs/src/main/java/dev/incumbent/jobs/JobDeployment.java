@@ -9,9 +9,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Stores one replica's definition of a job in the job's row, and reports what it finds there. */
 final class JobDeployment {
@@ -25,6 +27,7 @@ final class JobDeployment {
   private final Set<String> otherApplications = ConcurrentHashMap.newKeySet();
   private final ScheduleWriteBack writeBack;
   private boolean hasRestored;
+  private @Nullable ZoneId loggedZone;
 
   JobDeployment(JobPlan plan, JobSettings settings, Duration longerTtl) {
     this.longerTtl = longerTtl;
@@ -34,11 +37,16 @@ final class JobDeployment {
     writeBack = new ScheduleWriteBack(plan.job());
   }
 
-  /** Stores the job, and logs its lease and its next run. */
-  void start() throws SQLException {
-    Reading reading = settings.store().autoCommit(this::store);
-    Optional<CronSchedule> schedule = plan.job().schedule();
-    JobInfo info = JobPlan.info(schedule, reading.row(name).orElseThrow(), reading.now());
+  /**
+   * Stores the job, and logs its lease and its next run.
+   *
+   * @param isFirst false if this replica already has the job, which it then keeps in any case
+   */
+  void start(boolean isFirst) throws SQLException {
+    Reading reading = settings.store().autoCommit((table, it) -> store(table, it, isFirst));
+    JobRow row = reading.row(name).orElseThrow();
+    Optional<CronSchedule> schedule = plan.schedule(row);
+    JobInfo info = JobPlan.info(schedule, row, reading.now());
     Optional<Duration> lease = CoordinatorWiring.of(settings.coordinator()).findTtl(longerTtl);
     String next =
         JobSummary.of(info, reading.now(), Duration.ZERO)
@@ -55,19 +63,34 @@ final class JobDeployment {
                 lease.map(it -> " with a lease of " + JobSchedule.text(it)).orElse(""),
                 info.overdue().isZero() ? "" : "; a run is due or in progress",
                 info.paused() ? "; it is paused" : next));
+    logStoredZone(row);
     schedule.stream()
         .flatMap(it -> it.findProblems(reading.now()).stream())
         .forEach(it -> LOG.log(Level.WARNING, "Job '" + name + "': " + it));
   }
 
+  private void logStoredZone(JobRow row) {
+    ZoneId jvm = plan.job().schedule().map(CronSchedule::zone).orElse(null);
+    ZoneId used = plan.schedule(row).map(CronSchedule::zone).orElse(null);
+    if (jvm != null
+        && used != null
+        && !used.getRules().equals(jvm.getRules())
+        && !used.equals(loggedZone)) {
+      loggedZone = used;
+      LOG.log(
+          Level.INFO,
+          "Job '%s' names no zone, and keeps its stored one, %s, although this JVM's is %s. To move it, set its zone."
+              .formatted(name, used, jvm));
+    }
+  }
+
   /** Stores the job again after a drain, during which another schedule may have replaced it. */
   void rejoin(Reading reading) throws SQLException {
-    start();
+    start(false);
     writeBack.reset();
     reading
         .row(name)
-        .flatMap(
-            it -> new ScheduleConflict(plan.job().schedule(), it, reading.now()).findOwnInstant())
+        .flatMap(it -> new ScheduleConflict(plan.schedule(it), it, reading.now()).findOwnInstant())
         .map(
             it ->
                 "Job '%s' does not run for %s, because another schedule applied while this replica was out of service. Its own schedule applies from now on. If you need that run, request it."
@@ -82,9 +105,10 @@ final class JobDeployment {
   void check(Reading reading) throws SQLException {
     warnOfOtherApplication(reading);
     Optional<JobRow> row = reading.row(name);
+    row.ifPresent(this::logStoredZone);
     Optional<JobRow> rewound = row.flatMap(it -> JobPlan.rewound(it, reading.now()));
     if (row.isEmpty()) {
-      Reading unused = settings.store().autoCommit(this::store);
+      Reading unused = settings.store().autoCommit((table, it) -> store(table, it, false));
     } else if (rewound.isPresent()) {
       boolean unused = update(rewound.get());
     } else if (settings.cronEnabled()) {
@@ -109,14 +133,22 @@ final class JobDeployment {
   }
 
   /** Returns the job's row as it then is. Tries again if it was written at the same time. */
-  private Reading store(JobTable table, Connection connection) throws SQLException {
+  private Reading store(JobTable table, Connection connection, boolean isFirst)
+      throws SQLException {
     SQLException conflict = JobControl.keepsChanging();
     for (int tries = 0; tries < MAX_TRIES; tries++) {
       Reading reading = table.read(connection, name);
+      if (isFirst) {
+        requireUsable(reading);
+      }
       try {
+        // An existing row is claimed first, so that an application that is refused changes nothing.
+        boolean exists = reading.row(name).isPresent();
+        if (exists && !claim(table, connection, reading, isFirst)) {
+          continue;
+        }
         Optional<JobRow> stored = write(table, connection, reading.row(name), reading.now());
-        if (stored.isPresent()) {
-          writeApplication(table, connection, reading);
+        if (stored.isPresent() && (exists || claim(table, connection, reading, isFirst))) {
           return reading.with(stored.get());
         }
       } catch (SQLException e) {
@@ -124,6 +156,21 @@ final class JobDeployment {
       }
     }
     throw conflict;
+  }
+
+  private void requireUsable(Reading reading) {
+    Optional<String> other = findOtherApplication(reading);
+    if (other.isPresent()) {
+      throw new IllegalStateException(
+          "Job '%s' belongs to application '%s', so application '%s' would take some of its runs. Give this job another name, and first stop all replicas that run it under this one. If the application was renamed or the job has moved, set incumbent.jobs.takes-over-from=%2$s (Jobs.Builder.takesOverFrom, or the agent's --takes-over-from)."
+              .formatted(name, other.get(), settings.application()));
+    }
+    String stored = reading.row(name).map(JobRow::schedule).orElse("");
+    if (plan.job().takesStoredZone() && !stored.isEmpty() && JobCodec.zone(stored).isEmpty()) {
+      throw new IllegalStateException(
+          "Job '%s' names no zone, and this JDK does not know that of its stored schedule '%s'. Update the JDK, or set the job's zone."
+              .formatted(name, stored));
+    }
   }
 
   /** Empty after a conflict. */
@@ -149,32 +196,42 @@ final class JobDeployment {
     return changed;
   }
 
-  /** The application that starts last leaves its name, and the other sees it at its next poll. */
-  private void writeApplication(JobTable table, Connection connection, Reading reading)
+  /**
+   * Stores the application's name, and returns false if another has just stored its own. A replica
+   * that is already running does not take a job back from the application that has taken it over.
+   */
+  private boolean claim(JobTable table, Connection connection, Reading reading, boolean isFirst)
       throws SQLException {
-    warnOfOtherApplication(reading);
     String own = settings.application();
-    if (own.isEmpty() || own.equals(reading.application(name))) {
-      return;
+    String stored = reading.application(name);
+    if (own.isEmpty() || own.equals(stored) || !(isFirst || stored.isEmpty())) {
+      return true;
     }
     try {
-      table.setApplication(connection, name, own);
+      return table.replaceApplication(connection, name, stored, own);
     } catch (SQLException e) {
       if (!JobTable.isRejectedText(e)) {
         throw e;
       }
       LOG.log(Level.WARNING, "The job table cannot hold the application name '" + own + "'.");
+      return true;
     }
   }
 
-  private void warnOfOtherApplication(Reading reading) {
+  private Optional<String> findOtherApplication(Reading reading) {
     String own = settings.application();
-    String other = reading.application(name);
-    if (!own.isEmpty() && !other.isEmpty() && !other.equals(own) && otherApplications.add(other)) {
+    return Optional.of(reading.application(name))
+        .filter(it -> !own.isEmpty() && !it.isEmpty() && !it.equals(own))
+        .filter(it -> !settings.predecessors().contains(it));
+  }
+
+  private void warnOfOtherApplication(Reading reading) {
+    Optional<String> other = findOtherApplication(reading).filter(otherApplications::add);
+    if (other.isPresent()) {
       LOG.log(
           Level.WARNING,
-          "Job '%s' of application '%s' is also scheduled by application '%s', so each instant runs in only one of them. Rename one of the jobs. If the application was renamed, ignore this."
-              .formatted(name, own, other));
+          "Job '%s' of application '%s' is also scheduled by application '%s', so each instant runs in only one of them. Unless that application is taking the job over, rename one of the jobs."
+              .formatted(name, settings.application(), other.get()));
     }
   }
 }

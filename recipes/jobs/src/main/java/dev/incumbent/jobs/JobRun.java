@@ -2,17 +2,22 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Observation;
+import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.LeadershipFrame;
+import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fencing.internal.SecondConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import org.jetbrains.annotations.ApiStatus;
 
 /**
  * One attempt of a job, as the job's code sees it.
@@ -21,17 +26,26 @@ import java.util.function.BooleanSupplier;
  */
 public final class JobRun {
   private final RunRecord record;
-  private final Leadership leadership;
+  private final WatchedLeadership leadership;
+  private final boolean hasOwnKey;
   private final JobStore store;
   private final BooleanSupplier shuttingDown;
   private final long startNanos = System.nanoTime();
   private volatile boolean cancelled;
+  private volatile boolean hasThrownStop;
+  private volatile boolean hasCommittedElsewhere;
   private volatile Optional<RunRecord> completion = Optional.empty();
   private volatile Optional<RunRecord> committed = Optional.empty();
 
-  JobRun(RunRecord record, Leadership leadership, JobStore store, BooleanSupplier shuttingDown) {
+  JobRun(
+      RunRecord record,
+      boolean hasOwnKey,
+      Leadership leadership,
+      JobStore store,
+      BooleanSupplier shuttingDown) {
     this.record = record;
-    this.leadership = leadership;
+    this.hasOwnKey = hasOwnKey;
+    this.leadership = new WatchedLeadership(leadership);
     this.store = store;
     this.shuttingDown = shuttingDown;
   }
@@ -56,10 +70,13 @@ public final class JobRun {
     return record.isManual();
   }
 
-  /** A key for outside systems that is the same in every attempt of this run, and in no other. */
+  /**
+   * A key for outside systems that is the same in every attempt and every run for this instant, so
+   * also when you make up for a failed one. {@link Jobs#runNow(String)} gets a key of its own.
+   */
   public String idempotencyKey() {
     String key = job() + "@" + scheduledFor();
-    return isManual() ? key + "#" + record.number() : key;
+    return hasOwnKey ? key + "#" + record.number() : key;
   }
 
   /** The leadership of this attempt, which has its fencing token. */
@@ -75,8 +92,34 @@ public final class JobRun {
    */
   public void throwIfStopping() throws InterruptedException {
     if (isStopping()) {
+      hasThrownStop = true;
       throw new InterruptedException("Job '" + job() + "' was asked to stop.");
     }
+  }
+
+  /**
+   * Whether the job's code has read a set stop signal, or {@link #throwIfStopping} has thrown. A
+   * framework then rolls back instead of calling {@link #complete} (J-3).
+   */
+  @ApiStatus.Internal
+  public boolean hasSeenStop() {
+    return hasThrownStop || leadership.hasSeenStop();
+  }
+
+  /** For a framework, around the job's code in its transaction. See {@link SecondConnections}. */
+  @ApiStatus.Internal
+  public Observation watchSecondConnections(BooleanSupplier isInOwnTransaction) {
+    return SecondConnections.watch(
+        leadership.grant(), isInOwnTransaction, () -> hasCommittedElsewhere = true);
+  }
+
+  boolean hasCommittedElsewhere() {
+    return hasCommittedElsewhere;
+  }
+
+  /** The stop signal, for reads that are not the job's. */
+  StopSignal peekSignal() {
+    return WatchedLeadership.unwatched(leadership).stopSignal();
   }
 
   /**
@@ -147,7 +190,7 @@ public final class JobRun {
   }
 
   boolean isStopping() {
-    return cancelled || shuttingDown.getAsBoolean() || leadership.stopSignal().cause().isPresent();
+    return cancelled || shuttingDown.getAsBoolean() || peekSignal().isSet();
   }
 
   void cancel() {

@@ -94,7 +94,9 @@ final class JobRunner {
     hung = earlier == null ? new CopyOnWriteArrayList<>() : earlier.hung;
     Optional<SecondaryDelay> delay =
         settings.secondary() ? Optional.of(SecondaryDelay.of(job)) : Optional.empty();
-    this.plan = new JobPlan(job, settings.candidate().value(), delay);
+    this.plan =
+        new JobPlan(
+            transactional ? job : job.withoutDefaultRetries(), settings.candidate().value(), delay);
     this.transactional = transactional;
     this.task = task;
     this.worker = RemoteWorker.of(task);
@@ -248,12 +250,21 @@ final class JobRunner {
       }
       for (RunRecord run : written.get()) {
         if (run.state() == RunState.RUNNING) {
-          attempt(new JobRun(run, leadership, settings.store(), () -> shuttingDown));
+          attempt(
+              new JobRun(run, hasOwnKey(run), leadership, settings.store(), () -> shuttingDown));
           return;
         }
         reporter.report(run, null);
       }
     }
+  }
+
+  /** A request without an instant sees its own time as that. */
+  private boolean hasOwnKey(RunRecord run) throws SQLException {
+    return run.requestedAt().equals(Optional.of(run.scheduledFor()))
+        || (run.isManual()
+            && run.attempts() > 1
+            && settings.store().autoCommit((table, it) -> table.lacksRevision(it, run)));
   }
 
   private void attempt(JobRun run) throws SQLException, InterruptedException {
@@ -281,6 +292,8 @@ final class JobRunner {
     RunRecord result = result(run, ending, attempt.error());
     if (hasEndedEarly) {
       result = JobPlan.endedEarly(run.record(), result, run.now());
+    } else if (run.hasCommittedElsewhere()) {
+      result = plan.committedElsewhere(run.record(), result, run.now());
     }
     try {
       Optional<RunRecord> committed = run.findCommitted();
@@ -321,7 +334,7 @@ final class JobRunner {
               ? plan.interrupted(started, now, JobReporter.describe(error))
               : plan.failed(started, now, JobReporter.describe(error));
       case TIMED_OUT -> plan.timedOut(started, now);
-      case STOPPED -> {
+      case STOPPED, RETURNED_EARLY -> {
         String cause = shuttingDown ? "a shutdown" : "the end of its leadership";
         String why = "The attempt on " + started.runner() + " was stopped by " + cause + ".";
         yield plan.interrupted(started, now, worker.findLoss().orElse(why));

@@ -18,6 +18,7 @@ record JobSettings(
     JobStore store,
     CandidateName candidate,
     String application,
+    List<String> predecessors,
     Duration pollInterval,
     int maxConcurrentRuns,
     int maxElectedAhead,

@@ -104,9 +104,9 @@ final class JobTable {
 
   private static final String INSERT_RUN =
       "INSERT INTO {table} (run, job, scheduled_for, cron_instant, requested_at, state, attempts,"
-          + " failures, started_at, finished_at, runner, token, detail)";
+          + " failures, started_at, finished_at, runner, token, detail, revision)";
 
-  private static final String RUN_VALUES = "?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?";
+  private static final String RUN_VALUES = "?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 1";
 
   private static final String OLD_RUNS =
       "SELECT run FROM {table} WHERE job = ? AND run > 0 AND run <= ? LIMIT " + PRUNED_PER_RUN;
@@ -338,6 +338,12 @@ final class JobTable {
     return query(connection, query, JobTable::run, number, job).stream().findFirst();
   }
 
+  /** Whether 0.12.0 started the run; see {@link JobCodec}. */
+  boolean lacksRevision(Connection connection, RunRecord run) throws SQLException {
+    String query = "SELECT run FROM {table} WHERE run = ? AND job = ? AND revision IS NULL";
+    return !query(connection, query, row -> true, run.number(), run.job()).isEmpty();
+  }
+
   /** Fails if the table is missing, or this user may not make each kind of write. */
   void checkWritable(Connection connection) throws SQLException {
     update(connection, "INSERT INTO {table} (run, job) SELECT run, job FROM {table} WHERE 1 = 0");
@@ -399,8 +405,12 @@ final class JobTable {
         paused ? 1 : 0);
   }
 
-  void setApplication(Connection connection, String job, String application) throws SQLException {
-    update(connection, "UPDATE {table} SET runner = ? WHERE run = 0 AND job = ?", application, job);
+  /** Returns false, and changes nothing, unless the job's application is {@code before}. */
+  boolean replaceApplication(Connection connection, String job, String before, String after)
+      throws SQLException {
+    String sql =
+        "UPDATE {table} SET runner = ? WHERE run = 0 AND job = ? AND COALESCE(runner, '') = ?";
+    return update(connection, sql, after, job, before);
   }
 
   /**

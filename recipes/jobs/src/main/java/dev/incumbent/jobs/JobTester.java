@@ -33,9 +33,10 @@ public final class JobTester {
    *     ended after two minutes
    */
   public static RunRecord run(Jobs jobs, String job, Instant scheduledFor) {
-    if (jobs.isEmpty()) {
+    if (!jobs.isInService()) {
       throw new AssertionError(
-          "No job is scheduled on this replica. Schedule '%s' first.".formatted(job)
+          "No job is scheduled on this replica, or it is drained. Schedule '%s' first."
+                  .formatted(job)
               + " In Spring, do not set incumbent.campaign=false in this test.");
     }
     Instant instant = scheduledFor.truncatedTo(ChronoUnit.MILLIS);

@@ -25,12 +25,13 @@ final class ScheduleWriteBack {
 
   /** Notes a poll, and returns the row to write, if any. */
   Optional<JobRow> polled(JobRow row, Instant now, long nanos) {
-    if (JobCodec.text(job.schedule()).equals(row.schedule())) {
+    Optional<CronSchedule> own = job.scheduleGiven(row.schedule());
+    if (JobCodec.text(own).equals(row.schedule())) {
       reset();
       return Optional.empty();
     }
     differsSinceNanos = OptionalLong.of(differsSinceNanos.orElse(nanos));
-    ScheduleConflict conflict = new ScheduleConflict(job.schedule(), row, now);
+    ScheduleConflict conflict = new ScheduleConflict(own, row, now);
     // A replica that starts keeps only the due instants that the table has.
     return nanos - differsSinceNanos.getAsLong() >= DELAY.toNanos() || conflict.lacksOwnInstant()
         ? Optional.of(conflict.resolved())

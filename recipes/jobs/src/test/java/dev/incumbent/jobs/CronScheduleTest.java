@@ -195,13 +195,14 @@ class CronScheduleTest {
   }
 
   @Test
-  void warnsOf28WAndOfRangesThatAreTooLongToSplit() {
-    assertThat(problems("0 0 0 28w * *")).singleElement().asString().contains("Sunday");
-    assertThat(problems("0 0 0 " + "28-3,".repeat(40) + "9 * *"))
-        .singleElement()
-        .asString()
-        .contains("first value");
+  void rejects28WAndRangesThatAreTooLongToSplitUnlessTheyAreStored() {
+    String tooLong = "0 0 0 " + "28-3,".repeat(40) + "9 * *";
+    assertThatThrownBy(() -> problems("0 0 0 28w * *")).hasMessageContaining("Use 27W, or LW");
+    assertThatThrownBy(() -> problems(tooLong)).hasMessageContaining("wrapping ranges");
     assertThat(problems("0 0 0 27W NOV-FEB *")).isEmpty();
+
+    assertThat(JobCodec.parse("0 0 0 28W * * Z")).isPresent();
+    assertThat(JobCodec.parse(tooLong + " Z")).isPresent();
   }
 
   private static List<String> problems(String expression) {
@@ -257,10 +258,7 @@ class CronScheduleTest {
     Instant from = Instant.parse("2026-01-01T00:00:00Z");
     assertThat(
             CronSchedule.parse("0 2 * * *", BERLIN).findDaylightSavingProblem(from).orElseThrow())
-        .contains(
-            "skips 2026-03-29T02:00 and repeats 2026-10-25T02:00",
-            "adjustForDst",
-            "--adjust-for-dst");
+        .contains("skips 2026-03-29T02:00 and repeats 2026-10-25T02:00", "adjustForDst");
     for (String safe : List.of("0 3 * * *", "0 * * * *", "0 2 * * MON")) {
       assertThat(CronSchedule.parse(safe, BERLIN).findDaylightSavingProblem(from)).isEmpty();
     }

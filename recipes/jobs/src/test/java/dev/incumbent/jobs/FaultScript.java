@@ -47,6 +47,15 @@ enum FaultScript {
       world.at("00:16", () -> world.rejoinsFail = true);
       world.at("00:17", () -> world.rejoinsFail = false);
     }
+  },
+
+  /** Hosts in another zone replace the first ones, and later change the expression. */
+  HOSTS_MOVE {
+    @Override
+    void schedule(JobSimulation world) {
+      world.at("00:11", () -> world.deployWithoutZone("0 */5 * * * *"));
+      world.at("00:31", () -> world.deployWithoutZone("0 2/5 * * * *"));
+    }
   };
 
   abstract void schedule(JobSimulation world);

@@ -3,15 +3,25 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.spi.ForwardingLeadership;
 import dev.incumbent.testing.Await;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,5 +128,134 @@ class H2JobsTest extends JobControlContract {
     assertThat(jobs.history("daily", 1))
         .extracting(RunRecord::state)
         .containsExactly(RunState.SUCCEEDED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "autocommit, INSERT INTO effect VALUES (1), FAILED",
+    "commit, DELETE FROM effect WHERE what = 'old', FAILED",
+    "batch, INSERT INTO effect VALUES (1), FAILED",
+    "propagated, INSERT INTO effect VALUES (1), FAILED",
+    "maxAttempts, INSERT INTO effect VALUES (1), RETRYING",
+    "task, INSERT INTO effect VALUES (1), RETRYING",
+    "rollback, INSERT INTO effect VALUES (1), RETRYING",
+    "savepoint, INSERT INTO effect VALUES (1), RETRYING",
+    "commit, DELETE FROM effect WHERE what = 'none', RETRYING",
+    "autocommit, SELECT * FROM test_clock, RETRYING"
+  })
+  void j1_aRetryDoesNotRepeatWhatASecondConnectionHasCommitted(
+      String how, String sql, RunState state) throws Exception {
+    execute("INSERT INTO effect VALUES ('old')");
+    Jobs jobs = replica("a");
+    JobDefinition job = DEFAULTS.backoff(Duration.ofHours(1));
+    Callable<Boolean> work =
+        () -> {
+          try (Connection second = jobs.dataSource().getConnection();
+              Statement statement = second.createStatement()) {
+            second.setAutoCommit(how.equals("autocommit"));
+            Savepoint start = how.equals("savepoint") ? second.setSavepoint() : null;
+            if (how.equals("batch")) {
+              statement.addBatch(sql);
+              statement.executeBatch();
+            } else {
+              statement.execute(sql);
+            }
+            if (start != null) {
+              second.rollback(start);
+            } else if (how.equals("rollback")) {
+              second.rollback();
+            }
+            second.setAutoCommit(true);
+            return true;
+          }
+        };
+    jobs.scheduleTransactional(
+        how.equals("maxAttempts") ? job.maxAttempts(2) : job,
+        (run, connection) -> {
+          write(connection, "own");
+          FutureTask<Boolean> task = new FutureTask<>(work);
+          switch (how) {
+            case "propagated" -> new Thread(CurrentLeadership.wrap(task)).start();
+            case "task" -> new Thread(Lineage.carry(task)).start();
+            default -> task.run();
+          }
+          task.get();
+          throw new IllegalStateException("planted");
+        });
+    setClock(day(1));
+
+    String detail = awaitRun(jobs, "daily", day(1), state).detail();
+    assertThat(detail).endsWith("planted");
+    assertThat(detail.contains("second connection")).isEqualTo(state == RunState.FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "isSet, 2",
+    "await, 2",
+    "asStage, 2",
+    "current, 2",
+    "throwIfStopping, 2",
+    "never, 1",
+    "before, 1"
+  })
+  void j3_aReturnAfterReadingTheStopSignalIsAnInterruption(String read, int attempts)
+      throws Exception {
+    Jobs jobs = replica("a");
+    JobTask task =
+        run -> {
+          StopSignal signal = run.leadership().stopSignal();
+          if (run.attempt() > 1 || (read.equals("before") && signal.isSet())) {
+            return;
+          }
+          handOver(run);
+          switch (read) {
+            case "isSet" -> assertThat(signal.isSet()).isTrue();
+            case "await" -> assertThat(signal.await(Duration.ofMinutes(1))).isTrue();
+            case "asStage" -> signal.asStage().toCompletableFuture().get();
+            case "current" -> CurrentLeadership.find().orElseThrow().stopSignal().await();
+            case "throwIfStopping" -> assertThat(catchThrowable(run::throwIfStopping)).isNotNull();
+            default -> {}
+          }
+        };
+    jobs.schedule(DEFAULTS, task);
+    jobs.scheduleTransactional(
+        JobDefinition.of("in-transaction", "@daily", ZoneOffset.UTC),
+        (run, connection) -> {
+          write(connection, run.attempt());
+          task.run(run);
+        });
+    setClock(day(1));
+
+    for (String job : List.of("daily", "in-transaction")) {
+      assertThat(awaitRun(jobs, job, day(1), RunState.SUCCEEDED))
+          .returns(attempts, RunRecord::attempts)
+          .returns(0, RunRecord::failures);
+    }
+    assertThat(effects()).containsExactly("" + attempts);
+  }
+
+  @Test
+  void j3_aJobThatCommitsItsOwnCompletionSucceedsDespiteTheStopSignal() throws Exception {
+    Jobs jobs = replica("a");
+    jobs.scheduleWithOwnTransaction(
+        DEFAULTS,
+        run -> {
+          handOver(run);
+          run.leadership().stopSignal().await();
+          try (Connection connection = jobs.dataSource().getConnection()) {
+            connection.setAutoCommit(false);
+            run.complete(connection);
+            connection.commit();
+          }
+        });
+
+    assertThat(JobTester.run(jobs, "daily", day(0)).attempts()).isOne();
+  }
+
+  /** Sets the signal as a planned hand-over does, which waits for the attempt. */
+  private static void handOver(JobRun run) {
+    ((FencedLeadership) ForwardingLeadership.unwrap(run.leadership()))
+        .signalStop(StopSignal.Cause.HANDOVER);
   }
 }

@@ -51,7 +51,8 @@ final class JobAttemptTest {
             "a",
             1,
             "");
-    JobRun run = new JobRun(record, leadership, JobStore.of(new JdbcDataSource()), () -> false);
+    JobRun run =
+        new JobRun(record, false, leadership, JobStore.of(new JdbcDataSource()), () -> false);
     return new JobAttempt(run, it -> hasRun.set(true), null).run(Optional.empty());
   }
 

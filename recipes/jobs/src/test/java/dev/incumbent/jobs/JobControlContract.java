@@ -13,11 +13,14 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Cancelling, skipping and rescheduling, on every database. */
 abstract class JobControlContract extends JobsContract {
@@ -182,14 +185,15 @@ abstract class JobControlContract extends JobsContract {
   }
 
   @Test
-  void anAdjustedJobRunsOnceWhenTheClocksChangeAndTheTableShowsThat() throws Exception {
+  void j4_aJobRunsOnceWhenTheClocksChangeAndTheTableShowsThat() throws Exception {
     Instant march = Instant.parse("2030-03-31T01:00:00Z");
     Instant october = Instant.parse("2030-10-27T00:30:00Z");
     JobDefinition job = JobDefinition.of("daily", "30 2 * * *", ZoneId.of("Europe/Berlin"));
     setClock(march.minusSeconds(7_200));
     Jobs jobs = replica("a");
-    jobs.schedule(job, run -> {});
-    jobs.reschedule(job.adjustForDst());
+    jobs.schedule(job.withoutDstAdjustment(), run -> {});
+    assertThat(jobs.store().get("daily").nextRun()).contains(march.plus(Duration.ofMinutes(1_410)));
+    jobs.reschedule(job);
 
     assertThat(jobs.store().get("daily").nextRun()).contains(march);
     setClock(march);
@@ -200,7 +204,7 @@ abstract class JobControlContract extends JobsContract {
     assertThat(jobs.store().get("daily").nextRun()).contains(october.plus(Duration.ofHours(25)));
     assertThat(column("SELECT schedule FROM incumbent_job WHERE run = 0"))
         .containsExactly("30 2 * * * Europe/Berlin");
-    jobs.reschedule(job);
+    jobs.reschedule(job.withoutDstAdjustment());
     assertThat(jobs.store().get("daily").nextRun()).contains(october.plus(Duration.ofHours(1)));
   }
 
@@ -340,5 +344,65 @@ abstract class JobControlContract extends JobsContract {
 
     ends.countDown();
     assertThat(awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED).attempts()).isOne();
+  }
+
+  static final JobDefinition DEFAULTS = JobDefinition.of("daily", "0 0 0 * * *", ZoneOffset.UTC);
+
+  @ParameterizedTest
+  @CsvSource({
+    "nothing, FAILED",
+    "maxAttempts, RETRYING",
+    "backoff, RETRYING",
+    "backoff and SKIP, FAILED",
+    "a transaction, RETRYING"
+  })
+  void j3_aJobWithoutATransactionIsRetriedOnlyIfItAsks(String setting, RunState state)
+      throws Exception {
+    JobDefinition job = setting.equals("maxAttempts") ? DEFAULTS.maxAttempts(2) : DEFAULTS;
+    job = setting.startsWith("backoff") ? job.backoff(Duration.ofHours(1)) : job;
+    job = setting.endsWith("SKIP") ? job.onUnknownOutcome(UnknownOutcome.SKIP) : job;
+    Jobs jobs = replica("a");
+    if (setting.equals("a transaction")) {
+      jobs.scheduleTransactional(job, (run, connection) -> Integer.parseInt("x"));
+    } else {
+      jobs.schedule(job, run -> Integer.parseInt("x"));
+    }
+    setClock(day(1));
+
+    assertThat(awaitRun(jobs, "daily", day(1), state).attempts()).isOne();
+  }
+
+  @Test
+  void j3_aRequestForAnInstantHasThatInstantsKey() throws Exception {
+    List<String> keys = new CopyOnWriteArrayList<>();
+    Jobs jobs = replica("a");
+    jobs.schedule(DEFAULTS, run -> keys.add(run.idempotencyKey()));
+    setClock(day(1));
+    awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED);
+
+    JobTester.run(jobs, "daily", day(1));
+    jobs.runNow("daily");
+
+    Await.until(() -> keys.size() == 3);
+    assertThat(keys.subList(0, 2)).containsOnly("daily@" + day(1));
+    assertThat(keys.get(2)).endsWith("#3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"revision, ''", "NULL, #1"})
+  void j3_aRequestedRunKeepsTheKeyOfTheVersionThatStartedIt(String revision, String suffix)
+      throws Exception {
+    List<String> keys = new CopyOnWriteArrayList<>();
+    Jobs jobs = replica("a");
+    jobs.schedule(DEFAULTS, run -> keys.add(run.idempotencyKey()));
+    JobTester.run(jobs, "daily", day(0));
+
+    // As after a crash. 0.12.0 leaves a run's revision null.
+    execute(
+        "UPDATE incumbent_job SET state = 'running', finished_at = NULL, revision = %s WHERE run = 1 AND job = 'daily'"
+            .formatted(revision));
+
+    Await.until(() -> keys.size() == 2);
+    assertThat(keys.get(1)).isEqualTo("daily@" + day(0) + suffix);
   }
 }

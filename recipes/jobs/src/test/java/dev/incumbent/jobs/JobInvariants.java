@@ -95,7 +95,7 @@ final class JobInvariants {
 
   void deploying(JobDefinition job, Instant time) {
     note(time, "deploying " + job.schedule() + " with catchUp " + job.catchUp());
-    intended.put(time, Set.of(JobCodec.text(job.schedule())));
+    intended.put(time, Set.of(JobSimulation.intended(job)));
   }
 
   void running(Instant time, Set<String> replicaSchedules) {
@@ -352,6 +352,12 @@ final class JobInvariants {
     check(
         runsWhoseCodeRan.add(run.number()) || policy == UnknownOutcome.RUN_AGAIN,
         "J-3: a job that skips unknown outcomes ran twice");
+  }
+
+  void checkRetry(boolean isAllowed, RunRecord run) {
+    check(
+        isAllowed || run.state() != RunState.RETRYING || run.failures() == 0,
+        "J-3: a failure is retried although the job has not asked for that");
   }
 
   void ended(Instant time, RunRecord run) {

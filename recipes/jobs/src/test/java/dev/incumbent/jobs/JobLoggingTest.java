@@ -1,6 +1,7 @@
 package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.Leadership;
@@ -23,8 +24,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -215,18 +219,83 @@ class JobLoggingTest {
   }
 
   @Test
-  void twoApplicationsWithOneJobNameBothWarnOnce() {
+  void j9_anotherApplicationGetsAJobOnlyByTakingItOver() {
     start("shop").close();
     start("").close();
-    try (Jobs shop = start("shop")) {
-      assertThat(lines("also scheduled")).isEmpty();
+    JobDefinition other = JobDefinition.of("cleanup", "0 5 29 2 *", ZoneId.of("UTC"));
+    try (Jobs shop = start("shop");
+        Jobs billing = builder().application("billing").build();
+        Jobs heir = builder().application("billing").takesOverFrom("blog", "shop").build()) {
+      JobTester.run(shop, "cleanup", Instant.EPOCH);
+      assertThatThrownBy(() -> billing.schedule(other, run -> {}))
+          .hasMessageContainingAll("'cleanup'", "'shop'", "'billing'", "takes-over-from=shop");
+      assertThat(lines("changes from")).isEmpty();
 
-      start("billing").close();
+      heir.schedule(JOB, run -> {});
+      assertThat(heir.history("cleanup", 9)).hasSize(1);
+      heir.close();
 
       Await.until(() -> !lines("'shop' is also scheduled by application 'billing'").isEmpty());
+      shop.reschedule(JOB);
+      var unused = shop.drain();
+      shop.join();
       JobTester.run(shop, "cleanup", Instant.EPOCH);
-      assertThat(lines("'billing' is also scheduled by application 'shop'")).hasSize(1);
-      assertThat(lines("also scheduled")).hasSize(2);
+      billing.schedule(JOB, run -> {});
+      assertThatThrownBy(() -> start("shop")).hasMessageContaining("takes-over-from=billing");
+    }
+  }
+
+  @Test
+  void j9_oneOfTwoApplicationsThatStartTogetherGetsTheJob() throws Exception {
+    start("").close();
+    for (int i = 0; i < 20; i++) {
+      JobDefinition job = JobDefinition.onRequest("job" + i);
+      CyclicBarrier together = new CyclicBarrier(2);
+      Function<String, Boolean> starts =
+          application -> {
+            try (Jobs jobs = builder().application(application).build()) {
+              together.await();
+              jobs.schedule(job, run -> {});
+              return true;
+            } catch (Exception e) {
+              assertThat(e).hasMessageContaining("belongs to application");
+              return false;
+            }
+          };
+      FutureTask<Boolean> shop = new FutureTask<>(() -> starts.apply("shop"));
+      new Thread(shop).start();
+
+      assertThat(starts.apply("billing")).isNotEqualTo(shop.get());
+    }
+  }
+
+  @Test
+  void j3_theFailureOfAJobWithoutRetriesNamesTheSetting() {
+    try (Jobs jobs = builder().build()) {
+      jobs.schedule(JobDefinition.of("pay", "* * * * * *"), run -> Integer.parseInt("x"));
+
+      Await.until(() -> !lines("failed and is not retried").isEmpty());
+      assertThat(lines("failed and is not retried").get(0)).contains("set its maxAttempts");
+    }
+  }
+
+  @Test
+  void j4_aJobWithoutAZoneFollowsTheStoredOneAndLogsIt() throws Exception {
+    try (Jobs first = builder().build();
+        Jobs jobs = builder().build()) {
+      first.schedule(
+          JobDefinition.of("leap", "0 4 29 2 *", ZoneId.of("Asia/Kathmandu")), run -> {});
+      jobs.schedule(JobDefinition.of("leap", "0 4 29 2 *"), run -> {});
+      assertThat(lines("keeps its stored one, Asia/Kathmandu")).hasSize(1);
+
+      first.reschedule(JobDefinition.of("leap", "0 4 29 2 *", ZoneId.of("Pacific/Marquesas")));
+      Await.until(() -> !lines("keeps its stored one, Pacific/Marquesas").isEmpty());
+      assertThat(lines("changes from")).hasSize(1);
+    }
+    execute("UPDATE incumbent_job SET schedule = '0 4 29 2 * Mars/Gale'");
+    try (Jobs jobs = builder().build()) {
+      assertThatThrownBy(() -> jobs.schedule(JobDefinition.of("leap", "0 4 29 2 *"), run -> {}))
+          .hasMessageContaining("Mars/Gale");
     }
   }
 

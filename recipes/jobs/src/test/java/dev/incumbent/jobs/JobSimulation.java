@@ -89,6 +89,7 @@ final class JobSimulation {
   boolean hasRandomFaults;
   private final ClockFaults clockFaults;
   final JobDefinition options;
+  final boolean retries;
   final boolean transactional;
   private JobDefinition newest;
   private Map<String, JobRow> rows = Map.of();
@@ -108,6 +109,7 @@ final class JobSimulation {
     hasRandomFaults = script.isEmpty();
     clockFaults = pick(List.of(ClockFaults.values()));
     transactional = random.nextBoolean();
+    retries = transactional || seed % 4 != 3;
     pollInterval = Duration.ofSeconds(pick(List.of(20, 45, 60)));
     skips = random.nextInt(3) > 0;
     options =
@@ -173,14 +175,27 @@ final class JobSimulation {
     time = end;
   }
 
+  /** The job's schedule by J-4. The first deployment is in UTC, and only scripts name no zone. */
+  static String intended(JobDefinition job) {
+    return job.schedule().map(it -> it.expression() + " Z").orElse("");
+  }
+
+  /** Rolls out a job that names no zone, on hosts whose zone shifts all its instants. */
+  void deployWithoutZone(String schedule) {
+    deploy(version(schedule, ZoneOffset.ofTotalSeconds(60)).takingStoredZone(), true);
+  }
+
   private JobDefinition version(String schedule) {
+    return version(schedule, ZoneOffset.UTC);
+  }
+
+  private JobDefinition version(String schedule, ZoneOffset zone) {
     JobDefinition job =
-        (schedule.isEmpty()
-                ? JobDefinition.onRequest(JOB)
-                : JobDefinition.of(JOB, schedule, ZoneOffset.UTC))
+        (schedule.isEmpty() ? JobDefinition.onRequest(JOB) : JobDefinition.of(JOB, schedule, zone))
             .onUnknownOutcome(options.onUnknownOutcome())
             .catchUp(options.catchUp())
             .timeout(Duration.ofMinutes(10));
+    job = retries ? job : job.withoutDefaultRetries();
     return random.nextInt(5) == 0 ? job.skipAfter(Duration.ofMinutes(4)) : job;
   }
 
@@ -360,10 +375,7 @@ final class JobSimulation {
     }
     boolean unused = isInService ? running.add(replica) : running.remove(replica);
     invariants.running(
-        time,
-        running.stream()
-            .map(it -> JobCodec.text(it.plan().job().schedule()))
-            .collect(Collectors.toSet()));
+        time, running.stream().map(it -> intended(it.plan().job())).collect(Collectors.toSet()));
   }
 
   void setSkew(Duration value) {

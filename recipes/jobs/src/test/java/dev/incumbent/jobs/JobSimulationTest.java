@@ -92,7 +92,7 @@ class JobSimulationTest {
         arguments(
             "the table keeps a schedule that no replica has",
             "ScheduleWriteBack",
-            "JobCodec.text(job.schedule()).equals(row.schedule())",
+            "JobCodec.text(own).equals(row.schedule())",
             "true",
             "no replica has the table's schedule"),
         arguments(
@@ -159,6 +159,12 @@ class JobSimulationTest {
             "%1$stoken = ?\"\n          + \" AND %1$sattempts = ?",
             "0 < ? AND 0 < ?",
             "J-2"),
+        arguments(
+            "a job without a transaction is retried by default",
+            "JobDefinition",
+            "retriesByDefault || backoff.isPresent()",
+            "true",
+            "J-3"),
         arguments(
             "an unknown outcome is never skipped",
             "JobPlan",
@@ -282,7 +288,14 @@ class JobSimulationTest {
             "entryOf(job).mustDeploy = true;",
             "",
             "no schedule that was deployed then has it",
-            FaultScript.REJOIN_FAILS));
+            FaultScript.REJOIN_FAILS),
+        arguments(
+            "a job without a zone uses its host's",
+            "JobDefinition",
+            "takesStoredZone ? JobCodec",
+            "false ? JobCodec",
+            "J-4",
+            FaultScript.HOSTS_MOVE));
   }
 
   static Stream<Arguments> defects() {

@@ -356,7 +356,7 @@ abstract class JobsContract {
     assertThat(store.resume("daily")).isTrue();
     awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED);
 
-    assertThat(effects()).containsExactly("daily@" + day(-9) + "#1", "daily@" + day(1));
+    assertThat(effects()).containsExactly("daily@" + day(-9), "daily@" + day(1));
     assertThat(store.history("daily", 1)).extracting(RunRecord::number).containsExactly(2L);
     assertThatThrownBy(() -> store.runNow("dayly"))
         .isInstanceOfSatisfying(

@@ -158,6 +158,7 @@ final class SimulatedCampaign implements JobCampaign {
             ? world.table.complete(world.forWriting(), run, result)
             : world.table.updateRun(world.forWriting(), run, result);
     if (written) {
+      world.invariants.checkRetry(world.retries, result);
       world.invariants.ended(world.time, result);
       if (result.state() == RunState.SUCCEEDED) {
         world.succeeded.add(result.scheduledFor());

@@ -217,7 +217,7 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
     Optional<JobRow> restored =
         writeBack.polled(row, now, Duration.between(JobSimulation.START, readAt).toNanos());
     if (!hasConflict && now.equals(readAt)) {
-      world.invariants.sawDue(JobCodec.text(plan.job().schedule()), readAt);
+      world.invariants.sawDue(JobSimulation.intended(plan.job()), readAt);
     }
     if (restored.isPresent() && world.table.updateJob(world.forWriting(), restored.get())) {
       world.invariants.note(

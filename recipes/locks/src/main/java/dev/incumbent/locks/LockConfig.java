@@ -13,6 +13,7 @@ import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.fencing.Fence;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +76,7 @@ record LockConfig(
     return inTransaction.getAsBoolean()
         || fences.stream().anyMatch(Fence::isInTransaction)
         || LeadershipFrame.all()
-            .anyMatch(
-                it -> it.leadership() instanceof FencedLeadership outer && outer.isInTransaction());
+            .map(it -> WatchedLeadership.unwatched(it.leadership()))
+            .anyMatch(it -> it instanceof FencedLeadership outer && outer.isInTransaction());
   }
 }

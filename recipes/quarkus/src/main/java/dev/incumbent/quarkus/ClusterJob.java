@@ -23,8 +23,8 @@ import java.lang.annotation.Target;
  * <p>Here, if the replica crashes at 04:01, its invoices roll back and another replica repeats the
  * run. They commit at most once, because the same transaction marks the run as complete (<a
  * href="{@docRoot}/guarantees.html#J-1">J-1</a>). Any exception rolls back too, even a checked one.
- * <b>A job that throws gets five attempts</b>, so for one that sends mail, see {@link #maxAttempts}
- * and {@link #onUnknownOutcome}.
+ * The run then gets up to five attempts. A job without a transaction gets one, unless it sets
+ * {@link #maxAttempts}.
  *
  * <p>The method returns {@code void}, takes a {@link dev.incumbent.jobs.JobRun} or nothing, and is
  * not private or static. Each attempt has its own request context. Calling the method yourself is
@@ -46,13 +46,13 @@ public @interface ClusterJob {
   @Nonbinding
   String cron();
 
-  /** The schedule's time zone. Default: the JVM's, which must then be the same on all replicas. */
+  /** The schedule's time zone. Default: the one in the job table, or for a new job the JVM's. */
   @Nonbinding
   String zone() default "";
 
   /** Whether a time that the clocks skip or repeat, such as 02:30, runs once on those days. */
   @Nonbinding
-  boolean adjustForDst() default false;
+  boolean adjustForDst() default true;
 
   /** How many of the newest overdue runs to make up for, as after a downtime: 1 to 1,000. */
   @Nonbinding
@@ -62,7 +62,10 @@ public @interface ClusterJob {
   @Nonbinding
   String skipAfter() default "";
 
-  /** How often a run may fail before it is given up. Default: 5, or 1 with {@code SKIP}. */
+  /**
+   * How often a run may fail before it is given up. Default: 5 with a transaction, and 1 without;
+   * see {@link JobDefinition#maxAttempts}.
+   */
   @Nonbinding
   int maxAttempts() default 0;
 

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static dev.incumbent.spring.AdvisedBeans.CALLS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.WorkProblem;
@@ -177,16 +178,16 @@ class BeanTableTest {
   }
 
   @Test
-  void reportsAJobThatTheDeclaredTypeHides() {
+  void rejectsABeanWhoseDeclaredTypeHidesAJob() {
     runner
         .withBean(HiddenJob.class)
         .run(
             context -> {
-              context.getBean("hidden");
-              assertThat(misuses(context))
-                  .singleElement()
-                  .asString()
-                  .contains("'hidden'", "never scheduled");
+              for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> context.getBean("hidden"))
+                    .rootCause()
+                    .hasMessageContainingAll("'hidden'", "never scheduled");
+              }
             });
   }
 

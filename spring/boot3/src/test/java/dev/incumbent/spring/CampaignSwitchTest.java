@@ -1,5 +1,7 @@
 package dev.incumbent.spring;
 
+import java.time.Instant;
+import dev.incumbent.jobs.JobTester;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -216,7 +218,7 @@ class CampaignSwitchTest {
   }
 
   @Test
-  void aFailedSwitchLeavesTheApplicationsOwnJobsRunningAndStartsNothingElse() throws Exception {
+  void aFailedSwitchStartsNothingAndAJoinOnlyTheApplicationsOwnJobs() throws Exception {
     try (Replica only = start("a", OFF)) {
       Jobs jobs = only.bean(Jobs.class);
       CountDownLatch ran = new CountDownLatch(1);
@@ -226,6 +228,8 @@ class CampaignSwitchTest {
 
       assertThatThrownBy(campaign::switchOn).hasMessageContaining("cannot start");
 
+      assertThatThrownBy(() -> JobTester.run(jobs, "own", Instant.EPOCH)).hasMessageContaining("drained");
+      jobs.join();
       jobs.runNow("own");
       Await.until(ran);
       assertThat(jobs.unschedule("export")).isFalse();

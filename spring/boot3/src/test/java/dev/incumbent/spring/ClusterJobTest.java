@@ -7,17 +7,26 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
+import dev.incumbent.spi.ForwardingLeadership;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
+import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
+import jakarta.persistence.TableGenerator;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -26,9 +35,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,8 +58,13 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
@@ -136,6 +154,140 @@ class ClusterJobTest {
           });
 
       assertThat(entries()).containsExactly("required", "requires-new");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "own connection, FAILED",
+    "own connection in REQUIRED, FAILED",
+    "other thread, FAILED",
+    "REQUIRED, RETRYING",
+    "REQUIRES_NEW, RETRYING",
+    "NOT_SUPPORTED, RETRYING",
+    "other thread in REQUIRES_NEW, RETRYING"
+  })
+  void j1_onlyASeparateTransactionThatIsNotDeclaredEndsTheRetries(String how, RunState state) {
+    try (Replica replica = start(List.of(Billing.class, Scheduling.class))) {
+      Billing billing = replica.bean(Billing.class);
+      Runnable write = () -> billing.write("x");
+      DataSource undeclared = new DelegatingDataSource(replica.bean(Jobs.class).dataSource());
+      Runnable beside = () -> new JdbcTemplate(undeclared).update("INSERT INTO entry VALUES ('x')");
+      replica
+          .bean(Scheduling.class)
+          .setBody(
+              () -> {
+                switch (how) {
+                  case "own connection" -> beside.run();
+                  case "own connection in REQUIRED" -> inner(replica, Propagation.REQUIRED, beside);
+                  case "other thread" -> onOtherThread(write);
+                  case "other thread in REQUIRES_NEW" ->
+                      onOtherThread(() -> inner(replica, Propagation.REQUIRES_NEW, write));
+                  default -> inner(replica, Propagation.valueOf(how), write);
+                }
+              });
+
+      assertThat(Scheduling.awaitFailure(replica).state()).isEqualTo(state);
+      assertThat(entries().isEmpty()).isEqualTo(how.equals("REQUIRED"));
+    }
+  }
+
+  private static void onOtherThread(Runnable work) {
+    CompletableFuture.runAsync(CurrentLeadership.wrap(work)).join();
+  }
+
+  @Test
+  void j1_aTableOfIdsDoesNotEndTheRetries() {
+    try (Replica replica = start(List.of(Scheduling.class, Tickets.class))) {
+      EntityManager entities =
+          SharedEntityManagerCreator.createSharedEntityManager(
+              replica.bean(EntityManagerFactory.class));
+      replica.bean(Scheduling.class).setBody(() -> entities.persist(new Ticket()));
+
+      assertThat(Scheduling.awaitFailure(replica).state()).isEqualTo(RunState.RETRYING);
+      assertThat(outside.queryForObject("SELECT MAX(next_val) FROM ticket_ids", Long.class))
+          .isPositive();
+    }
+  }
+
+  @Entity(name = "ticket")
+  static class Ticket {
+    @Id
+    @TableGenerator(name = "ids", table = "ticket_ids")
+    @GeneratedValue(strategy = GenerationType.TABLE, generator = "ids")
+    long id;
+  }
+
+  static class Tickets {
+    @Bean
+    LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource source) {
+      var factory = new LocalContainerEntityManagerFactoryBean();
+      factory.setDataSource(source);
+      factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+      factory.setManagedTypes(PersistenceManagedTypes.of(Ticket.class.getName()));
+      factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create"));
+      return factory;
+    }
+
+    @Bean
+    JpaTransactionManager transactionManager(EntityManagerFactory factory) {
+      return new JpaTransactionManager(factory);
+    }
+  }
+
+  /** Its job fails after its body, once it has one. */
+  static class Scheduling {
+    private volatile Body body;
+
+    void setBody(Body value) {
+      body = value;
+    }
+
+    @ClusterJob(name = "failing", cron = "* * * * * *", backoff = "1h")
+    @Transactional
+    void run() throws Exception {
+      if (body != null) {
+        body.run();
+        throw new IOException("planted");
+      }
+    }
+
+    static RunRecord awaitFailure(Replica replica) {
+      Supplier<Optional<RunRecord>> oldest =
+          () ->
+              replica.bean(Jobs.class).history("failing", 99).stream()
+                  .filter(it -> it.failures() > 0)
+                  .reduce((newer, older) -> older);
+      Await.until(() -> oldest.get().isPresent());
+      assertThat(oldest.get().orElseThrow().detail()).endsWith("planted");
+      return oldest.get().orElseThrow();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"reads the signal, 2", "takes a lock, 1"})
+  void j3_onlyAJobThatHasReadItsStopSignalRollsBackAndRunsAgain(String how, int attempts) {
+    try (Replica replica = start(List.of(Billing.class, JobLifecycleTest.Locked.class))) {
+      AtomicInteger calls = new AtomicInteger();
+      Body body =
+          () -> {
+            replica.bean(Billing.class).write("attempt " + calls.incrementAndGet());
+            Leadership own = CurrentLeadership.find().orElseThrow();
+            if (calls.get() == 1) {
+              ((FencedLeadership) ForwardingLeadership.unwrap(own))
+                  .signalStop(StopSignal.Cause.HANDOVER);
+              assertThat(
+                      attempts == 1
+                          ? replica.bean(JobLifecycleTest.Locked.class).call()
+                          : own.stopSignal().isSet())
+                  .isTrue();
+            }
+          };
+
+      assertThat(run(replica, attempts == 1 ? "plain" : "required", body).attempts())
+          .as(how)
+          .isEqualTo(attempts);
+      assertThat(entries()).containsExactly("attempt " + attempts);
     }
   }
 
@@ -265,7 +417,7 @@ class ClusterJobTest {
   }
 
   static class Nightly {
-    @ClusterJob(name = "night", cron = "0 30 2 29 2 *", zone = "Europe/Berlin", adjustForDst = true)
+    @ClusterJob(name = "night", cron = "0 30 2 31 3 *", zone = "Europe/Berlin")
     void night() {}
   }
 

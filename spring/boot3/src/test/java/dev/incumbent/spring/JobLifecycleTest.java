@@ -25,7 +25,6 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,11 +54,8 @@ import org.springframework.util.ClassUtils;
 class JobLifecycleTest {
   private static final String EVERY_SECOND = "* * * * * *";
   private static final String OFF = "incumbent.campaign=false";
-  private static final String NOT_STOPPED = "does not stop jobs that are scheduled in code";
 
   private static volatile Consumer<ApplicationContext> action = context -> {};
-
-  @RegisterExtension final ConsoleLog log = new ConsoleLog();
 
   private final String url = Replica.memory(UUID.randomUUID() + ";USER=sa");
 
@@ -111,10 +107,24 @@ class JobLifecycleTest {
       replica.context().stop();
       replica.context().start();
       awaitRun(replica.bean(Tick.class).runs);
+      awaitRun(replica.bean(InCode.class).runs);
     }
-    assertThat(log.text())
-        .containsOnlyOnce("that were scheduled in code: mail, sync.")
-        .doesNotContain(NOT_STOPPED);
+  }
+
+  @Test
+  void j8_aRestartResumesTheJobsInCodeThatTheApplicationHasNotReplaced() {
+    try (Replica replica = start(List.of(InCode.class))) {
+      Jobs jobs = replica.bean(Jobs.class);
+      jobs.schedule(JobDefinition.onRequest("gone"), run -> {});
+      replica.context().stop();
+      jobs.unschedule("gone");
+      replica.context().start();
+      JobTester.run(jobs, "sync", Instant.EPOCH);
+      assertThat(jobs.unschedule("gone")).isFalse();
+
+      awaitRun(new InCode(jobs).runs);
+      assertThatThrownBy(() -> new InCode(jobs)).hasMessageContaining("two jobs named");
+    }
   }
 
   @Test
@@ -238,17 +248,16 @@ class JobLifecycleTest {
   }
 
   @Test
-  void warnsOnceOfEachJobInCodeThatThePropertyDoesNotStop() {
-    try (Replica replica = start(List.of(InCode.class), OFF)) {
+  void j8_aReplicaThatDoesNotCampaignRunsNoJobInCodeUntilItJoins() {
+    action = context -> assertNeverStarted(context.getBean(Jobs.class), "mail");
+    try (Replica replica = start(List.of(InCode.class, SlowBean.class), OFF)) {
       Jobs jobs = replica.bean(Jobs.class);
-      jobs.schedule(JobDefinition.onRequest("later"), run -> {});
-      jobs.reschedule(JobDefinition.onRequest("later"));
+      jobs.schedule(JobDefinition.of("later", EVERY_SECOND), run -> {});
+      assertNeverStarted(jobs, "later");
+
+      jobs.join();
       awaitRun(replica.bean(InCode.class).runs);
     }
-    assertThat(log.text().lines().filter(it -> it.contains(NOT_STOPPED)))
-        .satisfiesExactly(
-            it -> assertThat(it).contains("WARN", ": mail, sync."),
-            it -> assertThat(it).contains(": later."));
   }
 
   @ParameterizedTest
@@ -256,8 +265,6 @@ class JobLifecycleTest {
   void theSwitchOrADrainStopsJobsInCodeFromTheirFirstMoment(Class<?> remedy) {
     action = context -> assertNeverStarted(context.getBean(Jobs.class), "mail");
     try (Replica replica = start(List.of(remedy, InCode.class, SlowBean.class), OFF)) {
-      assertThat(log.text()).doesNotContain(NOT_STOPPED);
-
       replica.bean(CampaignSwitch.class).switchOn();
       awaitRun(replica.bean(InCode.class).runs);
     }

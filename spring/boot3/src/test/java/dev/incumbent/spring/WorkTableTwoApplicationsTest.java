@@ -1,6 +1,7 @@
 package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.LeadOptions;
 import dev.incumbent.codec.Bytes;
@@ -26,36 +27,63 @@ import org.springframework.context.annotation.Bean;
  */
 class WorkTableTwoApplicationsTest extends WorkTable {
   private static final String ORDERS = "spring.application.name=orders";
+  private static final String BILLING = "spring.application.name=billing [eu]";
 
   @ParameterizedTest
   @EnumSource(names = {"LEADER_ONLY", "COMPONENT", "CLUSTER_JOB"})
-  void l6_aWarningNamesTheOtherApplication(WorkKind kind) {
-    awaitCalls(start("a", kind, ORDERS), 1);
+  void j9_aSecondApplicationStartsOnlyToTakeTheWorkOver(WorkKind kind) {
+    Replica a = start("a", kind, ORDERS);
+    awaitCalls(a, 1);
 
-    Replica b = start("b", kind, "spring.application.name=billing [eu]");
+    assertThatThrownBy(() -> start("b", kind, BILLING))
+        .rootCause()
+        .hasMessageContainingAll("'work'", "'orders'", "'billing [eu]'", "takes-over-from=orders");
 
-    awaitWarning("of application 'billing [eu]'");
-    assertThat(warnings("of application 'billing [eu]'"))
-        .singleElement()
-        .asString()
-        .contains("'work'", "by application 'orders'");
-    assertThat(problems(b)).isEmpty();
+    Replica c = start("c", kind, BILLING, "incumbent.jobs.takes-over-from=shop,orders");
+    a.close();
+    awaitCalls(c, 1);
   }
 
   @Test
-  void theSameNameOrNoneIsNotReported() {
+  void j9_theSameNameOrNoneIsAccepted() {
     WorkKind kind = WorkKind.LEADER_ONLY;
     awaitCalls(start("a", kind, ORDERS), 1);
     start("b", kind, ORDERS);
     start("c", kind);
     start("d", kind, "spring.application.name=worker", "incumbent.jobs.application=orders");
 
-    // The others have read the election before this one does.
-    start("e", kind, "spring.application.name=billing");
+    assertThat(warnings("application")).isEmpty();
+  }
 
-    awaitWarning("of application 'billing'");
-    assertThat(warnings("application"))
-        .allMatch(it -> it.contains("'orders'") && it.contains("'billing'"));
+  @Test
+  void j9_anElectionThatTheOtherApplicationHasLeftIsAccepted() {
+    Replica a = start("a", WorkKind.LEADER_ONLY, ORDERS);
+    awaitCalls(a, 1);
+    a.close();
+
+    awaitCalls(start("b", WorkKind.LEADER_ONLY, BILLING), 1);
+  }
+
+  @Test
+  void j9_theLeaseOfACrashedApplicationDoesNotPreventTheStart() {
+    awaitCalls(start("a", WorkKind.LEADER_ONLY, ORDERS, "incumbent.ttl=3s"), 1);
+    Runnable reconnect = coordinator.cutOff("work");
+    try {
+      awaitCalls(start("b", WorkKind.LEADER_ONLY, BILLING), 1);
+    } finally {
+      reconnect.run();
+    }
+  }
+
+  @Test
+  void j9_aRunningReplicaOnlyWarns() {
+    Replica a = start("a", WorkKind.LEADER_ONLY, ORDERS);
+    a.context().stop();
+    awaitCalls(start("b", WorkKind.LEADER_ONLY, BILLING), 1);
+
+    a.context().start();
+
+    awaitWarning("of application 'orders' is also used by application 'billing [eu]'");
   }
 
   @Test

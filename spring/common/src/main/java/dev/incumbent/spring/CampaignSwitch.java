@@ -59,7 +59,7 @@ public final class CampaignSwitch {
     return on;
   }
 
-  /** Unlike the property, which leaves jobs that the application schedules itself running. */
+  /** Unlike the property, it also drains the {@code Jobs} of a parent context. */
   boolean wasSwitchedOff() {
     return switchedOff;
   }

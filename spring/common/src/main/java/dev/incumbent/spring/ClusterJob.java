@@ -20,9 +20,8 @@ import java.lang.annotation.Target;
  *
  * <p>Here, if the replica crashes at 04:01, its invoices roll back and another replica repeats the
  * run. They commit at most once, because the same transaction marks the run as complete (<a
- * href="{@docRoot}/guarantees.html#J-1">J-1</a>). Any exception rolls back too. <b>A job that
- * throws gets five attempts</b>, so for one that sends mail, see {@link #maxAttempts} and {@link
- * #onUnknownOutcome}.
+ * href="{@docRoot}/guarantees.html#J-1">J-1</a>). Any exception rolls back too. The run then gets
+ * up to five attempts. A job without a transaction gets one, unless it sets {@link #maxAttempts}.
  *
  * <p>The method belongs to a singleton bean, returns {@code void}, and takes a {@link
  * dev.incumbent.jobs.JobRun} or nothing. Calling it yourself is not a run; for that, inject {@link
@@ -61,11 +60,11 @@ public @interface ClusterJob {
    */
   String cron();
 
-  /** The schedule's time zone. Default: the JVM's, which must then be the same on all replicas. */
+  /** The schedule's time zone. Default: the one in the job table, or for a new job the JVM's. */
   String zone() default "";
 
   /** Whether a time that the clocks skip or repeat, such as 02:30, runs once on those days. */
-  boolean adjustForDst() default false;
+  boolean adjustForDst() default true;
 
   /** How many of the newest overdue runs to make up for, as after a downtime: 1 to 1,000. */
   int catchUp() default 1;
@@ -73,7 +72,10 @@ public @interface ClusterJob {
   /** How late a run may start before it is recorded as missed. Default: no limit. */
   String skipAfter() default "";
 
-  /** How often a run may fail before it is given up. Default: 5, or 1 with {@code SKIP}. */
+  /**
+   * How often a run may fail before it is given up. Default: 5 with a transaction, and 1 without;
+   * see {@link JobDefinition#maxAttempts}.
+   */
   int maxAttempts() default 0;
 
   /** The delay before the first retry, which then doubles. Default: 10 s. */

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -71,6 +70,7 @@ public class ClusterJobAutoConfiguration {
           .application(
               Optional.ofNullable(properties.application())
                   .orElseGet(() -> environment.resolvePlaceholders("${spring.application.name:}")))
+          .takesOverFrom(properties.takesOverFrom().toArray(String[]::new))
           .createTables(isTest || database.properties().createTables())
           .cronEnabled(properties.cronEnabled())
           .secondary(properties.secondary())
@@ -100,8 +100,8 @@ public class ClusterJobAutoConfiguration {
   }
 
   @Bean
-  static HiddenJobs incumbentHiddenJobs(ConfigurableListableBeanFactory beans) {
-    return new HiddenJobs(beans);
+  static HiddenJobs incumbentHiddenJobs() {
+    return new HiddenJobs();
   }
 
   @Bean

@@ -3,12 +3,10 @@ package dev.incumbent.spring;
 import static org.springframework.context.event.GenericApplicationListener.forEventType;
 
 import dev.incumbent.election.Observation;
-import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.internal.JobHold;
 import dev.incumbent.jobs.internal.JobLifecycle;
 import dev.incumbent.jobs.internal.LocalRequests;
-import dev.incumbent.spring.internal.Misuses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,31 +31,23 @@ final class ClusterJobLifecycle
   private static final Duration REQUEST_AWAITED = Duration.ofMinutes(1);
 
   private final ConfigurableApplicationContext context;
-  private final CampaignSwitch campaign;
   private final Jobs jobs;
   private final List<String> annotated;
 
   /** False if the jobs of other contexts, and those scheduled in code, belong to a parent. */
   private final boolean ownsAll;
 
-  private final Misuses misuses;
-  private volatile Controls controls = new Controls(() -> {}, names -> {}, List::of);
+  private volatile Controls controls = new Controls(() -> {}, names -> {}, () -> {}, names -> {});
   private volatile @Nullable Observation observation;
   private volatile @Nullable Instant closingSince;
   private volatile boolean isRefreshed;
 
   ClusterJobLifecycle(
-      ConfigurableApplicationContext context,
-      CampaignSwitch campaign,
-      Jobs jobs,
-      List<String> annotated,
-      boolean ownsAll) {
+      ConfigurableApplicationContext context, Jobs jobs, List<String> annotated, boolean ownsAll) {
     this.context = context;
-    this.campaign = campaign;
     this.jobs = jobs;
     this.annotated = annotated;
     this.ownsAll = ownsAll;
-    misuses = context.getBean(Misuses.class);
     context.addApplicationListener(this);
     // By name, so that it follows every other unordered listener, even a lazy bean.
     var listener = forEventType(ContextRefreshedEvent.class, it -> refreshed(it.getSource()));
@@ -114,33 +104,20 @@ final class ClusterJobLifecycle
     observation = jobs.observe(this);
   }
 
+  /** Schedules the jobs again that were scheduled in code when the context stopped. */
+  void resume() {
+    if (ownsAll) {
+      controls.resumeExcept().accept(annotated);
+    }
+  }
+
   /** In a child context, removes only the jobs that it has {@code scheduled}. */
   void stop(Set<String> scheduled) {
-    if (isRefreshed && closingSince == null) {
-      warnOfJobsInCode(
-          "Stopping the context removes the jobs that were scheduled in code: %s. Schedule them again when it starts.");
-    }
     if (ownsAll) {
-      jobs.close();
+      controls.suspend().run();
     } else {
       controls.finish().accept(scheduled);
     }
     Optional.ofNullable(observation).ifPresent(Observation::close);
-  }
-
-  @Override
-  public void scheduled(JobDefinition job) {
-    if (!campaign.isOn() && !campaign.wasSwitchedOff()) {
-      warnOfJobsInCode(
-          "incumbent.campaign=false does not stop jobs that are scheduled in code, so these can run here: %s. To stop them, call Jobs.drain() before scheduling them.");
-    }
-  }
-
-  private void warnOfJobsInCode(String message) {
-    List<String> names =
-        controls.inService().get().stream()
-            .filter(it -> ownsAll && !annotated.contains(it))
-            .toList();
-    misuses.warnOnceOfEach(ClusterJob.class, names, message);
   }
 }

@@ -170,10 +170,11 @@ final class ClusterJobMethod {
     JobDefinition job =
         cron.equals(Scheduled.CRON_DISABLED)
             ? JobDefinition.onRequest(name)
-            : JobDefinition.of(
-                name, cron, zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone));
+            : zone.isEmpty()
+                ? JobDefinition.of(name, cron)
+                : JobDefinition.of(name, cron, ZoneId.of(zone));
     job = job.catchUp(annotation.catchUp()).onUnknownOutcome(annotation.onUnknownOutcome());
-    job = annotation.adjustForDst() ? job.adjustForDst() : job;
+    job = annotation.adjustForDst() ? job : job.withoutDstAdjustment();
     job = duration(annotation.skipAfter()).map(job::skipAfter).orElse(job);
     job = duration(annotation.backoff()).map(job::backoff).orElse(job);
     job = duration(annotation.timeout()).map(job::timeout).orElse(job);

@@ -1,10 +1,10 @@
 package dev.incumbent.spring;
 
 import java.time.Duration;
+import java.util.List;
 import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -25,37 +25,5 @@ public record ClusterJobProperties(
     @DefaultValue("20s") Duration shutdownTimeout,
     @DefaultValue("64") int maxElectedAhead,
     @Nullable String application,
-    @DefaultValue("false") boolean secondary) {
-  @ConstructorBinding
-  public ClusterJobProperties {}
-
-  /** For a replica that is not secondary. */
-  public ClusterJobProperties(
-      boolean cronEnabled,
-      Duration pollInterval,
-      @Nullable Integer maxConcurrentRuns,
-      int historySize,
-      Duration shutdownTimeout,
-      int maxElectedAhead,
-      @Nullable String application) {
-    this(
-        cronEnabled,
-        pollInterval,
-        maxConcurrentRuns,
-        historySize,
-        shutdownTimeout,
-        maxElectedAhead,
-        application,
-        false);
-  }
-
-  /** Uses the defaults for all other properties. */
-  public ClusterJobProperties(
-      boolean cronEnabled,
-      Duration pollInterval,
-      @Nullable Integer maxConcurrentRuns,
-      int historySize,
-      Duration shutdownTimeout) {
-    this(cronEnabled, pollInterval, maxConcurrentRuns, historySize, shutdownTimeout, 64, null);
-  }
-}
+    @DefaultValue List<String> takesOverFrom,
+    @DefaultValue("false") boolean secondary) {}

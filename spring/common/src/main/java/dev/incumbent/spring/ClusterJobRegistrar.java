@@ -54,7 +54,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
   /** Lets the switch stop the jobs that beans schedule before {@link #start}. */
   Jobs adopt(Jobs created) {
     jobs = created;
-    if (campaign.wasSwitchedOff()) {
+    if (!campaign.isOn()) {
       var unused = created.drain();
     }
     return created;
@@ -68,23 +68,25 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
     unscheduled.clear();
     unscheduled.addAll(methods);
     Jobs target = beans.getBeanProvider(Jobs.class).getIfUnique();
+    if (target != null && target != jobs && !isParents(target)) {
+      Jobs unused = adopt(target); // The application's own bean.
+    }
     jobs = target;
     if (target != null && lifecycle.isEmpty()) {
       List<String> names = methods.stream().map(ClusterJobMethod::name).toList();
-      lifecycle =
-          Optional.of(
-              new ClusterJobLifecycle(context, campaign, target, names, !isParents(target)));
+      lifecycle = Optional.of(new ClusterJobLifecycle(context, target, names, !isParents(target)));
     }
     lifecycle.ifPresent(ClusterJobLifecycle::start);
-    if (campaign.isOn()) {
-      try {
+    try {
+      if (campaign.isOn()) {
         schedule();
-      } catch (RuntimeException e) {
-        stop();
-        throw e;
+      } else if (campaign.wasSwitchedOff()) {
+        var unused = switchOff();
       }
-    } else if (campaign.wasSwitchedOff()) {
-      var unused = switchOff();
+      lifecycle.ifPresent(ClusterJobLifecycle::resume);
+    } catch (RuntimeException e) {
+      stop();
+      throw e;
     }
     running = true;
   }
@@ -110,7 +112,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
     if (target != null && campaign.wasSwitchedOff()) {
       return target.drain().toCompletableFuture();
     }
-    // Switching on has failed. The jobs that the application scheduled itself keep running.
+    // Switching on has failed, so the replica returns to how it started.
     if (target != null && methods != null) {
       for (ClusterJobMethod method : methods) {
         if (!unscheduled.contains(method)) {
@@ -119,7 +121,9 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
         }
       }
     }
-    return CompletableFuture.completedFuture(null);
+    return target == null || isParents(target)
+        ? CompletableFuture.completedFuture(null)
+        : target.drain().toCompletableFuture();
   }
 
   /** After a failure, the next call continues with the method that failed. */
@@ -170,7 +174,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
   private List<ClusterJobMethod> findMethods() {
     List<Declaration<ClusterJob>> found = find(beans, ClusterJob.class);
     List<String> names = found.stream().map(it -> it.annotation().name()).toList();
-    beans.getBean(HiddenJobs.class).reportAllExcept(names);
+    beans.getBean(HiddenJobs.class).rejectAllExcept(names);
     return found.stream()
         .map(it -> new ClusterJobMethod(beans, it.bean(), it.type(), it.method(), it.annotation()))
         .toList();
@@ -214,7 +218,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
     lifecycle.ifPresent(it -> it.stop(scheduled));
   }
 
-  /** Spring 7 pauses cached test contexts. Without schedules, that only loses the jobs in code. */
+  /** Spring 7 pauses cached test contexts. Without schedules, nothing needs to stop. */
   public boolean isPauseable() {
     return !database.properties().isUnfencedTest()
         || beans.getBean(ClusterJobProperties.class).cronEnabled();

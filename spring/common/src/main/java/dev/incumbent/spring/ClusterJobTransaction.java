@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.Observation;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTask;
 import java.lang.System.Logger.Level;
@@ -8,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInvocation;
@@ -158,12 +160,18 @@ record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, M
     // If the job calls a job method itself, that is an ordinary call.
     PENDING.remove();
     try {
-      Connection connection =
-          findHolder(pending.database())
-              .orElseThrow(() -> new IllegalStateException(ELSEWHERE))
-              .getConnection();
-      Object result = call.proceed();
-      if (!transaction.isRollbackOnly()) {
+      ConnectionHolder holder =
+          findHolder(pending.database()).orElseThrow(() -> new IllegalStateException(ELSEWHERE));
+      Connection connection = holder.getConnection();
+      String name = TransactionSynchronizationManager.getCurrentTransactionName();
+      Observation watch = pending.run().watchSecondConnections(() -> isCurrent(holder, name));
+      Object result;
+      try (watch) {
+        result = call.proceed();
+      }
+      if (pending.run().hasSeenStop()) {
+        transaction.setRollbackOnly();
+      } else if (!transaction.isRollbackOnly()) {
         writeCompletion(pending.run(), connection);
       }
       return result;
@@ -175,6 +183,12 @@ record ClusterJobTransaction(TransactionInterceptor transactions, Object bean, M
       // Retry advice around the transaction calls again.
       PENDING.set(pending);
     }
+  }
+
+  /** False on other threads, and while the job's transaction is suspended or has another inside. */
+  private static boolean isCurrent(ConnectionHolder holder, @Nullable String name) {
+    return TransactionSynchronizationManager.getResourceMap().containsValue(holder)
+        && Objects.equals(name, TransactionSynchronizationManager.getCurrentTransactionName());
   }
 
   /** The proxy would wrap a checked exception in one that has no message. */

@@ -59,19 +59,15 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   private static final long HAND_OVER_DELAY_MILLIS = 250;
 
   private static final String OTHER_APPLICATION =
-      "Election '%s' of application '%s' is also used by application '%s', so its work runs in only one of them. Rename one of the elections. If the application was renamed, ignore this.";
+      "Election '%s' of application '%s' is also used by application '%s', so its work runs in only one of them. Unless one is taking over from the other, rename one of the elections.";
 
   private static final ThreadLocal<Boolean> IN_LISTENER = new ThreadLocal<>();
 
-  /**
-   * What a campaign needs from the application.
-   *
-   * @param application its name, or empty
-   */
+  /** What a campaign needs from the application. */
   record Environment(
       Incumbent incumbent,
       LeadOptions options,
-      String application,
+      ElectionOwners owners,
       Misuses misuses,
       ScheduledExecutorService timer) {}
 
@@ -122,7 +118,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   }
 
   private Bytes metadata(Optional<String> error) {
-    return ServiceErrors.metadata(error, environment.application());
+    return ServiceErrors.metadata(error, environment.owners().application());
   }
 
   /** Whether this thread runs a listener of {@link LeadershipStarted}, which holds up an answer. */
@@ -330,13 +326,13 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
 
   /** Of two applications, the one that does not lead polls until it has seen the other. */
   private void warnOfOtherApplications(ElectionView view) {
-    Optional<String> own = ServiceErrors.application(metadata(Optional.empty()));
     Stream.concat(
             view.holder().stream().map(ElectionView.Holder::metadata),
             view.queue().stream().map(ElectionView.Waiting::metadata))
-        .flatMap(it -> ServiceErrors.application(it).stream())
-        .filter(other -> own.isPresent() && !other.equals(own.get()))
-        .map(other -> OTHER_APPLICATION.formatted(election, own.orElseThrow(), other))
+        .flatMap(it -> environment.owners().findOther(it).stream())
+        .map(
+            other ->
+                OTHER_APPLICATION.formatted(election, environment.owners().application(), other))
         .forEach(environment.misuses()::warnOnce);
   }
 

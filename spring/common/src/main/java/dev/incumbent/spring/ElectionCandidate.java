@@ -196,6 +196,11 @@ final class ElectionCandidate implements WorkWatch.Duty {
     return state == State.STOPPED || state == State.SUSPENDED || !mayCampaign.getAsBoolean();
   }
 
+  /** Whether this replica is to campaign for the election, and not only as a guest. */
+  boolean isRegular() {
+    return mayCampaign.getAsBoolean() && !isGuest();
+  }
+
   /** Whether the election has scheduled methods, but this replica has no work for it. */
   private boolean isGuest() {
     return !names(Schedule.OFF).isEmpty() && names(Schedule.ON).isEmpty() && components.isEmpty();

@@ -68,8 +68,8 @@ public final class ScheduleOptions {
   @Option(
       names = "--adjust-for-dst",
       description =
-          "With --cron, run a fixed time of day exactly once when daylight saving time skips or "
-              + "repeats it, as --at does.")
+          "The default for --cron: run a fixed time of day exactly once when daylight saving time "
+              + "skips or repeats it, as --at does.")
   private boolean adjustForDst;
 
   @Option(
@@ -83,7 +83,7 @@ public final class ScheduleOptions {
       paramLabel = "ZONE",
       description =
           "The time zone of --at or --cron, such as Europe/Berlin or UTC. "
-              + "Default: this host's time zone.")
+              + "Default: this host's time zone, unless the election has a stored one for --cron.")
   private @Nullable String zone;
 
   @Option(
@@ -157,6 +157,10 @@ public final class ScheduleOptions {
             Optional.ofNullable(overdueAfter)));
   }
 
+  boolean hasZone() {
+    return zone != null;
+  }
+
   boolean isSecondary() {
     return secondary;
   }
@@ -190,7 +194,10 @@ public final class ScheduleOptions {
                   + " and steps, such as 1-5 or */10")
               .formatted(times.expression(), room));
     }
-    return JobSchedule.of(times, Optional.ofNullable(overdueAfter));
+    // So does the default's flag.
+    return JobSchedule.of(
+        new CronTimes(times.schedule().adjustForDstIfAffected(), started),
+        Optional.ofNullable(overdueAfter));
   }
 
   private static LocalTime time(String text) {

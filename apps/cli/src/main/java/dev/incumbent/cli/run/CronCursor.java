@@ -4,6 +4,7 @@ import dev.incumbent.cli.run.CompletedRuns.Settled;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.monitor.health.CronTimes;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.JobStatus;
@@ -32,6 +33,7 @@ final class CronCursor {
   private static final Settled SILENTLY = new Settled("", true);
 
   private final ElectionName election;
+  private final boolean takesStoredZone;
   private final InstantSource clock;
   private final LongSupplier nanos;
   private CronTimes times;
@@ -48,14 +50,17 @@ final class CronCursor {
 
   /**
    * @param times starts when this process started
+   * @param takesStoredZone whether the zone of {@code times} is only this host's default
    */
   CronCursor(
       ElectionName election,
       CronTimes times,
+      boolean takesStoredZone,
       Optional<Duration> overdueAfter,
       InstantSource clock,
       LongSupplier nanos) {
     this.election = election;
+    this.takesStoredZone = takesStoredZone;
     this.clock = clock;
     this.nanos = nanos;
     this.times = times;
@@ -104,6 +109,7 @@ final class CronCursor {
     }
     Instant own = isAhead(times.start()) ? clock.instant() : times.start();
     JobStatus status = view.map(CronTimes::statusOf).orElse(JobStatus.NONE);
+    times = findInStoredZone(status).map(it -> new CronTimes(it, times.start())).orElse(times);
     boolean isBehind = status.dueAt().filter(own::isBefore).isEmpty();
     Instant start =
         status
@@ -123,6 +129,20 @@ final class CronCursor {
     }
     electionExisted = view.isPresent();
     joined = true;
+  }
+
+  /** This host's schedule in the stored zone, if it has another and has not named that. */
+  private Optional<CronSchedule> findInStoredZone(JobStatus status) {
+    return status
+        .schedule()
+        .flatMap(JobSchedule::cron)
+        .filter(it -> takesStoredZone && !it.zone().normalized().equals(times.zone().normalized()))
+        .map(
+            it ->
+                it instanceof CronTimes same && same.expression().equals(times.expression())
+                    ? same.schedule()
+                    : times.schedule().inZone(it.zone()))
+        .map(CronSchedule::adjustForDstIfAffected);
   }
 
   /**
@@ -168,6 +188,10 @@ final class CronCursor {
 
   /** Why there is nothing to do; empty if the instant is due or the schedule must be stored. */
   synchronized Optional<Settled> findSettled(Optional<ElectionView> view) {
+    if (!joining && view.map(CronTimes::statusOf).flatMap(this::findInStoredZone).isPresent()) {
+      joining = true; // Another host has stored its zone since this one joined.
+      join(view);
+    }
     if (joining || (instant.isEmpty() && stored)) {
       return Optional.of(SILENTLY);
     }

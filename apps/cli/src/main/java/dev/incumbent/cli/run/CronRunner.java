@@ -55,6 +55,7 @@ public final class CronRunner {
    * @param config has a cron schedule that starts when this process started
    * @param configs returns the same settings with the schedule that the hosts share
    * @param secondary whether this host leaves each instant to the others for a moment
+   * @param hasZone false if the zone is only this host's default, which a stored one replaces
    */
   public CronRunner(
       RunConfig config,
@@ -62,7 +63,8 @@ public final class CronRunner {
       Coordinator coordinator,
       String coordinatorUri,
       Output output,
-      boolean secondary) {
+      boolean secondary,
+      boolean hasZone) {
     this.config = config;
     this.configs = configs;
     this.coordinator = coordinator;
@@ -74,7 +76,8 @@ public final class CronRunner {
     Duration delay = secondary ? secondaryDelay(schedule) : Duration.ZERO;
     this.clock = InstantSource.offset(InstantSource.system(), delay.negated());
     this.cursor =
-        new CronCursor(config.election(), times, schedule.overdueAfter(), clock, System::nanoTime);
+        new CronCursor(
+            config.election(), times, !hasZone, schedule.overdueAfter(), clock, System::nanoTime);
   }
 
   /** At most half of the time until the next instant, or until the job is overdue. */

@@ -65,6 +65,21 @@ class CronCursorTest {
   }
 
   @Test
+  void hostsThatNameNoZoneFollowTheStoredOne() {
+    Host first = new Host(CronSchedule.parse(NIGHTLY, ZoneId.of("UTC")), true);
+    Host second = new Host(CronSchedule.parse(NIGHTLY, ZoneId.of("Europe/Berlin")), true);
+    passUntil(at(2, 12), first, second);
+    passUntil(at(3, 12), second);
+    assertThat(runs).containsExactly(at(1, 2), at(2, 2), at(3, 2));
+
+    runs.clear();
+    Host moving = new Host(CronSchedule.parse(NIGHTLY, ZoneId.of("America/Lima")));
+    passUntil(at(5, 12), moving, second);
+
+    assertThat(runs).containsExactly(at(4, 7), at(5, 7));
+  }
+
+  @Test
   void aWeekendIsNotOverdueButAMissedMondayIs() {
     passUntil(at(4, 3), new Host("0 2 * * MON-FRI"));
 
@@ -269,11 +284,16 @@ class CronCursorTest {
     }
 
     Host(CronSchedule schedule) {
+      this(schedule, false);
+    }
+
+    Host(CronSchedule schedule, boolean takesStoredZone) {
       CronTimes times = new CronTimes(schedule, now);
       cursor =
           new CronCursor(
               ELECTION,
               times,
+              takesStoredZone,
               Optional.empty(),
               () -> now.plus(offset),
               () -> Duration.between(MONDAY, now).toNanos());

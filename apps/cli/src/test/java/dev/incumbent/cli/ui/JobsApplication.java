@@ -50,7 +50,7 @@ final class JobsApplication implements AutoCloseable {
     Jobs replica = Jobs.builder(incumbent, FencedDataSource.of(database)).build();
     ZonedDateTime due = ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(3);
     replica.schedule(
-        JobDefinition.of(name, due.getSecond() + " * * * * *", ZoneOffset.UTC),
+        JobDefinition.of(name, due.getSecond() + " * * * * *", ZoneOffset.UTC).maxAttempts(5),
         run -> {
           throw new IllegalStateException(error);
         });

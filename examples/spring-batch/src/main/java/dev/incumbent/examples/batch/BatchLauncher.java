@@ -34,7 +34,7 @@ class BatchLauncher {
   }
 
   /** Not {@code @Transactional}: Spring Batch commits each chunk itself. */
-  @ClusterJob(name = "billing", cron = "0 0 4 * * *")
+  @ClusterJob(name = "billing", cron = "0 0 4 * * *", maxAttempts = 5)
   void launch(JobRun run) throws Exception {
     // The key is the same in all attempts, so they restart one job instance.
     JobParameters parameters =

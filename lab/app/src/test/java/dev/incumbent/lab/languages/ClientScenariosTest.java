@@ -181,14 +181,19 @@ class ClientScenariosTest {
   }
 
   @Test
-  void applicationsThatShareAJobAreReportedByBothAgents() throws Exception {
+  void j9_anotherApplicationGetsAJobOnlyByTakingItOver() throws Exception {
     Site shop = new Site(defaults.postgres, "", "agent", "--application=shop");
+    for (App app : shop.start("shared", "wait")) {
+      shop.awaitLog("Job '" + app.job + "' runs");
+    }
     Site blog = new Site(defaults.postgres, "", "agent", "--application=blog");
-    shop.start("shared", "wait");
-    for (App app : blog.start("shared", "wait")) {
-      String warning = "Job '%s' of application '%s' is also scheduled by application '%s'";
-      shop.awaitLog(warning.formatted(app.job, "shop", "blog"));
-      blog.awaitLog(warning.formatted(app.job, "blog", "shop"));
+    blog.start("shared", "wait").forEach(it -> it.awaitLog("belongs to application 'shop'"));
+
+    Site heir =
+        new Site(defaults.postgres, "", "agent", "--application=store", "--takes-over-from=shop");
+    for (App app : heir.start("shared", "wait")) {
+      String warning = "Job '%s' of application 'shop' is also scheduled by application 'store'";
+      shop.awaitLog(warning.formatted(app.job));
     }
   }
 

@@ -4,7 +4,6 @@ import dev.incumbent.jobs.JobListener;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** A listener that also holds jobs back while its application starts or closes (J-8). */
 public interface JobLifecycle extends JobListener {
@@ -13,9 +12,15 @@ public interface JobLifecycle extends JobListener {
    *
    * @param wake polls now, after a hold has changed
    * @param finish like {@code Jobs.close}, for only some jobs
-   * @param inService the jobs' names; none while the replica is drained
+   * @param suspend like {@code Jobs.close}, but remembers the jobs
+   * @param resumeExcept schedules those again, except the named ones. The application may still
+   *     schedule each once itself, which replaces it
    */
-  record Controls(Runnable wake, Consumer<Set<String>> finish, Supplier<List<String>> inService) {}
+  record Controls(
+      Runnable wake,
+      Consumer<Set<String>> finish,
+      Runnable suspend,
+      Consumer<List<String>> resumeExcept) {}
 
   /** Called before any other method. */
   void attach(Controls controls);

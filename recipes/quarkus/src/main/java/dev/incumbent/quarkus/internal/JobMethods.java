@@ -4,6 +4,7 @@ import static dev.incumbent.error.FailureCode.REJECTED;
 import static dev.incumbent.quarkus.internal.AnnotatedMethods.notRun;
 import static dev.incumbent.quarkus.internal.QuarkusSettings.require;
 
+import dev.incumbent.election.Observation;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
@@ -108,10 +109,11 @@ final class JobMethods {
     JobDefinition job =
         cron.equals("-")
             ? JobDefinition.onRequest(name)
-            : JobDefinition.of(
-                name, cron, zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone));
+            : zone.isEmpty()
+                ? JobDefinition.of(name, cron)
+                : JobDefinition.of(name, cron, ZoneId.of(zone));
     job = job.catchUp(declared.catchUp()).onUnknownOutcome(declared.onUnknownOutcome());
-    job = declared.adjustForDst() ? job.adjustForDst() : job;
+    job = declared.adjustForDst() ? job : job.withoutDstAdjustment();
     job = settings.duration(declared.skipAfter()).map(job::skipAfter).orElse(job);
     job = settings.duration(declared.backoff()).map(job::backoff).orElse(job);
     job = settings.duration(declared.timeout()).map(job::timeout).orElse(job);
@@ -194,8 +196,13 @@ final class JobMethods {
       TransactionSynchronizationRegistry transaction = transactions.get();
       boolean isComplete = false;
       try {
-        call.proceed();
-        if (transaction.getTransactionStatus() == Status.STATUS_ACTIVE) {
+        // On this thread, every connection joins the transaction unless that is suspended.
+        Observation watch = job.run().watchSecondConnections(() -> false);
+        try (watch) {
+          call.proceed();
+        }
+        if (transaction.getTransactionStatus() == Status.STATUS_ACTIVE
+            && !job.run().hasSeenStop()) {
           complete(job);
           isComplete = true;
         }

@@ -153,6 +153,7 @@ final class QuarkusSettings {
   Jobs.Builder configure(Jobs.Builder jobs) {
     config.getOptionalValue("quarkus.application.name", String.class).ifPresent(jobs::application);
     apply("jobs.application", String.class, jobs::application);
+    apply("jobs.takes-over-from", String.class, it -> jobs.takesOverFrom(it.split(",", -1)));
     apply("jobs.poll-interval", Duration.class, jobs::pollInterval);
     apply("jobs.max-concurrent-runs", Integer.class, jobs::maxConcurrentRuns);
     apply("jobs.max-elected-ahead", Integer.class, jobs::maxElectedAhead);

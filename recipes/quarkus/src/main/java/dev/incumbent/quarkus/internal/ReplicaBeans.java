@@ -55,8 +55,14 @@ final class ReplicaBeans {
   @Produces
   @Singleton
   Jobs jobs(Incumbent incumbent, QuarkusSettings settings, QuarkusDatabase database) {
-    return settings
-        .configure(Jobs.builder(incumbent, database.fenced()).maxConcurrentRuns(database.budget()))
-        .build();
+    Jobs jobs =
+        settings
+            .configure(
+                Jobs.builder(incumbent, database.fenced()).maxConcurrentRuns(database.budget()))
+            .build();
+    if (!settings.campaigns()) {
+      var unused = jobs.drain();
+    }
+    return jobs;
   }
 }

@@ -12,8 +12,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +56,40 @@ final class MixedJobTableTest {
         }
       }
       """;
+
+  /** Takes the host's zone, the hours of the two jobs, and how each version leaves the zone out. */
+  private static final String WITHOUT_ZONE =
+      """
+      import dev.incumbent.Incumbent;
+      import dev.incumbent.fence.jdbc.FencedDataSource;
+      import dev.incumbent.jobs.*;
+      import java.nio.file.*;
+      import java.time.*;
+
+      class Replica {
+        public static void main(String[] arguments) {
+          java.util.TimeZone.setDefault(java.util.TimeZone.getTimeZone("%1$s"));
+          var database = new org.postgresql.ds.PGSimpleDataSource();
+          database.setURL(arguments[0]);
+          Incumbent incumbent = Incumbent.connect(database);
+          Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database))
+              .application("shop").shutdownTimeout(Duration.ZERO).build();
+          Runtime.getRuntime().addShutdownHook(new Thread(() -> { jobs.close(); incumbent.close(); }));
+          TransactionalJobTask write = (run, tx) -> tx.createStatement().execute(
+              "INSERT INTO effect VALUES ('" + run.job() + "', " + run.scheduledFor().toEpochMilli() + ")");
+          jobs.scheduleTransactional(JobDefinition.of("tick", "*/2 * %2$s * * *"%4$s).catchUp(999), write);
+          jobs.scheduleTransactional(JobDefinition.of("later", "*/2 * %3$s * * *"%4$s), write);
+          jobs.schedule(JobDefinition.onRequest("pay"), run -> {
+            Files.writeString(Path.of("key" + run.attempt()), run.idempotencyKey());
+            Thread.sleep(run.attempt() == 1 ? Long.MAX_VALUE : 0);
+          });
+          System.out.println("scheduled");
+        }
+      }
+      """;
+
+  private static final ZoneId STORED = ZoneId.of("Asia/Tokyo");
+  private static final ZoneId OTHER = ZoneId.of("America/Lima");
 
   @TempDir Path directory;
   private final List<Process> replicas = new ArrayList<>();
@@ -99,6 +136,52 @@ final class MixedJobTableTest {
         .containsPattern("night .*cron '30 2 29 2 \\*' CET");
     assertThat(jobs(ReleasedJar.path(), "history slow")).contains("Cancelled by an operator");
     assertThat(Files.readString(directory.resolve("old.log"))).doesNotContain("No job starts");
+  }
+
+  /** A replica that used its own zone would stop "tick", and start "later". */
+  @Test
+  void j4_eachInstantRunsOnceThroughAnUpgradeToHostsInAnotherZoneAndBack() throws Exception {
+    String now = comingHours(STORED);
+    String later = comingHours(OTHER);
+    String released = WITHOUT_ZONE.formatted(STORED, now, later, ", ZoneId.systemDefault()");
+    String current = WITHOUT_ZONE.formatted(OTHER, now, later, "");
+    Process old = start("old", ReleasedJar.path(), released);
+    jobs(ReleasedJar.path(), "run pay --for 2026-01-31T03:00:00Z");
+    Await.until(() -> Files.exists(directory.resolve("key1")));
+
+    Process first = start("first", RunnableJar.JAR, current);
+    replace(old);
+    Await.until(() -> Files.exists(directory.resolve("key2")));
+    Process second = start("second", RunnableJar.JAR, current);
+    replace(first);
+    start("rolled-back", ReleasedJar.path(), released);
+    replace(second);
+
+    List<Long> ticks = effects("tick").stream().sorted().toList();
+    assertThat(ticks)
+        .isEqualTo(Stream.iterate(ticks.get(0), it -> it + 2_000).limit(ticks.size()).toList());
+    assertThat(effects("later")).isEmpty();
+    assertThat(directory.resolve("key1")).hasContent("pay@2026-01-31T03:00:00Z#1");
+    assertThat(directory.resolve("key2")).hasSameTextualContentAs(directory.resolve("key1"));
+    assertThat(directory.resolve("first.log")).content().contains("stored one, Asia/Tokyo");
+    for (String name : List.of("old", "first", "second", "rolled-back")) {
+      assertThat(directory.resolve(name + ".log"))
+          .content()
+          .doesNotContain("changes from", "stored its own again");
+    }
+  }
+
+  private static String comingHours(ZoneId zone) {
+    int hour = LocalTime.now(zone).getHour();
+    return hour + "," + (hour + 1) % 24;
+  }
+
+  /** Lets some instants pass beside its successor, and some after it has stopped. */
+  private void replace(Process replica) throws InterruptedException {
+    awaitTickAfter(System.currentTimeMillis() + 4_000);
+    replica.destroy();
+    replica.waitFor();
+    awaitTickAfter(System.currentTimeMillis() + 4_000);
   }
 
   private void cancelsARun() throws Exception {
