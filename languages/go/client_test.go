@@ -40,9 +40,8 @@ func (l logLines) await(t *testing.T, text string) string {
 	}
 }
 
-func TestRunFinishesWithinTheShutdownTimeout(t *testing.T) {
+func TestRunFinishesWithinTheDefaultShutdownTimeout(t *testing.T) {
 	s := script(t)
-	s.ShutdownTimeout = time.Hour
 	type key struct{}
 	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), key{}, "value"))
 	defer cancel()
@@ -62,7 +61,7 @@ func TestRunFinishesWithinTheShutdownTimeout(t *testing.T) {
 }
 
 func TestRunIsStoppedAfterTheShutdownTimeoutAndAServiceImmediately(t *testing.T) {
-	for _, timeout := range []time.Duration{0, time.Millisecond, time.Hour} {
+	for _, timeout := range []time.Duration{time.Millisecond, time.Hour} {
 		s := script(t)
 		s.ShutdownTimeout = timeout
 		started := make(chan bool)
@@ -100,20 +99,21 @@ func TestTheAgentsShutdownLetsARunFinishUnlessItIsCancelled(t *testing.T) {
 		return nil
 	})
 	s.expect("workers", grant(1, ""))
-	s.expect(`stopped {"token":1,"returned":true}`, `{"id": "c", "state": "lost"}`)
+	s.expect(`stopped {"token":1}`, `{"id": "c", "state": "lost"}`)
 	s.expect("leave", standby)
 	s.expect("workers", 400)
 	<-done
 }
 
 func TestTheAgentsShutdownStopsARunAfterTheShutdownTimeout(t *testing.T) {
-	for _, timeout := range []time.Duration{0, time.Millisecond} {
+	for _, result := range []error{context.Canceled, nil} {
+		result := result
 		s := script(t)
-		s.ShutdownTimeout = timeout
+		s.ShutdownTimeout = time.Millisecond
 		_, done := s.start(func(ctx context.Context, _ *Run) error {
 			s.polls <- grant(1, shuttingDown)
 			<-ctx.Done()
-			return ctx.Err()
+			return result
 		})
 		s.expect("workers", grant(1, ""))
 		s.expect(`stopped {"token":1}`, `{"id": "c", "state": "lost"}`)

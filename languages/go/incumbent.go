@@ -18,8 +18,8 @@ type Client struct {
 	Agent Agent
 
 	// ShutdownTimeout is how long a running job may continue after the context of Schedule has
-	// ended or the agent has begun to shut down, before its own context ends: 0 to 1 day. Services
-	// are always stopped immediately.
+	// ended or the agent has begun to shut down, before its own context ends: up to 1 day, and 8 s
+	// if it is zero. Services are always stopped immediately.
 	ShutdownTimeout time.Duration
 
 	// Logger receives warnings and errors. By default, they go to the standard logger. It is

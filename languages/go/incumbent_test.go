@@ -189,7 +189,7 @@ func TestRunCannotCompleteAfterItsTimeoutOrFenceAfterItsLease(t *testing.T) {
 		return nil
 	})
 	s.expect("workers", grant(1, ""))
-	s.expect(`leave {"token":1,"stopped":true,"returned":true}`, standby)
+	s.expect(`leave {"token":1,"stopped":true}`, standby)
 	s.expect("workers", 400)
 	<-done
 }

@@ -12,6 +12,9 @@ const (
 	maxShutdownTimeout = 24 * time.Hour
 )
 
+// defaultShutdownTimeout leaves a job 2 s of the agent's default grace to stop in.
+const defaultShutdownTimeout = 8 * time.Second
+
 var errNotCompleted = errors.New("the transactional job returned without a successful call of " +
 	"Complete; a retry repeats whatever it has committed")
 
@@ -19,9 +22,9 @@ var errNotCompleted = errors.New("the transactional job returned without a succe
 // See docs/reference/agent.md.
 type Job struct {
 	Job              string        `json:"job"`
-	Cron             string        `json:"cron,omitempty"` // without it, the job runs only on request
-	Zone             string        `json:"zone,omitempty"` // required with Cron
-	AdjustForDST     bool          `json:"adjustForDst,omitempty"`
+	Cron             string        `json:"cron,omitempty"`         // without it, the job runs only on request
+	Zone             string        `json:"zone,omitempty"`         // required with Cron
+	AdjustForDST     bool          `json:"adjustForDst,omitempty"` // no effect: every job is adjusted
 	Transactional    bool          `json:"transactional,omitempty"`
 	AllEffectsFenced bool          `json:"allEffectsFenced,omitempty"`
 	Database         string        `json:"database,omitempty"` // the name of one of the agent's fences
@@ -71,8 +74,9 @@ func (r *Run) requireCompletion() error {
 	return nil
 }
 
-// JobFunc performs a run. Nil means success, so return ctx.Err() if you stop early. A transactional
-// job succeeds only by committing after Complete.
+// JobFunc performs a run. Nil means success, unless ctx has ended: the run is then repeated. A
+// transactional job succeeds only by committing after Complete. Any other job is retried after an
+// error only if it sets MaxAttempts or Backoff.
 type JobFunc func(ctx context.Context, run *Run) error
 
 // Schedule makes this process a worker of the job. One worker runs work for each scheduled time.
@@ -192,6 +196,9 @@ func (c candidacy) attempt(ctx context.Context, r reply, work JobFunc, onHung fu
 			if err := work(runCtx, run); err != nil {
 				return err
 			}
+			if runCtx.Err() != nil && !run.completed.Load() {
+				return runCtx.Err() // Any code that has the context may have stopped early.
+			}
 			return run.requireCompletion()
 		})
 	}
@@ -202,7 +209,7 @@ func (c candidacy) attempt(ctx context.Context, r reply, work JobFunc, onHung fu
 func (c candidacy) delayShutdown(ctx context.Context) (context.Context, context.CancelFunc) {
 	timeout := c.client.ShutdownTimeout
 	if timeout == 0 {
-		return context.WithCancel(ctx)
+		timeout = defaultShutdownTimeout
 	}
 	delayed, cancel := context.WithCancel(detachedContext{ctx})
 	go func() {

@@ -15,7 +15,7 @@ import { text as readText } from "node:stream/consumers";
  * @property {string} [token] the content of its --token-file, by default $INCUMBENT_AGENT_TOKEN
  * @property {Logger} [logger] by default the console
  * @property {number} [shutdownTimeoutMillis] how long a running job may continue after `stop` or
- *   SIGTERM before its signal is aborted: 0 (the default) to 1 day
+ *   SIGTERM before its signal is aborted: 0 to 1 day, by default 8 s
  */
 
 /**
@@ -1054,6 +1054,9 @@ export class Leadership {
 /** The transactional runs that have not called `complete`. @type {WeakSet<Leadership>} */
 const uncompleted = new WeakSet();
 
+/** The runs that have called it, so that their commit decides. @type {WeakSet<Leadership>} */
+const completed = new WeakSet();
+
 /** One attempt of a job. All attempts of a run have the same `idempotencyKey`. */
 export class Run extends Leadership {
   /**
@@ -1079,6 +1082,7 @@ export class Run extends Leadership {
   async complete(transaction) {
     await this._execute(transaction, "complete");
     uncompleted.delete(this);
+    completed.add(this);
   }
 }
 
@@ -1113,7 +1117,9 @@ async function supervise({ label, log }, candidacy, leadership, work) {
           "A retry repeats whatever it has committed.",
       );
     }
-    return leadership instanceof Run ? { returned: true } : {};
+    // Any code that has the signal may have stopped early, so an aborted run is interrupted.
+    const isFinished = !leadership.signal.aborted || completed.has(leadership);
+    return leadership instanceof Run && isFinished ? { returned: true } : {};
   } catch (error) {
     const outcome = failure(leadership, error);
     if (outcome.error) {
@@ -1320,6 +1326,8 @@ class JobWorker {
   }
 }
 
+/** Leaves a job 2 s of the agent's default grace to stop in. */
+const DEFAULT_SHUTDOWN_TIMEOUT_MILLIS = 8000;
 const MAX_SHUTDOWN_TIMEOUT_MILLIS = 24 * 60 * 60 * 1000;
 const PING_TIMEOUT_MILLIS = 5000;
 
@@ -1345,7 +1353,13 @@ export class Agent {
   constructor(options, token) {
     const given =
       typeof options === "string" || options instanceof URL ? { url: `${options}` } : options;
-    const { url, token: tokenOption, logger, shutdownTimeoutMillis = 0, ...unknown } = given || {};
+    const {
+      url,
+      token: tokenOption,
+      logger,
+      shutdownTimeoutMillis = DEFAULT_SHUTDOWN_TIMEOUT_MILLIS,
+      ...unknown
+    } = given || {};
     if (Object.keys(unknown).length) {
       throw new TypeError(
         `The Agent has no option ${Object.keys(unknown).join(" or ")}. ` +
@@ -1384,7 +1398,9 @@ export class Agent {
 
   /**
    * Registers a function that one process runs for each scheduled time. Returning means success,
-   * so throw if you stop early. A transactional job succeeds only by committing after `complete`.
+   * unless its signal has been aborted: the run is then repeated. A transactional job succeeds only
+   * by committing after `complete`. Any other job is retried after an error only if it sets
+   * `maxAttempts` or `backoffMillis`.
    *
    * @param {Job} job
    * @param {(run: Run) => unknown} work

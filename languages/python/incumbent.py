@@ -649,6 +649,7 @@ class Leadership:
         self._longest_millis = 0
         self._lock = threading.RLock()
         self._stop = threading.Event()
+        self._stop_seen = False  # Whether the work has been told that it must stop.
         self._waiters: dict[asyncio.Event, asyncio.AbstractEventLoop] = {}
 
     def remaining(self) -> float:
@@ -668,6 +669,12 @@ class Leadership:
 
     def should_stop(self, wait: float = 0) -> bool:
         """Whether the work must stop. Waits up to `wait` seconds for that."""
+        if stops := self._stops(wait):
+            self._stop_seen = True
+        return stops
+
+    def _stops(self, wait: float = 0) -> bool:
+        """`should_stop` for the library's own checks, which the work does not see."""
         end = time.monotonic() + wait
         while (left := self.remaining()) > 0 and not self._stop.is_set():
             if (pause := min(left, end - time.monotonic())) <= 0:
@@ -677,18 +684,19 @@ class Leadership:
 
     async def ashould_stop(self, wait: float = 0) -> bool:
         """Like `should_stop`, without blocking the event loop."""
+        await self._await_stop(wait)
+        return self.should_stop()
+
+    async def _await_stop(self, wait: float) -> None:
         end, event, loop = time.monotonic() + wait, asyncio.Event(), asyncio.get_running_loop()
         self._waiters[event] = loop
         try:
             await asyncio.sleep(0)
-            while not self.should_stop():
-                if (pause := end - time.monotonic()) <= 0:
-                    return False
+            while not self._stops() and (pause := end - time.monotonic()) > 0:
                 timer = loop.call_later(min(pause, self.remaining()), event.set)
                 await event.wait()
                 timer.cancel()
                 event.clear()
-            return True
         finally:
             del self._waiters[event]
 
@@ -778,7 +786,8 @@ class Run(Leadership):
         self.attempt: int = run["attempt"]
         self.idempotency_key: str = run["idempotencyKey"]
         self.manual: bool = run["manual"]
-        self._lacks_completion = bool(self._find_sql(None).get("complete"))
+        self._is_transactional = bool(self._find_sql(None).get("complete"))
+        self._lacks_completion = self._is_transactional
 
     def complete(self, cursor: Executor) -> None:
         """Records a transactional job's success in the fenced transaction. Commit afterwards."""
@@ -811,7 +820,7 @@ async def drive(
     task = asyncio.current_task()
 
     async def cancel_when_due() -> None:
-        await leadership.ashould_stop(math.inf)
+        await leadership._await_stop(math.inf)
         while may_finish() and (left := leadership.remaining()) > 0:
             await asyncio.sleep(min(left, RETRY_SECONDS))
         end = time.monotonic() + cancel_after
@@ -1387,7 +1396,9 @@ class Supervisor:
                     "The transactional job returned without a successful call of `complete`. "
                     "A retry repeats whatever it has committed."
                 )
-            return {"returned": True}
+            # It may have left work undone. If it has called `complete`, its commit decides.
+            is_interrupted = leadership._stop_seen and not leadership._is_transactional
+            return {} if is_interrupted else {"returned": True}
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
             outcome = failure(leadership, error)
             if outcome:
@@ -1414,7 +1425,7 @@ class Supervisor:
         self, task: Task, candidacy: Candidacy, leadership: Leadership, ended: threading.Event
     ) -> None:
         """Follows work that was asked to stop, and gives up an attempt at the shutdown timeout."""
-        leadership.should_stop(math.inf)
+        leadership._stops(math.inf)
         warn_at = time.monotonic() + HUNG_SECONDS
         while not ended.is_set() and self.pid == os.getpid():
             candidacy.log_lost_lease(task.label, leadership)
@@ -1572,8 +1583,10 @@ class Agent:
     ) -> Callable[[_Job], _Job]:
         """Registers a function that one process runs for each scheduled time.
 
-        Durations are in seconds. Returning means success, so raise if you stop early. A
-        transactional job succeeds only by committing after `Run.complete`.
+        Durations are in seconds. Returning means success, unless `should_stop` has been true: the
+        run is then repeated. A transactional job succeeds only by committing after `Run.complete`.
+        Any other job is retried after an error only if it sets `max_attempts` or `backoff`.
+        `adjust_for_dst` has no effect, because every job is adjusted.
         """
         definition: Json = {
             "job": job,

@@ -8,6 +8,8 @@ import { JobWorker } from "./worker.mjs";
 /** @import { Leadership, Run } from "./leadership.mjs" */
 /** @import { AgentOptions, Campaign, Job } from "./types.mjs" */
 
+/** Leaves a job 2 s of the agent's default grace to stop in. */
+const DEFAULT_SHUTDOWN_TIMEOUT_MILLIS = 8000;
 const MAX_SHUTDOWN_TIMEOUT_MILLIS = 24 * 60 * 60 * 1000;
 const PING_TIMEOUT_MILLIS = 5000;
 
@@ -33,7 +35,13 @@ export class Agent {
   constructor(options, token) {
     const given =
       typeof options === "string" || options instanceof URL ? { url: `${options}` } : options;
-    const { url, token: tokenOption, logger, shutdownTimeoutMillis = 0, ...unknown } = given || {};
+    const {
+      url,
+      token: tokenOption,
+      logger,
+      shutdownTimeoutMillis = DEFAULT_SHUTDOWN_TIMEOUT_MILLIS,
+      ...unknown
+    } = given || {};
     if (Object.keys(unknown).length) {
       throw new TypeError(
         `The Agent has no option ${Object.keys(unknown).join(" or ")}. ` +
@@ -72,7 +80,9 @@ export class Agent {
 
   /**
    * Registers a function that one process runs for each scheduled time. Returning means success,
-   * so throw if you stop early. A transactional job succeeds only by committing after `complete`.
+   * unless its signal has been aborted: the run is then repeated. A transactional job succeeds only
+   * by committing after `complete`. Any other job is retried after an error only if it sets
+   * `maxAttempts` or `backoffMillis`.
    *
    * @param {Job} job
    * @param {(run: Run) => unknown} work

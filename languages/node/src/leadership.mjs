@@ -150,6 +150,9 @@ export class Leadership {
 /** The transactional runs that have not called `complete`. @type {WeakSet<Leadership>} */
 export const uncompleted = new WeakSet();
 
+/** The runs that have called it, so that their commit decides. @type {WeakSet<Leadership>} */
+export const completed = new WeakSet();
+
 /** One attempt of a job. All attempts of a run have the same `idempotencyKey`. */
 export class Run extends Leadership {
   /**
@@ -175,5 +178,6 @@ export class Run extends Leadership {
   async complete(transaction) {
     await this._execute(transaction, "complete");
     uncompleted.delete(this);
+    completed.add(this);
   }
 }

@@ -1,5 +1,5 @@
 import { describe } from "./errors.mjs";
-import { Run, uncompleted } from "./leadership.mjs";
+import { Run, completed, uncompleted } from "./leadership.mjs";
 import { HUNG_MILLIS, sleep } from "./time.mjs";
 
 /** @import { Candidacy, Connection } from "./candidacy.mjs" */
@@ -37,7 +37,9 @@ export async function supervise({ label, log }, candidacy, leadership, work) {
           "A retry repeats whatever it has committed.",
       );
     }
-    return leadership instanceof Run ? { returned: true } : {};
+    // Any code that has the signal may have stopped early, so an aborted run is interrupted.
+    const isFinished = !leadership.signal.aborted || completed.has(leadership);
+    return leadership instanceof Run && isFinished ? { returned: true } : {};
   } catch (error) {
     const outcome = failure(leadership, error);
     if (outcome.error) {

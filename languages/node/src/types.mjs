@@ -4,7 +4,7 @@
  * @property {string} [token] the content of its --token-file, by default $INCUMBENT_AGENT_TOKEN
  * @property {Logger} [logger] by default the console
  * @property {number} [shutdownTimeoutMillis] how long a running job may continue after `stop` or
- *   SIGTERM before its signal is aborted: 0 (the default) to 1 day
+ *   SIGTERM before its signal is aborted: 0 to 1 day, by default 8 s
  */
 
 /**

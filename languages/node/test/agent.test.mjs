@@ -200,14 +200,14 @@ test("up to three hung attempts are left behind", async (t) => {
   }
   await new Promise((resolve) => real(resolve, 500));
   finish[0]();
-  await expect("leave", {}, { stopped: true, token: 1, returned: true });
+  await expect("leave", {}, { stopped: true, token: 1 });
   await expect("workers", grant(4));
   await answer(grant(4, { state: "lost", reason: "timeout", validMillis: 0 }));
   await agent.stop();
 });
 
-test("a run finishes within the shutdown timeout, and a service stops immediately", async (t) => {
-  const { agent, answer, expect } = await script(t, { shutdownTimeoutMillis: 3_600_000 });
+test("by default, a short run finishes, and a service stops immediately", async (t) => {
+  const { agent, answer, expect } = await script(t);
   const stopped = new Promise((resolve) => {
     agent.service({ election: "e" }, (leadership) => leadership.sleep(Infinity).then(resolve));
   });
@@ -258,7 +258,7 @@ test("the agent's shutdown lets a run finish, unless it is cancelled", async (t)
   });
   agent.start();
   await expect("workers", grant(1));
-  await expect("stopped", STANDBY, { token: 1, returned: true });
+  await expect("stopped", STANDBY, { token: 1 });
   assert.equal(wasAborted, false);
 });
 
@@ -267,8 +267,7 @@ for (const shutdownTimeoutMillis of [0, 1]) {
     const { agent, answer, expect } = await script(t, { shutdownTimeoutMillis });
     agent.job({ job: "j" }, async (run) => {
       await answer(SHUTDOWN);
-      await run.sleep(Infinity);
-      run.signal.throwIfAborted();
+      await run.sleep(Infinity); // Returning now is an interruption too.
     });
     agent.start();
     await expect("workers", grant(1));

@@ -21,7 +21,7 @@ test("a run that blocks the event loop and returns logs its lost lease once", as
   });
   agent.start();
   await expect("workers", grant(1));
-  await expect("leave", {}, { stopped: true, token: 1, returned: true });
+  await expect("leave", {}, { stopped: true, token: 1 });
   assert.equal(lines.length, 1);
   assert.match(lines[0], /the job j lost its lease .* repeated: .* event loop was blocked.* Move/);
 });

@@ -10,9 +10,9 @@ function afterSigterm(t, code) {
     import { setTimeout as sleep } from "node:timers/promises";
     import { Agent } from "${new URL("../src/index.mjs", import.meta.url)}";
     const agent = new Agent();
-    agent.job({ job: "j" }, async (run) => {
+    agent.job({ job: "j" }, async () => {
       process.kill(process.pid, "SIGTERM");
-      await run.sleep(Infinity);
+      await sleep(100);
       ${code};
       await sleep(100);
     });

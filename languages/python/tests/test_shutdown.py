@@ -45,6 +45,22 @@ class ShutdownTimeoutTest(AgentCase):
         self.stop_during(self.finish_after_the_stop, 600, sql=TRANSACTIONAL)
         self.assertEqual(self.server.expect("leave"), RETURNED)
 
+    def test_a_return_after_should_stop_is_an_interruption(self) -> None:
+        self.stop_during(lambda run: asyncio.to_thread(run.should_stop, PATIENCE), 600)
+        self.assertEqual(self.server.expect("leave"), INTERRUPTED)
+
+    def test_a_return_after_ashould_stop_is_an_interruption(self) -> None:
+        self.stop_during(lambda run: run.ashould_stop(PATIENCE), 600)
+        self.assertEqual(self.server.expect("leave"), INTERRUPTED)
+
+    def test_a_job_that_has_not_seen_the_stop_succeeds(self) -> None:
+        def work(run: Run) -> object:
+            self.assertFalse(run.should_stop())
+            return asyncio.sleep(0.6)
+
+        self.stop_during(work, 600)
+        self.assertEqual(self.server.expect("leave"), RETURNED)
+
     def test_cancels_a_coroutine_as_before_if_it_is_unset(self) -> None:
         self.stop_during(self.finish_after_the_stop, None, sql=TRANSACTIONAL)
         self.assertEqual(self.server.expect("leave"), INTERRUPTED)
@@ -101,6 +117,8 @@ class ShutdownTimeoutTest(AgentCase):
 
 
 class ProcessTest(AgentCase):
+    """The jobs wait with `_stops`, so that a success shows that they ran to their end."""
+
     PRELUDE = """
         import multiprocessing, threading, time
         from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
@@ -137,7 +155,7 @@ class ProcessTest(AgentCase):
         @agent.job("j")
         %s job(run):
             os.kill(os.getpid(), signal.SIGTERM)
-            run.should_stop(600)
+            run._stops(600)
             %s
             time.sleep(0.3)
 
@@ -180,7 +198,7 @@ class ProcessTest(AgentCase):
             @agent.job("j")
             def job(run):
                 with ThreadPoolExecutor() as own:
-                    stopping = own.submit(run.should_stop, 600)
+                    stopping = own.submit(run._stops, 600)
                     started.set()
                     stopping.result()
                 pool.submit(print).result()
@@ -195,7 +213,7 @@ class ProcessTest(AgentCase):
             @agent.job("j")
             def job(run):
                 started.set()
-                run.should_stop(600)
+                run._stops(600)
                 print("stopped")
 
             def serve():
@@ -219,7 +237,7 @@ class ProcessTest(AgentCase):
             @agent.job("j")
             def job(run):
                 started.set()
-                run.should_stop(600)
+                run._stops(600)
                 time.sleep(0.5)
 
             agent.start()
@@ -234,7 +252,7 @@ class ProcessTest(AgentCase):
             @agent.job("j")
             def job(run):
                 started.set()
-                run.should_stop(600)
+                run._stops(600)
 
             def main():
                 agent.start()

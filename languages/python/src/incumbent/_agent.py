@@ -123,8 +123,10 @@ class Agent:
     ) -> Callable[[_Job], _Job]:
         """Registers a function that one process runs for each scheduled time.
 
-        Durations are in seconds. Returning means success, so raise if you stop early. A
-        transactional job succeeds only by committing after `Run.complete`.
+        Durations are in seconds. Returning means success, unless `should_stop` has been true: the
+        run is then repeated. A transactional job succeeds only by committing after `Run.complete`.
+        Any other job is retried after an error only if it sets `max_attempts` or `backoff`.
+        `adjust_for_dst` has no effect, because every job is adjusted.
         """
         definition: Json = {
             "job": job,

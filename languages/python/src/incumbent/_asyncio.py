@@ -28,7 +28,7 @@ async def drive(
     task = asyncio.current_task()
 
     async def cancel_when_due() -> None:
-        await leadership.ashould_stop(math.inf)
+        await leadership._await_stop(math.inf)
         while may_finish() and (left := leadership.remaining()) > 0:
             await asyncio.sleep(min(left, RETRY_SECONDS))
         end = time.monotonic() + cancel_after

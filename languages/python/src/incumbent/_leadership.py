@@ -41,6 +41,7 @@ class Leadership:
         self._longest_millis = 0
         self._lock = threading.RLock()
         self._stop = threading.Event()
+        self._stop_seen = False  # Whether the work has been told that it must stop.
         self._waiters: dict[asyncio.Event, asyncio.AbstractEventLoop] = {}
 
     def remaining(self) -> float:
@@ -60,6 +61,12 @@ class Leadership:
 
     def should_stop(self, wait: float = 0) -> bool:
         """Whether the work must stop. Waits up to `wait` seconds for that."""
+        if stops := self._stops(wait):
+            self._stop_seen = True
+        return stops
+
+    def _stops(self, wait: float = 0) -> bool:
+        """`should_stop` for the library's own checks, which the work does not see."""
         end = time.monotonic() + wait
         while (left := self.remaining()) > 0 and not self._stop.is_set():
             if (pause := min(left, end - time.monotonic())) <= 0:
@@ -69,18 +76,19 @@ class Leadership:
 
     async def ashould_stop(self, wait: float = 0) -> bool:
         """Like `should_stop`, without blocking the event loop."""
+        await self._await_stop(wait)
+        return self.should_stop()
+
+    async def _await_stop(self, wait: float) -> None:
         end, event, loop = time.monotonic() + wait, asyncio.Event(), asyncio.get_running_loop()
         self._waiters[event] = loop
         try:
             await asyncio.sleep(0)
-            while not self.should_stop():
-                if (pause := end - time.monotonic()) <= 0:
-                    return False
+            while not self._stops() and (pause := end - time.monotonic()) > 0:
                 timer = loop.call_later(min(pause, self.remaining()), event.set)
                 await event.wait()
                 timer.cancel()
                 event.clear()
-            return True
         finally:
             del self._waiters[event]
 
@@ -170,7 +178,8 @@ class Run(Leadership):
         self.attempt: int = run["attempt"]
         self.idempotency_key: str = run["idempotencyKey"]
         self.manual: bool = run["manual"]
-        self._lacks_completion = bool(self._find_sql(None).get("complete"))
+        self._is_transactional = bool(self._find_sql(None).get("complete"))
+        self._lacks_completion = self._is_transactional
 
     def complete(self, cursor: Executor) -> None:
         """Records a transactional job's success in the fenced transaction. Commit afterwards."""

@@ -299,7 +299,9 @@ class Supervisor:
                     "The transactional job returned without a successful call of `complete`. "
                     "A retry repeats whatever it has committed."
                 )
-            return {"returned": True}
+            # It may have left work undone. If it has called `complete`, its commit decides.
+            is_interrupted = leadership._stop_seen and not leadership._is_transactional
+            return {} if is_interrupted else {"returned": True}
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
             outcome = failure(leadership, error)
             if outcome:
@@ -326,7 +328,7 @@ class Supervisor:
         self, task: Task, candidacy: Candidacy, leadership: Leadership, ended: threading.Event
     ) -> None:
         """Follows work that was asked to stop, and gives up an attempt at the shutdown timeout."""
-        leadership.should_stop(math.inf)
+        leadership._stops(math.inf)
         warn_at = time.monotonic() + HUNG_SECONDS
         while not ended.is_set() and self.pid == os.getpid():
             candidacy.log_lost_lease(task.label, leadership)

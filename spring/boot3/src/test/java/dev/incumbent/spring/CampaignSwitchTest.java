@@ -1,7 +1,5 @@
 package dev.incumbent.spring;
 
-import java.time.Instant;
-import dev.incumbent.jobs.JobTester;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +7,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
+import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
@@ -16,6 +15,7 @@ import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.CampaignTest.Daily;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -228,7 +228,8 @@ class CampaignSwitchTest {
 
       assertThatThrownBy(campaign::switchOn).hasMessageContaining("cannot start");
 
-      assertThatThrownBy(() -> JobTester.run(jobs, "own", Instant.EPOCH)).hasMessageContaining("drained");
+      assertThatThrownBy(() -> JobTester.run(jobs, "own", Instant.EPOCH))
+          .hasMessageContaining("drained");
       jobs.join();
       jobs.runNow("own");
       Await.until(ran);
