@@ -2,6 +2,7 @@ package dev.incumbent.election;
 
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.ParallelStreams;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public final class CurrentLeadership {
     LeadershipFrame.set(new LeadershipFrame(leadership, false, before));
     Lineage.Scope lineage = Lineage.entering(List.of(leadership));
     try (lineage) {
-      return work.call();
+      return ParallelStreams.runMarked(work::call);
     } finally {
       LeadershipFrame.set(before);
     }
@@ -91,7 +92,14 @@ public final class CurrentLeadership {
   public static void runDetached(Runnable work) {
     Lineage.Scope lineage = Lineage.NONE.set();
     try (lineage) {
-      bind(null, work).run();
+      Runnable marked =
+          () ->
+              ParallelStreams.runMarked(
+                  () -> {
+                    work.run();
+                    return work;
+                  });
+      bind(null, marked).run();
     }
   }
 

@@ -46,6 +46,7 @@ final class DeterminismRules {
           "dev.incumbent.election.internal.StartedTasks",
           "dev.incumbent.election.internal.Submission",
           "dev.incumbent.election.internal.FenceOptOut",
+          "dev.incumbent.election.internal.ParallelStreams",
           // It reads another library's thread-local for locks and fences: nothing in core asks.
           "dev.incumbent.fencing.internal.DsTransactions",
           // The JDBC fence reports to a job's runner through it: nothing in core does.

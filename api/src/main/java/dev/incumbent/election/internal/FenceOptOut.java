@@ -47,7 +47,7 @@ public record FenceOptOut(
     CURRENT.set(new FenceOptOut(optsOut, origin, optedOut, remembered));
     Lineage.Scope scope = (optsOut ? Lineage.NONE : remembered).set();
     try (scope) {
-      return work.call();
+      return ParallelStreams.runMarked(work::call);
     } finally {
       if (before == null) {
         CURRENT.remove();

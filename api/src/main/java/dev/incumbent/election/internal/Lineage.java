@@ -1,6 +1,7 @@
 package dev.incumbent.election.internal;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.ParallelStreams.Guess;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -34,7 +35,7 @@ public final class Lineage {
 
   private static final ThreadLocal<@Nullable Lineage> CURRENT = new ThreadLocal<>();
 
-  /** Outermost first. Each is a {@link FencedLeadership}. */
+  /** Outermost first. Each is a {@link FencedLeadership} or a {@link Guess}. */
   private final List<Leadership> leaderships;
 
   /** Restores the thread's earlier state. Close it once, on the same thread, in reverse order. */
@@ -50,9 +51,10 @@ public final class Lineage {
   @SuppressWarnings("deprecation") // ForwardingLeadership is deprecated only for applications.
   static Lineage of(Stream<Leadership> all) {
     return new Lineage(
-        all.map(ForwardingLeadership::unwrap)
+        all.map(it -> it instanceof Guess ? it : ForwardingLeadership.unwrap(it))
             .distinct()
-            .filter(it -> it instanceof FencedLeadership own && !own.tasks().isDetached())
+            .filter(it -> it instanceof FencedLeadership || it instanceof Guess)
+            .filter(it -> !tasks(it).isDetached())
             .toList());
   }
 
@@ -80,6 +82,15 @@ public final class Lineage {
   public static Lineage current() {
     Lineage current = CURRENT.get();
     return current == null ? NONE : current;
+  }
+
+  /**
+   * Returns what a write of the calling thread is checked against, besides its own leaderships:
+   * what it remembers, or else the work that may have started its parallel stream.
+   */
+  public static Lineage ofWrite() {
+    Lineage current = CURRENT.get();
+    return current == null ? ParallelStreams.findStarters() : current;
   }
 
   /**
@@ -228,6 +239,8 @@ public final class Lineage {
 
   /** Returns the tasks of a leadership of a lineage. */
   public static StartedTasks tasks(Leadership leadership) {
-    return ((FencedLeadership) leadership).tasks();
+    return leadership instanceof Guess guess
+        ? guess.tasks
+        : ((FencedLeadership) leadership).tasks();
   }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks that have one leadership in their {@link Lineage}.
@@ -26,6 +27,7 @@ public final class StartedTasks {
 
   private final Supplier<Optional<Leadership>> current;
   private final Supplier<String> onRejected;
+  private final @Nullable StartedTasks whole;
 
   /** Weak, because an executor can drop a task without notice. */
   private final Set<Submission> submissions = Collections.newSetFromMap(new WeakHashMap<>());
@@ -43,10 +45,18 @@ public final class StartedTasks {
   public StartedTasks(Supplier<Optional<Leadership>> current, Supplier<String> onRejected) {
     this.current = current;
     this.onRejected = onRejected;
+    this.whole = null;
+  }
+
+  /** Creates a part that can be detached by itself. Only its commits are awaited. */
+  StartedTasks(StartedTasks whole, String explanation) {
+    this.current = Optional::empty;
+    this.onRejected = () -> explanation + whole.rejected();
+    this.whole = whole;
   }
 
   public boolean isDetached() {
-    return isDetached;
+    return isDetached || (whole != null && whole.isDetached());
   }
 
   synchronized void detach() {
@@ -75,6 +85,15 @@ public final class StartedTasks {
    * until {@code isOver}.
    */
   public boolean beginCommit(Object commit, BooleanSupplier isOver) {
+    if (whole != null) {
+      // In this order, because a part is detached before the release looks for commits.
+      Object own = List.of(this, commit);
+      if (whole.beginCommit(own, isOver) && !isDetached) {
+        return true;
+      }
+      whole.endCommit(own);
+      return false;
+    }
     boolean unused = hasCommits();
     synchronized (this) {
       if (!isDetached) {
@@ -85,6 +104,9 @@ public final class StartedTasks {
   }
 
   public synchronized void endCommit(Object commit) {
+    if (whole != null) {
+      whole.endCommit(List.of(this, commit));
+    }
     commits.remove(commit);
     notifyAll();
   }

@@ -284,7 +284,7 @@ public final class SqlCommands {
 
   /** Whether it only rolls back, the transaction or to a savepoint. */
   public static boolean onlyRollsBack(String sql) {
-    return ROLLBACK.matcher(sql).lookingAt() && !mayBeScript(sql);
+    return !isPlain(sql) && ROLLBACK.matcher(sql).lookingAt() && !mayBeScript(sql);
   }
 
   public static boolean commits(String sql) {

@@ -6,6 +6,7 @@ import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.election.internal.ParallelStreams;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
@@ -204,7 +205,7 @@ final class LockCall {
     Lineage.Scope lineage =
         Lineage.entering(holds.stream().map(LockQueue.Hold::leadership).toList());
     try (lineage) {
-      result = advised(body).run(lock);
+      result = ParallelStreams.runMarked(() -> advised(body).run(lock));
       expired = isExpired();
     } catch (Throwable failure) {
       expired = isExpired();
