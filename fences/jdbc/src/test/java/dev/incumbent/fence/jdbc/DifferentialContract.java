@@ -4,22 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.fence.jdbc.JdbcScript.Call;
+import dev.incumbent.fence.jdbc.JdbcScript.Kind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Sends seeded random sequences of JDBC calls to a fenced and to a plain connection. {@code
  * -Dfence.seeds=N} sets their number, and {@code -Dfence.seed=N} repeats one.
  *
  * <p>Rows, counts, keys, warnings, errors and what other sessions see must be equal, except for the
- * permitted differences, which {@link DocumentedFence} models. In another run a successor claims at
- * a random call, and nothing may commit afterwards.
+ * permitted differences, which {@link DocumentedFence} models. A task has none. In another run a
+ * successor claims at a random call, and nothing may commit afterwards.
  */
 abstract class DifferentialContract {
   abstract Database database();
@@ -28,7 +33,7 @@ abstract class DifferentialContract {
   @ResourceLock(DeadlockRival.TABLE)
   final void givesACurrentLeaderThePlainResultsOrADocumentedRejection() throws Exception {
     for (JdbcScript script : scripts()) {
-      compare(script);
+      compare(script, false);
     }
   }
 
@@ -37,19 +42,41 @@ abstract class DifferentialContract {
   final void behavesLikeTheDriverWithoutALeadership() throws Exception {
     for (JdbcScript script : scripts()) {
       int never = script.calls().size();
-      compare(new JdbcScript(script.seed(), script.isolation(), script.calls(), never, never));
+      compare(
+          new JdbcScript(script.seed(), script.isolation(), script.calls(), never, never), false);
     }
   }
 
-  private void compare(JdbcScript script) throws Exception {
+  @Test
+  @ResourceLock(DeadlockRival.TABLE)
+  final void s3_givesTheTaskOfACurrentLeaderThePlainResults() throws Exception {
+    // After these, SQLite's driver has lost track of its transaction, and its calls fail at random.
+    Set<Kind> last =
+        database().dialect() == SqlDialect.SQLITE
+            ? Set.of(Kind.SQL_BOUNDARY, Kind.ADD_COMMIT, Kind.DEADLOCK)
+            : Set.of();
+    for (JdbcScript script : scripts()) {
+      List<Call> calls =
+          script.calls().stream().takeWhile(it -> !last.contains(it.kind())).toList();
+      compare(
+          new JdbcScript(
+              script.seed(), script.isolation(), calls, script.leadsFrom(), script.claimAt()),
+          true);
+    }
+  }
+
+  private void compare(JdbcScript script, boolean isTask) throws Exception {
     List<String> expected = new ArrayList<>();
     try (HikariDataSource pool = database().pool();
         ScriptSession plain = new ScriptSession(database(), source(script, pool), script)) {
       DocumentedFence model = new DocumentedFence(database().dialect(), plain);
       for (Call call : script.calls()) {
-        boolean leads = call.id() >= script.leadsFrom();
+        boolean leads = !isTask && call.id() >= script.leadsFrom();
         expected.add(
-            call + " " + (leads ? model.expect(call) : plain.run(call)) + plain.state(call));
+            call
+                + " "
+                + (leads ? model.expect(call) : plain.run(call))
+                + state(plain, call, isTask));
       }
     }
     String committed = committed();
@@ -57,7 +84,7 @@ abstract class DifferentialContract {
       FencedScene scene = scene(source(script, pool));
       try (ScriptSession fenced = new ScriptSession(database(), scene.dataSource(), script)) {
         for (Call call : script.calls()) {
-          assertThat(run(scene, 1, script, fenced, call) + fenced.state(call))
+          assertThat(run(scene, isTask, script, fenced, call) + state(fenced, call, isTask))
               .as("%s after %s", script, script.calls().subList(0, call.id()))
               .isEqualTo(expected.get(call.id()));
         }
@@ -66,9 +93,10 @@ abstract class DifferentialContract {
     assertThat(committed()).as("%s", script).isEqualTo(committed);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @ResourceLock(DeadlockRival.TABLE)
-  final void s3_commitsNothingOfTheOldLeaderAfterAClaim() throws Exception {
+  final void s3_commitsNothingOfTheOldLeaderAfterAClaim(boolean isTask) throws Exception {
     int claims = 0;
     for (JdbcScript script : scripts()) {
       List<String> trace = new ArrayList<>();
@@ -77,12 +105,12 @@ abstract class DifferentialContract {
         FencedScene scene = scene(source(script, pool));
         try (ScriptSession old = new ScriptSession(database(), scene.dataSource(), script)) {
           for (Call call : script.calls()) {
-            if (atClaim == null && call.id() >= script.claimAt() && canClaim()) {
+            if (atClaim == null && call.id() >= script.claimAt() && canClaim() && !(isTask && isTableLocked())) {
               scene.claim(2);
               atClaim = committed();
               trace.add("CLAIM");
             }
-            trace.add(run(scene, 1, script, old, call));
+            trace.add(run(scene, isTask, script, old, call));
           }
         }
       }
@@ -94,15 +122,37 @@ abstract class DifferentialContract {
     assertThat(claims).isGreaterThanOrEqualTo(scripts().size() / 2);
   }
 
+  /** Once the fence has set the mode, HikariCP remembers it, and misses a change by SQL text. */
+  private static String state(ScriptSession session, Call last, boolean isTask)
+      throws SQLException {
+    return isTask && session.hasRunBoundary() ? "" : session.state(last);
+  }
+
   private DataSource source(JdbcScript script, DataSource pool) {
     return script.isPooled() ? pool : database().dataSource();
   }
 
   private static String run(
-      FencedScene scene, long token, JdbcScript script, ScriptSession session, Call call)
+      FencedScene scene, boolean isTask, JdbcScript script, ScriptSession session, Call call)
       throws Exception {
-    boolean leads = call.id() >= script.leadsFrom();
-    return call + " " + (leads ? scene.lead(token, () -> session.run(call)) : session.run(call));
+    Callable<String> work = () -> session.run(call);
+    if (call.id() < script.leadsFrom()) {
+      return call + " " + work.call();
+    }
+    return call
+        + " "
+        + (isTask ? FencedScene.inTask(scene.leadership(1), work) : scene.lead(1, work));
+  }
+
+  /** A claim does not end a task's open transaction, whose DDL would block the test's query. */
+  private boolean isTableLocked() throws SQLException {
+    try (Connection other = database().dataSource().getConnection()) {
+      return database().dialect() == SqlDialect.POSTGRESQL
+          && UnnamedStatements.isTrue(
+              other,
+              "SELECT count(*) > 0 FROM pg_locks WHERE relation = 'scripted'::regclass"
+                  + " AND mode = 'AccessExclusiveLock'");
+    }
   }
 
   /** A claim cannot terminate SQLite's writer, so it comes as soon as the file is free. */

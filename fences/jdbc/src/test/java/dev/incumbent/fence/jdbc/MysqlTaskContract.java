@@ -26,6 +26,19 @@ abstract class MysqlTaskContract extends TaskContract.WithSessions {
   }
 
   @Test
+  final void s3_checksWhatFollowsTheImplicitEndOfABegunTransaction() throws Exception {
+    try (Connection connection = scene.dataSource().getConnection()) {
+      inTask(
+          work, () -> execute(connection, "BEGIN", insertOf("in time"), "DROP TABLE IF EXISTS x"));
+      scene.claim(6);
+
+      assertThatThrownBy(() -> inTask(work, () -> execute(connection, insertOf("stale"))))
+          .isInstanceOf(StaleTokenException.class);
+    }
+    assertThat(scene.entries()).containsExactly("in time");
+  }
+
+  @Test
   final void writesUnderATableLock() throws Exception {
     try (Connection connection = scene.dataSource().getConnection()) {
       inTask(

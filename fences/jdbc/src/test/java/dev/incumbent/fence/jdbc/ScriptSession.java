@@ -59,6 +59,10 @@ final class ScriptSession implements AutoCloseable {
     return isAutocommit;
   }
 
+  boolean hasRunBoundary() {
+    return hasRunBoundary;
+  }
+
   List<Kind> batched() {
     return batched;
   }
