@@ -237,6 +237,11 @@ public final class Lineage {
     return new Failure(cause.code(), message, cause.value(), cause.allowed()).toException();
   }
 
+  /** Whether the thread's parallel stream may also be unrelated to this leadership of a lineage. */
+  public static boolean isGuess(Leadership leadership) {
+    return leadership instanceof Guess;
+  }
+
   /** Returns the tasks of a leadership of a lineage. */
   public static StartedTasks tasks(Leadership leadership) {
     return leadership instanceof Guess guess

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Incumbent runs when a stream forks, so this reads the stacks of the threads that run work.
  *
  * <p>Work counts while its thread is in a parallel stream. A stream throws at its first failure,
- * while other elements still run. So lost work that a check has seen there also counts until the
- * pool is quiescent. Work that ends with a valid lease never causes a rejection, because the
- * element may belong to an unrelated request.
+ * while other elements still run. So work that has ended with that failure, and lost work that a
+ * check has seen in a stream, also count until the pool is quiescent. Other work that ends with a
+ * valid lease never causes a rejection, because the element may belong to an unrelated request.
  *
  * <p>Threads: thread-safe.
  */
@@ -137,6 +137,7 @@ public final class ParallelStreams {
     // Changed under this lock.
     private List<Leadership> guesses = List.of();
     private int pollsLeft; // Positive while elements may outlast the stream in which it was seen.
+    private @Nullable Submission elements; // Present once its stream has thrown.
     private boolean hasEnded;
     private boolean hasEndedInTime;
 
@@ -157,7 +158,7 @@ public final class ParallelStreams {
           seen();
           return true;
         }
-        return pollsLeft > 0 && !hasEndedInTime && isLost();
+        return pollsLeft > 0 && !hasEndedInTime && (elements != null || isLost());
       }
     }
 
@@ -178,36 +179,36 @@ public final class ParallelStreams {
       if (pollsLeft > 0) {
         var unused = TIMER.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
       } else if (hasEnded) {
-        ALL.remove(this);
+        forget();
       }
     }
 
-    /** If a stream has thrown it, an orderly end awaits the elements that are still running. */
+    /** If its own stream has thrown it, an orderly end awaits the elements that still run. */
     void threw(Throwable failure) {
       if (!lineage.isEmpty()
-          && Causes.chain(failure).stream().anyMatch(it -> isInStream(it.getStackTrace(), 0))) {
-        seen();
-        awaitPool(lineage.submit(), MAX_POLLS);
-      }
-    }
-
-    private void awaitPool(Submission elements, int polls) {
-      if (polls == 0 || pool.isQuiescent()) {
-        elements.discard();
-      } else {
-        var unused =
-            TIMER.schedule(
-                () -> awaitPool(elements, polls - 1), POLL_MILLIS, TimeUnit.MILLISECONDS);
+          && Causes.chain(failure).stream().anyMatch(it -> isInStream(it.getStackTrace(), 0))
+          && !isInStream(thread.getStackTrace(), 0)) {
+        synchronized (this) {
+          elements = lineage.submit();
+          seen();
+        }
       }
     }
 
     synchronized void end() {
       hasEnded = true;
-      hasEndedInTime = pollsLeft == 0 || !isLost();
+      hasEndedInTime = pollsLeft == 0 || (elements == null && !isLost());
       if (hasEndedInTime) {
-        guesses.forEach(it -> Lineage.tasks(it).detach());
-        ALL.remove(this);
+        forget();
       }
+    }
+
+    private void forget() {
+      guesses.forEach(it -> Lineage.tasks(it).detach());
+      if (elements != null) {
+        elements.discard();
+      }
+      ALL.remove(this);
     }
 
     synchronized List<Leadership> guesses() {

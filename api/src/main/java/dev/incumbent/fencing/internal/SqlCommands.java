@@ -47,6 +47,8 @@ public final class SqlCommands {
 
   private static final Pattern PRAGMA = exemption("PRAGMA\\b");
 
+  private static final Pattern CALL = command("(?:\\{\\s*+)?(?:CALL|DO)\\b");
+
   private static final Pattern LOCK = command("LOCK\\b");
 
   private static final Pattern NO_SNAPSHOT =
@@ -280,6 +282,11 @@ public final class SqlCommands {
   /** Whether it is SQLite's {@code PRAGMA}, some of which silently do nothing in a transaction. */
   public static boolean isPragma(String sql) {
     return PRAGMA.matcher(sql).lookingAt();
+  }
+
+  /** Whether it runs a procedure or a block, either of which can commit. */
+  public static boolean isCall(String sql) {
+    return !isPlain(sql) && CALL.matcher(sql).lookingAt();
   }
 
   /** Whether it only rolls back, the transaction or to a savepoint. */

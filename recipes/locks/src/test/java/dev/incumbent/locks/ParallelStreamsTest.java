@@ -198,6 +198,19 @@ class ParallelStreamsTest extends LockFixture {
   }
 
   @Test
+  void s3_rejectsAnElementOfAStreamThatHasThrownAfterTheWait() throws Exception {
+    Pair stream = new Pair(() -> Integer.parseInt("planted"), this::write);
+    var work = pool.submit(() -> asLeader(stream::run));
+    stream.awaitStart();
+    stream.own.complete(true);
+    Await.until(work::isDone);
+    Await.answer(candidacy.stepDown());
+    Await.until(() -> leadership.remaining().isZero());
+
+    assertThat(stream.finishOther()).isInstanceOf(IncumbentException.class);
+  }
+
+  @Test
   void requestsLoseNoWriteBesideLocksAndHandOvers() throws Exception {
     Locks orders = Locks.builder(replica, "orders").fencedBy(database.fence()).sweep(false).build();
     AtomicBoolean isDone = new AtomicBoolean();

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.FenceDialect.TaskLock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -46,9 +47,7 @@ final class TaskCheck implements AutoCloseable {
       begun.add(work);
       Lineage.requireValid(work);
       try {
-        isFenced |=
-            rows.canCheck(connection, work)
-                && rows.forTask(connection, work).holdForTask(connection, mayWriteLater);
+        isFenced |= rows.canCheck(connection, work) && hold(connection, work, mayWriteLater);
       } catch (IncumbentException e) {
         throw Lineage.rejected(work, e);
       } catch (SQLException e) {
@@ -58,6 +57,14 @@ final class TaskCheck implements AutoCloseable {
       }
       passed.add(work);
     }
+  }
+
+  private boolean hold(Connection connection, Leadership work, boolean mayWriteLater)
+      throws SQLException {
+    FencedTransaction row = rows.forTask(connection, work);
+    // An unrelated request's snapshot can predate the claim, and the lock would then abort it.
+    return (!Lineage.isGuess(work) || row.holdForTask(connection, TaskLock.NEVER))
+        && row.holdForTask(connection, mayWriteLater ? TaskLock.ALWAYS : TaskLock.IF_WRITTEN);
   }
 
   boolean needsNoCheck(Leadership work) {

@@ -50,10 +50,10 @@ abstract class DifferentialContract {
   @Test
   @ResourceLock(DeadlockRival.TABLE)
   final void s3_givesTheTaskOfACurrentLeaderThePlainResults() throws Exception {
-    // After these, SQLite's driver has lost track of its transaction, and its calls fail at random.
+    // After these, SQLite's driver or its pool can have lost track of the transaction.
     Set<Kind> last =
         database().dialect() == SqlDialect.SQLITE
-            ? Set.of(Kind.SQL_BOUNDARY, Kind.ADD_COMMIT, Kind.DEADLOCK)
+            ? Set.of(Kind.SQL_BOUNDARY, Kind.ADD_COMMIT, Kind.DEADLOCK, Kind.SAVEPOINT)
             : Set.of();
     for (JdbcScript script : scripts()) {
       List<Call> calls =
@@ -105,7 +105,10 @@ abstract class DifferentialContract {
         FencedScene scene = scene(source(script, pool));
         try (ScriptSession old = new ScriptSession(database(), scene.dataSource(), script)) {
           for (Call call : script.calls()) {
-            if (atClaim == null && call.id() >= script.claimAt() && canClaim() && !(isTask && isTableLocked())) {
+            if (atClaim == null
+                && call.id() >= script.claimAt()
+                && canClaim()
+                && !(isTask && isTableLocked())) {
               scene.claim(2);
               atClaim = committed();
               trace.add("CLAIM");

@@ -8,6 +8,7 @@ import dev.incumbent.error.StaleTokenException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** What only MySQL and MariaDB let a task do. */
@@ -36,6 +37,31 @@ abstract class MysqlTaskContract extends TaskContract.WithSessions {
           .isInstanceOf(StaleTokenException.class);
     }
     assertThat(scene.entries()).containsExactly("in time");
+  }
+
+  @Test
+  final void s3_checksAProcedureThatCommitsBeforeItsCall() throws Exception {
+    String name = "p" + UUID.randomUUID().toString().replace("-", "");
+    database()
+        .run("CREATE PROCEDURE %s() BEGIN %s; COMMIT; END".formatted(name, insertOf("stale")));
+    scene.claim(6);
+    try (Connection connection = scene.dataSource().getConnection()) {
+      assertThatThrownBy(() -> inTask(work, () -> execute(connection, "CALL " + name + "()")))
+          .isInstanceOf(StaleTokenException.class);
+    }
+    assertThat(scene.entries()).isEmpty();
+  }
+
+  @Test
+  final void keepsTheNumberOfFoundRows() throws Exception {
+    String page =
+        "SELECT SQL_CALC_FOUND_ROWS * FROM (SELECT 1 UNION SELECT 2 UNION SELECT 3) t LIMIT 1";
+    try (Connection connection = scene.dataSource().getConnection()) {
+      inTask(work, () -> execute(connection, page));
+
+      assertThat(inTask(work, () -> UnnamedStatements.column(connection, "SELECT FOUND_ROWS()")))
+          .containsExactly("3");
+    }
   }
 
   @Test

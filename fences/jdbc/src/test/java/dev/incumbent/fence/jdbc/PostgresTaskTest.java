@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.error.StaleTokenException;
 import java.io.StringReader;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -63,6 +64,20 @@ final class PostgresTaskTest extends TaskContract.WithSessions {
       inTask(work, () -> execute(connection, script.formatted(insertOf("once"))));
     }
     assertThat(scene.entries()).containsExactly("once");
+  }
+
+  @Test
+  void runsAPreparedBatchOfProceduresThatCommit() throws Exception {
+    String name = "p" + UUID.randomUUID().toString().replace("-", "");
+    String ddl = "CREATE PROCEDURE %s(n int) LANGUAGE plpgsql AS $$ BEGIN %s; COMMIT; END $$";
+    database().run(ddl.formatted(name, insertOf("stored")));
+    try (Connection connection = scene.dataSource().getConnection();
+        PreparedStatement call = connection.prepareStatement("CALL " + name + "(?)")) {
+      call.setInt(1, 1);
+      call.addBatch();
+      inTask(work, call::executeBatch);
+    }
+    assertThat(scene.entries()).containsExactly("stored");
   }
 
   @Test

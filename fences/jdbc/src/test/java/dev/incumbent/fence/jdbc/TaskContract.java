@@ -29,8 +29,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -334,6 +337,38 @@ abstract class TaskContract {
         assertThatThrownBy(connection::commit).isInstanceOf(StaleTokenException.class);
       }
       assertThat(scene.entries()).isEmpty();
+    }
+
+    @Test
+    final void commitsAnUnrelatedStreamWhoseSnapshotPredatesTheClaim() throws Exception {
+      ForkJoinPool pool = new ForkJoinPool(4);
+      CompletableFuture<Boolean> inStream = new CompletableFuture<>();
+      CompletableFuture<Boolean> end = new CompletableFuture<>();
+      try (Connection connection = scene.dataSource().getConnection()) {
+        connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+        connection.setAutoCommit(false);
+        execute(connection, "SELECT COUNT(*) FROM incumbent_fence", insertOf("of a request"));
+        scene.claim(6);
+        Callable<Boolean> wait = () -> inStream.complete(true) && end.join();
+        var unused = pool.submit(() -> scene.lead(6, () -> inParallelStream(wait)));
+        Await.answer(inStream);
+        Callable<Boolean> commit =
+            () -> {
+              assertThat(Lineage.ofWrite().isEmpty()).isFalse();
+              connection.commit();
+              return true;
+            };
+
+        pool.submit(() -> inParallelStream(commit)).get();
+      } finally {
+        end.complete(true);
+        pool.shutdown();
+      }
+      assertThat(scene.entries()).containsExactly("of a request");
+    }
+
+    private static boolean inParallelStream(Callable<Boolean> element) {
+      return Stream.of(element).parallel().allMatch(it -> ForkJoinTask.adapt(it).invoke());
     }
 
     @Test
