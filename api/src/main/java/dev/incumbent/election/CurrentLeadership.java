@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * call stack, such as a fenced data source, can find the token.
  *
  * <p>A thread has <em>entered</em> a leadership while it runs {@link LeaderTask#lead}, {@link
- * AsyncLeaderTask#begin} or the work passed to {@link Leadership#call}. Other threads have none, so
- * their writes are not fenced, unless you <em>propagate</em> it with this class or {@link
+ * AsyncLeaderTask#begin} or the work passed to {@link Leadership#call}. Other threads have none. A
+ * framework's tasks remember the work that started them, but the writes of your own threads are not
+ * fenced, unless you <em>propagate</em> the leadership with this class or {@link
  * Leadership#executor}:
  *
  * <pre>{@code

@@ -97,8 +97,9 @@ public record WorkProblem(Kind kind, String name, String cause) {
      * a lock, a bean, a library, {@code locks}, {@code async}, {@code scheduler} or {@code
      * reactor}.
      *
-     * <p>Tasks that outlived their lock or run are reported until an hour after the last one, for
-     * at most 100 locks and jobs. At most 100 other misuses are reported, each until a restart.
+     * <p>Tasks that were rejected after their work had ended are reported until an hour after the
+     * last one, for at most 100 elections and lock groups. At most 100 other misuses are reported,
+     * each until a restart.
      */
     MISUSE,
     /** The work continues without the coordinator, and only its fences confirm it (L-11). */

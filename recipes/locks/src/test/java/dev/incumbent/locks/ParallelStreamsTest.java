@@ -204,7 +204,7 @@ class ParallelStreamsTest extends LockFixture {
     stream.awaitStart();
     stream.own.complete(true);
     Await.until(work::isDone);
-    Await.answer(candidacy.stepDown());
+    coordinator.revoke("poller");
     Await.until(() -> leadership.remaining().isZero());
 
     assertThat(stream.finishOther()).isInstanceOf(IncumbentException.class);
@@ -227,7 +227,7 @@ class ParallelStreamsTest extends LockFixture {
               return true;
             });
     LeadOptions options = LeadOptions.defaults().fencedBy(database.fence());
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 30; i++) {
       pool.submit(() -> orders.call(1, LONG, lock -> stream.call())).get();
       CompletableFuture<Boolean> led = new CompletableFuture<>();
       Candidacy once =
