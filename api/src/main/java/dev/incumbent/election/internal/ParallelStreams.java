@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Incumbent runs when a stream forks, so this reads the stacks of the threads that run work.
  *
  * <p>Work counts while its thread is in a parallel stream. A stream throws at its first failure,
- * while other elements still run. So work that has ended with that failure, and lost work that a
- * check has seen in a stream, also count until the pool is quiescent. Other work that ends with a
- * valid lease never causes a rejection, because the element may belong to an unrelated request.
+ * while other elements still run. So lost work that a check has seen there also counts until the
+ * pool is quiescent. Work that ends with a valid lease never causes a rejection, because the
+ * element may belong to an unrelated request.
  *
  * <p>Threads: thread-safe.
  */
@@ -158,7 +158,7 @@ public final class ParallelStreams {
           seen();
           return true;
         }
-        return pollsLeft > 0 && !hasEndedInTime && (elements != null || isLost());
+        return pollsLeft > 0 && !hasEndedInTime && isLost();
       }
     }
 
@@ -175,7 +175,7 @@ public final class ParallelStreams {
     }
 
     private synchronized void poll() {
-      pollsLeft = hasEndedInTime || pool.isQuiescent() ? 0 : pollsLeft - 1;
+      pollsLeft = (hasEndedInTime && elements == null) || pool.isQuiescent() ? 0 : pollsLeft - 1;
       if (pollsLeft > 0) {
         var unused = TIMER.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
       } else if (hasEnded) {
@@ -197,7 +197,7 @@ public final class ParallelStreams {
 
     synchronized void end() {
       hasEnded = true;
-      hasEndedInTime = pollsLeft == 0 || (elements == null && !isLost());
+      hasEndedInTime = pollsLeft == 0 || !isLost();
       if (hasEndedInTime) {
         forget();
       }
@@ -205,7 +205,7 @@ public final class ParallelStreams {
 
     private void forget() {
       guesses.forEach(it -> Lineage.tasks(it).detach());
-      if (elements != null) {
+      if (elements != null && pollsLeft == 0) {
         elements.discard();
       }
       ALL.remove(this);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Prints the median time of a task's call and of the same call by other code, which take turns. */
 @Tag("bench")
 final class TaskFenceCostTest {
-  private static final int CALLS = 3_000;
+  private static final int CALLS = 1_000;
 
   @Test
   void measuresATasksCommitBesideAnOrdinaryOne() throws Exception {
