@@ -13,7 +13,6 @@ import dev.incumbent.testing.Await;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -141,9 +140,7 @@ class MigrationRecipesTest {
         for (var tenant : reports.cronByTenant().entrySet()) {
           String name = "report." + tenant.getKey();
           jobs.schedule(
-              JobDefinition.of(name, tenant.getValue(), ZoneId.systemDefault())
-                  .maxAttempts(1)
-                  .onUnknownOutcome(UnknownOutcome.SKIP),
+              JobDefinition.of(name, tenant.getValue()).onUnknownOutcome(UnknownOutcome.SKIP),
               run -> reports.send(tenant.getKey()));
         }
       };
