@@ -233,7 +233,7 @@ class JobLoggingTest {
 
       heir.schedule(JOB, run -> {});
       assertThat(heir.history("cleanup", 9)).hasSize(1);
-      heir.close();
+      heir.unschedule("cleanup");
 
       Await.until(() -> !lines("'shop' is also scheduled by application 'billing'").isEmpty());
       shop.reschedule(JOB);
