@@ -1,10 +1,13 @@
 package dev.incumbent.hibernate.internal;
 
 import dev.incumbent.hibernate.internal.Leftovers.Reason;
+import java.lang.reflect.AnnotatedElement;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.hibernate.metamodel.mapping.AttributeMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,9 @@ final class BodyEntities {
 
   /** Weak, so that a batch can still clear its session to save memory. */
   private final WeakIdentityMap<EntityPersister> seen = new WeakIdentityMap<>();
+
+  /** The detached entities that it has merged. Their values may be the caller's or its own. */
+  private final WeakIdentityMap<EntityPersister> merged = new WeakIdentityMap<>();
 
   /** The fingerprints of the caller's own unsaved changes, which it may still save. */
   private final IdentityHashMap<Object, Map<Integer, @Nullable Object>> ofCaller =
@@ -49,6 +55,12 @@ final class BodyEntities {
     }
   }
 
+  static void seeMerge(Object entity, EntityPersister type) {
+    for (BodyEntities body = INNERMOST.get(); body != null; body = body.outer) {
+      body.merged.put(entity, type);
+    }
+  }
+
   void addOfCaller(EntityState state) {
     seen.put(state.entity, state.persister);
     Map<Integer, @Nullable Object> unsaved = state.unsaved();
@@ -63,7 +75,8 @@ final class BodyEntities {
       return false;
     }
     seen.remove(state.entity);
-    Map<Integer, @Nullable Object> changes = withoutCallers(state.entity, state.unsaved());
+    Map<Integer, @Nullable Object> changes =
+        withoutCallers(state.entity, state.persister, reason, state.unsaved());
     if (!changes.isEmpty()) {
       Leftovers.mark(state.entity, state.persister, reason, changes);
     }
@@ -72,11 +85,18 @@ final class BodyEntities {
 
   /** No session knows which values of the other entities have changed, so this marks them all. */
   void markOthers(Reason reason) {
-    seen.forEach(
+    mark(seen, reason);
+    if (reason == Reason.LOST) {
+      mark(merged, Reason.MERGED);
+    }
+  }
+
+  private void mark(WeakIdentityMap<EntityPersister> entities, Reason reason) {
+    entities.forEach(
         (entity, type) -> {
           var fingerprints = new Fingerprints(type.getFactory());
           Map<Integer, @Nullable Object> all = new HashMap<>();
-          Object[] values = type.getValues(entity);
+          Object[] values = EntityState.values(type, entity);
           for (int i = 0; i < values.length; i++) {
             if (type.getPropertyUpdateability()[i]
                 || type.getPropertyTypes()[i].isAssociationType()) {
@@ -85,17 +105,32 @@ final class BodyEntities {
           }
           all.values().removeIf(it -> it == Fingerprints.UNLOADED);
           all.keySet().removeIf(i -> EntityState.isVersion(type, i));
-          Leftovers.mark(entity, type, reason, withoutCallers(entity, all));
+          if (reason == Reason.FAILED) {
+            // The flush that was rolled back has set the audit columns.
+            all.keySet().removeIf(i -> isAudit(type.getAttributeMapping(i)));
+          }
+          Leftovers.mark(entity, type, reason, withoutCallers(entity, type, reason, all));
         });
   }
 
+  /** Spring Data's annotations are found by name, because the library may be absent. */
+  private static boolean isAudit(AttributeMapping attribute) {
+    return (attribute.getGenerator() != null && attribute.getGenerator().generatesOnUpdate())
+        || (attribute.getPropertyAccess().getGetter().getMember() instanceof AnnotatedElement member
+            && Arrays.stream(member.getAnnotations())
+                .anyMatch(it -> it.annotationType().getSimpleName().startsWith("LastModified")));
+  }
+
   private Map<Integer, @Nullable Object> withoutCallers(
-      Object entity, Map<Integer, @Nullable Object> values) {
+      Object entity, EntityPersister type, Reason reason, Map<Integer, @Nullable Object> values) {
     ofCaller
         .getOrDefault(entity, Map.of())
         .forEach(
             (i, before) -> {
-              if (Objects.equals(before, values.get(i))) {
+              // A fingerprint does not show a change to the caller's new child.
+              boolean mayHide =
+                  reason == Reason.LOST && type.getPropertyTypes()[i].isAssociationType();
+              if (!mayHide && Objects.equals(before, values.get(i))) {
                 values.remove(i);
               }
             });

@@ -132,10 +132,15 @@ public final class BodySessions implements AutoCloseable {
             attempt(call::catchUp);
           }
           Reason reason = isLost ? Reason.LOST : Reason.UNSAVED;
-          if (call != null && attempt(() -> call.leave(reason, isLost || !hasReturned))) {
+          if (call != null && attempt(() -> call.leave(reason))) {
             left.add(call);
+          } else if (call != null) {
+            call.rejectFlushes();
           } else if (view.isOpen()) {
             view.clear();
+          }
+          if (call != null && (isLost || !hasReturned || !left.contains(call))) {
+            attempt(call::closeStatements);
           }
         });
     if (hasBegun && (isLost || !hasReturned || left.stream().anyMatch(it -> it.hasRolledBack))) {

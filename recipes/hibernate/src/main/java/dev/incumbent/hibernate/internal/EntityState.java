@@ -19,13 +19,15 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.property.access.internal.PropertyAccessStrategyBackRefImpl;
+import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a session knows about one stored entity, at one moment. Attributes are identified by their
- * index. No method loads an entity or a collection.
+ * index. No method runs a statement.
  */
 final class EntityState {
   final Object entity;
@@ -51,21 +53,42 @@ final class EntityState {
     fingerprints = new Fingerprints(session.getFactory());
     persister = entry.getPersister();
     types = persister.getPropertyTypes();
-    current = persister.getValues(entity);
+    current = values(persister, entity);
     known = isReadOnly() ? current : entry.getLoadedState();
   }
 
-  /** Returns null if the entity is detached, removed or not yet inserted. */
+  /** Returns null if the entity is detached, removed, not yet inserted or not loaded. */
   static @Nullable EntityState find(SessionImplementor session, Object entity) {
     EntityEntry entry = session.getPersistenceContext().getEntry(entity);
-    return isStored(entry) ? new EntityState(session, entity, entry) : null;
+    return isStored(entry) && Hibernate.isInitialized(entity)
+        ? new EntityState(session, entity, entry)
+        : null;
+  }
+
+  /** An enhanced reference can be changed and updated without being loaded. */
+  static boolean isChangedReference(Object entity) {
+    return !Hibernate.isInitialized(entity) && hasTrackedChanges(entity);
+  }
+
+  /** Leaves out the owner's key and the index, which Hibernate adds to a list's elements. */
+  static Object[] values(EntityPersister type, Object entity) {
+    Object[] values = type.getValues(entity);
+    for (int i = 0; i < values.length; i++) {
+      values[i] = values[i] == PropertyAccessStrategyBackRefImpl.UNKNOWN ? UNLOADED : values[i];
+    }
+    return values;
+  }
+
+  private static boolean hasTrackedChanges(Object entity) {
+    return entity instanceof SelfDirtinessTracker it && it.$$_hibernate_hasDirtyAttributes();
   }
 
   static List<EntityState> all(SessionImplementor session) {
     List<EntityState> states = new ArrayList<>();
     for (var it : session.getPersistenceContext().reentrantSafeEntityEntries()) {
-      if (isStored(it.getValue())) {
-        states.add(new EntityState(session, it.getKey(), it.getValue()));
+      EntityState state = find(session, it.getKey());
+      if (state != null) {
+        states.add(state);
       }
     }
     return states;
@@ -147,11 +170,23 @@ final class EntityState {
 
   /** Also true where Hibernate sees a change only because a value has no {@code equals}. */
   boolean mayBeWritten() {
-    if (isReadOnly() || isUnsaved()) {
-      return isUnsaved();
+    for (int i = 0; i < types.length && !isReadOnly(); i++) {
+      boolean isUntouched =
+          current[i] == known[i] && !types[i].isCollectionType() && !types[i].isComponentType();
+      if (!isUntouched && !isInverse(types[i]) && (isUnsaved(i) || looksDirty(i))) {
+        return true;
+      }
     }
-    return (entity instanceof SelfDirtinessTracker it && it.$$_hibernate_hasDirtyAttributes())
-        || IntStream.range(0, types.length).anyMatch(this::looksDirty);
+    return hasTrackedChanges(entity);
+  }
+
+  private boolean isInverse(Type type) {
+    return type instanceof CollectionType it
+        && session
+            .getFactory()
+            .getMappingMetamodel()
+            .getCollectionDescriptor(it.getRole())
+            .isInverse();
   }
 
   private boolean looksDirty(int i) {

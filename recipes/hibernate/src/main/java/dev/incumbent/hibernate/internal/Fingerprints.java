@@ -121,8 +121,31 @@ record Fingerprints(SessionFactoryImplementor factory) {
     } else if (value instanceof List<?> a && stored instanceof List<?> b) {
       return a.size() == b.size()
           && IntStream.range(0, a.size()).allMatch(i -> matches(a.get(i), b.get(i)));
+    } else if (value instanceof Map<?, ?> a && stored instanceof Map<?, ?> b) {
+      return a.size() == b.size() && pairOff(a, b);
     }
     return value instanceof Column a && stored instanceof Column b && roundsTo(a.value, b.value);
+  }
+
+  private static boolean pairOff(Map<?, ?> elements, Map<?, ?> stored) {
+    List<Map.Entry<?, ?>> left = new ArrayList<>(stored.entrySet());
+    left.removeIf(elements.entrySet()::contains);
+    for (Map.Entry<?, ?> it : elements.entrySet()) {
+      if (!stored.entrySet().contains(it)) {
+        var partner =
+            left.stream()
+                .filter(
+                    row ->
+                        matches(it.getKey(), row.getKey())
+                            && matches(it.getValue(), row.getValue()))
+                .findAny();
+        if (partner.isEmpty()) {
+          return false;
+        }
+        left.remove(partner.get());
+      }
+    }
+    return true;
   }
 
   /** A session keeps the nanoseconds and decimal places that its own update has lost. */

@@ -1,11 +1,11 @@
 package dev.incumbent.hibernate.internal;
 
+import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.Type;
@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
  * after its release. A mark follows its entity into every session and thread.
  *
  * <p>The caller may overwrite such a value, as when it sets the status to FAILED. That excludes
- * numbers, collections and embedded values, whose new value usually contains the body's change.
+ * numbers and mutable values, such as collections, whose new value usually contains the body's
+ * change.
  *
  * <p>Threads: thread-safe.
  */
 final class Leftovers {
   enum Reason {
+    /** A detached entity that a stale holder merged. Only a later body may save it. */
+    MERGED("A method lost its lock or leadership while it saved %s. Save it under the lock again."),
     /** The entity is detached. A later body may save it, as a retry does. */
     FAILED(
         "A method under a lock or leadership failed, and left %s different from its row. Find the"
@@ -32,7 +35,7 @@ final class Leftovers {
             + " the change."),
     /** The caller may not overwrite the values either. */
     LOST(
-        "%s may have changes of a method that lost its lock or leadership. Clear the"
+        "A method that lost its lock or leadership may have changed %s. Clear the"
             + " EntityManager, and find or create the entity again."),
     DELETED("Another writer has deleted this %s since the request read it. Try the request again.");
 
@@ -55,6 +58,7 @@ final class Leftovers {
       return reason == Reason.LOST
           || type.isCollectionType()
           || type.isComponentType()
+          || (type.isMutable() && !(current instanceof Date))
           || current instanceof Number
           || Objects.equals(
               values.get(i), new Fingerprints(persister.getFactory()).of(type, current));
@@ -99,13 +103,21 @@ final class Leftovers {
     }
   }
 
+  /** Throws for an entity that was attached without a merge, as by {@code Session.update}. */
+  static void requireNone(Object entity) {
+    Remnant mark = MARKS.get(entity);
+    if (mark != null && mark.reason.compareTo(Reason.UNSAVED) >= 0) {
+      throw new IllegalStateException(mark.reason.explain(mark.persister.getEntityName()));
+    }
+  }
+
   /**
    * Throws if merging or persisting a detached entity would write a leftover. After a rollback,
    * only the row shows which values are the body's.
    */
   static void requireNone(Object entity, SessionImplementor session, boolean isInBody) {
     Remnant mark = MARKS.get(entity);
-    if (mark == null || (isInBody && mark.reason == Reason.FAILED)) {
+    if (mark == null || (isInBody && mark.reason.compareTo(Reason.FAILED) <= 0)) {
       return;
     }
     Object id = session.getFactory().getPersistenceUnitUtil().getIdentifier(entity);
@@ -126,23 +138,17 @@ final class Leftovers {
 
   private static Optional<String> findDifference(
       StoredRows rows, Object entity, Object id, Remnant mark) {
-    EntityPersister persister = mark.persister;
-    Object row = rows.load(persister, List.of(id), false).get(0);
-    if (row == null) {
-      return findIfMissing(mark);
-    }
-    for (var left : mark.values.entrySet()) {
-      int i = left.getKey();
-      if (mark.isStillIn(i, persister.getValue(entity, i))) {
-        Type type = persister.getPropertyTypes()[i];
-        Object stored = rows.value(persister, row, i);
-        EntityState.collections(type, stored).forEach(PersistentCollection::forceInitialization);
-        Object fingerprint = new Fingerprints(persister.getFactory()).of(type, stored);
-        if (!Fingerprints.matches(left.getValue(), fingerprint)) {
-          return Optional.of(EntityState.name(persister, i));
-        }
-      }
-    }
-    return Optional.empty();
+    EntityPersister type = mark.persister;
+    List<Integer> left =
+        mark.values.keySet().stream()
+            .filter(i -> mark.isStillIn(i, type.getValue(entity, i)))
+            .toList();
+    var stored = rows.fingerprints(type, id, left, false);
+    return stored.isEmpty()
+        ? findIfMissing(mark)
+        : left.stream()
+            .filter(i -> !Fingerprints.matches(mark.values.get(i), stored.get().get(i)))
+            .map(i -> EntityState.name(type, i))
+            .findFirst();
   }
 }

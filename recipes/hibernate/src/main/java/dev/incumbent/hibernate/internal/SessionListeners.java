@@ -1,6 +1,7 @@
 package dev.incumbent.hibernate.internal;
 
 import dev.incumbent.fencing.internal.MissingHooks;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.hibernate.Hibernate;
 import org.hibernate.boot.Metadata;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * sessions. They run no statement and reject nothing until a body has had the entity.
  */
 public final class SessionListeners implements Integrator {
+  private static volatile boolean isBroken;
+
   @Override
   public void integrate(Metadata model, BootstrapContext boot, SessionFactoryImplementor factory) {
     // Hibernate Reactive casts each listener to an interface of its own.
@@ -35,8 +38,14 @@ public final class SessionListeners implements Integrator {
     try {
       EventListenerRegistry events = registry(factory);
       var saves = new SaveListener();
-      events.prependListeners(EventType.POST_LOAD, SessionListeners::onLoad);
-      events.prependListeners(EventType.FLUSH, SessionListeners::onFlush);
+      events.prependListeners(EventType.POST_LOAD, event -> attempt(() -> onLoad(event)));
+      events.prependListeners(EventType.FLUSH, event -> attempt(() -> onFlush(event)));
+      events.prependListeners(
+          EventType.PRE_UPDATE,
+          event -> {
+            attempt(() -> onUpdate(event.getEntity()));
+            return false;
+          });
       events.prependListeners(EventType.PERSIST, saves);
       events.prependListeners(EventType.PERSIST_ONFLUSH, saves);
       events.prependListeners(EventType.MERGE, saves);
@@ -62,7 +71,20 @@ public final class SessionListeners implements Integrator {
     if (!isFound.get()) {
       reportMissing();
     }
-    return isFound.get();
+    return isFound.get() && !isBroken;
+  }
+
+  /** An application that shares no session must keep working on a Hibernate that has changed. */
+  private static void attempt(Runnable listener) {
+    try {
+      listener.run();
+    } catch (LinkageError e) {
+      isBroken = true;
+      reportMissing();
+      if (SharedSession.isAnyOnThread()) {
+        throw e;
+      }
+    }
   }
 
   private static void reportMissing() {
@@ -76,6 +98,11 @@ public final class SessionListeners implements Integrator {
     SharedSession.find(event.getSession()).ifPresent(it -> it.afterLoad(entity));
   }
 
+  private static void onUpdate(Object entity) {
+    Leftovers.requireNone(entity);
+    SharedSession.findManager(entity).ifPresent(it -> it.beforeUpdate(entity));
+  }
+
   /** A session's own listener misses the flush of a session without entities. */
   private static void onFlush(FlushEvent event) {
     SessionImplementor session = event.getSession();
@@ -87,15 +114,7 @@ public final class SessionListeners implements Integrator {
   private static final class SaveListener implements MergeEventListener, PersistEventListener {
     @Override
     public void onMerge(MergeEvent event) {
-      SessionImplementor session = event.getSession();
-      SharedSession.find(session).ifPresent(SharedSession::prePartialFlushStart);
-      Object entity = findForeign(event.getOriginal(), session);
-      if (entity != null) {
-        SharedSession.findManager(entity)
-            .ifPresentOrElse(
-                it -> it.beforeMerge(entity, session), () -> MergedValues.recordUnknown(entity));
-        Leftovers.requireNone(entity, session, BodyEntities.isInBody());
-      }
+      attempt(() -> check(event));
     }
 
     @Override
@@ -103,8 +122,35 @@ public final class SessionListeners implements Integrator {
       onMerge(event);
     }
 
+    private static void check(MergeEvent event) {
+      SessionImplementor session = event.getSession();
+      SharedSession.find(session).ifPresent(SharedSession::prePartialFlushStart);
+      Object entity = findForeign(event.getOriginal(), session);
+      if (entity != null) {
+        Optional<SharedSession> manager = SharedSession.findManager(entity);
+        manager.ifPresentOrElse(
+            it -> it.beforeMerge(entity, session), () -> MergedValues.recordUnknown(entity));
+        Leftovers.requireNone(entity, session, BodyEntities.isInBody());
+        if (manager.isEmpty()) {
+          SharedSession.beforeDetachedMerge(entity, session);
+        }
+        if (BodyEntities.isInBody()) {
+          BodyEntities.seeMerge(entity, session.getEntityPersister(event.getEntityName(), entity));
+        }
+      }
+    }
+
     @Override
     public void onPersist(PersistEvent event) {
+      attempt(() -> check(event));
+    }
+
+    @Override
+    public void onPersist(PersistEvent event, PersistContext created) {
+      onPersist(event);
+    }
+
+    private static void check(PersistEvent event) {
       SessionImplementor session = event.getSession();
       SharedSession.find(session).ifPresent(SharedSession::prePartialFlushStart);
       Object entity = findForeign(event.getObject(), session);
@@ -114,11 +160,6 @@ public final class SessionListeners implements Integrator {
           BodyEntities.see(entity, session.getEntityPersister(event.getEntityName(), entity));
         }
       }
-    }
-
-    @Override
-    public void onPersist(PersistEvent event, PersistContext created) {
-      onPersist(event);
     }
 
     /** Returns null if the session manages the entity, or if that has no state. */

@@ -5,16 +5,21 @@ import static dev.incumbent.hibernate.internal.Fingerprints.UNLOADED;
 import jakarta.persistence.OptimisticLockException;
 import java.sql.Blob;
 import java.sql.Clob;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
+import org.hibernate.JDBCException;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.CollectionKey;
@@ -27,6 +32,7 @@ import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.type.CollectionType;
+import org.hibernate.type.EntityType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -49,17 +55,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionRefresh {
   private static final String CONFLICT =
-      "Another writer has changed %s since this request read it. Try the request again.";
+      "Another writer has changed %s since this request read it. Try the request again. If"
+          + " that was the request's own SQL, refresh the entity after it.";
   private static final String REPLACED =
       "The request changed %s through a reference from before another writer's change. Get the"
-          + " collection from its entity again after a lock.";
+          + " value from its entity again after a lock.";
+
+  /** The SQLSTATEs of a missing table in PostgreSQL, and in MySQL and H2. */
+  private static final List<String> NO_TABLE = List.of("42P01", "42S02");
 
   enum Occasion {
     BEFORE_BODY,
     /** The body has written through other sessions. This finds no conflicts. */
     AFTER_BODY,
-    /** The rows are locked. Only the collections that will be written matter. */
+    /** Only the collections that will be written matter. */
+    BEFORE_QUERY,
+    /** The same, with the rows locked. */
     BEFORE_FLUSH,
+    /** The row is locked, but the statement's values are fixed, so any change is a conflict. */
+    BEFORE_UPDATE,
     /** The rows are locked, and another session will copy all of the entity's values. */
     BEFORE_MERGE
   }
@@ -109,24 +123,40 @@ final class SessionRefresh {
     if (states.isEmpty()) {
       return;
     }
-    StoredRows.read(lender, rows -> read(rows, states))
-        .forEach(
-            (state, stored) -> {
-              if (stored == null) {
-                forget(state);
-              } else {
-                merge(state, stored);
-              }
-            });
+    Map<EntityState, Object @Nullable []> values;
+    try {
+      values = StoredRows.read(lender, rows -> read(rows, states));
+    } catch (JDBCException e) {
+      if (!NO_TABLE.contains(String.valueOf(e.getSQLState())) || lender.isTransactionInProgress()) {
+        throw e;
+      }
+      // An entity class that only receives a native query's results has no rows to read.
+      var classes = byClass(states);
+      if (classes.size() > 1) {
+        classes.forEach(it -> run(it, lender));
+      }
+      return;
+    }
+    values.forEach(
+        (state, stored) -> {
+          if (stored == null) {
+            forget(state);
+          } else {
+            merge(state, stored);
+          }
+        });
+  }
+
+  private static Collection<List<EntityState>> byClass(List<EntityState> states) {
+    return states.stream().collect(Collectors.groupingBy(it -> it.persister)).values();
   }
 
   /** Returns each row's values, or null if it is gone. Also fills {@link #elements}. */
   private Map<EntityState, Object @Nullable []> read(StoredRows rows, List<EntityState> states) {
     Map<EntityState, Object @Nullable []> values = new LinkedHashMap<>();
     List<Runnable> loads = new ArrayList<>();
-    boolean areLocked = occasion == Occasion.BEFORE_FLUSH || occasion == Occasion.BEFORE_MERGE;
-    for (var ofClass :
-        states.stream().collect(Collectors.groupingBy(it -> it.persister)).values()) {
+    boolean areLocked = occasion.compareTo(Occasion.BEFORE_FLUSH) >= 0;
+    for (var ofClass : byClass(states)) {
       List<?> ids = ofClass.stream().map(it -> it.entry.getId()).toList();
       var copies = rows.load(ofClass.get(0).persister, ids, areLocked).iterator();
       for (EntityState state : ofClass) {
@@ -144,6 +174,7 @@ final class SessionRefresh {
         }
       }
     }
+    rows.enableFilters(session);
     loads.forEach(Runnable::run);
     return values;
   }
@@ -152,7 +183,9 @@ final class SessionRefresh {
     return IntStream.range(0, state.types.length)
         .mapToObj(
             i ->
-                state.known[i] == UNLOADED || state.types[i].isCollectionType()
+                state.known[i] == UNLOADED
+                        || state.current[i] == UNLOADED
+                        || state.types[i].isCollectionType()
                     ? UNLOADED
                     : rows.value(state.persister, row, i))
         .toArray();
@@ -161,9 +194,10 @@ final class SessionRefresh {
   /** Includes a collection that the entity has replaced, whose rows a flush would delete. */
   private List<PersistentCollection<?>> compared(EntityState state) {
     List<PersistentCollection<?>> all = new ArrayList<>();
-    for (int i = 0; i < state.types.length; i++) {
+    boolean isFlush = occasion == Occasion.BEFORE_QUERY || occasion == Occasion.BEFORE_FLUSH;
+    for (int i = 0; i < state.types.length && occasion != Occasion.BEFORE_UPDATE; i++) {
       for (var it : collections(state, i)) {
-        if (occasion != Occasion.BEFORE_FLUSH || state.mayBeWritten(it) || isReplaced(state, i)) {
+        if (!isFlush || state.mayBeWritten(it) || isReplaced(state, i)) {
           all.add(it);
         }
       }
@@ -213,30 +247,49 @@ final class SessionRefresh {
 
   private boolean mergeValue(EntityState state, int i, @Nullable Object stored) {
     Type type = state.types[i];
-    Object current = state.current[i];
-    boolean isNew = state.hasNewValue(i);
-    if (fingerprints.areEqual(
-        type, isNew || !type.isEntityType() ? state.known[i] : current, stored)) {
+    // A column can lose a time's zone.
+    if (stored instanceof Temporal
+        ? fingerprints.isStoredAs(type, state.known[i], stored)
+        : fingerprints.areEqual(type, state.known[i], stored)) {
       return false;
     }
     boolean isLocator = stored instanceof Blob || stored instanceof Clob;
-    if (isNew && !isSaved(state, i, stored)) {
+    if (occasion == Occasion.BEFORE_UPDATE
+        || (state.hasNewValue(i) && !isSaved(state, i, stored))) {
       // Two locators never compare as equal.
-      if (isLocator || fingerprints.isStoredAs(type, state.known[i], stored)) {
-        return false;
-      }
-      return failUnlessAfterBody(state, i);
+      boolean isUnchanged = isLocator || fingerprints.isStoredAs(type, state.known[i], stored);
+      return !isUnchanged && failUnlessAfterBody(state, i);
     }
     requireLoadable(state, i);
     needsConnection |= isLocator;
-    // An embedded value is updated in place, because the request may have a reference to it.
-    Object target = type.isComponentType() ? current : null;
-    state.load(
-        i,
-        isLocator
-            ? stored
-            : type.replace(stored, target, session, state.entity, new IdentityHashMap<>()));
+    Object old = state.current[i];
+    // An embedded value may be shared with other entities, unless it has collections.
+    Object target = EntityState.collections(type, old).isEmpty() ? null : old;
+    if (target == null && old != null && type.isMutable() && !isLocator) {
+      Object before = fingerprints.of(type, old);
+      guardReplaced(state, i, () -> !Objects.equals(before, fingerprints.of(type, old)));
+    }
+    state.load(i, isLocator ? stored : adopt(type, stored, target, state.entity));
     return true;
+  }
+
+  /** Turns the reader's value into one of this session. */
+  private @Nullable Object adopt(
+      Type type, @Nullable Object stored, @Nullable Object target, Object owner) {
+    if (stored != null && type instanceof EntityType reference) {
+      // By id, because the session remembers the old target of a unique key.
+      Object id = session.getFactory().getPersistenceUnitUtil().getIdentifier(stored);
+      return session.internalLoad(
+          reference.getAssociatedEntityName(), id, Hibernate.isInitialized(stored), false);
+    }
+    return type.replace(stored, target, session, owner, new IdentityHashMap<>());
+  }
+
+  private void guardReplaced(EntityState state, int i, BooleanSupplier isChanged) {
+    String message = REPLACED.formatted(EntityState.name(state.persister, i));
+    guards.add(
+        new FlushGuard(
+            () -> context.isEntryFor(state.entity) && isChanged.getAsBoolean(), message));
   }
 
   /** Equal values are not enough: the request and another writer may both have added one. */
@@ -256,7 +309,7 @@ final class SessionRefresh {
       EntityState state, int i, PersistentCollection<?> own, @Nullable Object stored) {
     CollectionEntry entry = context.getCollectionEntry(own);
     CollectionPersister persister = entry.getLoadedPersister();
-    if (fingerprints.ofSnapshot(persister, own).equals(stored)) {
+    if (Fingerprints.matches(fingerprints.ofSnapshot(persister, own), stored)) {
       return false;
     } else if (!state.types[i].isCollectionType()) {
       // An embedded value may be immutable, so its collection cannot be replaced.
@@ -274,12 +327,16 @@ final class SessionRefresh {
     Object key = entry.getLoadedKey();
     untrack(own);
     own.clearDirty();
-    String name = EntityState.name(state.persister, i);
-    guards.add(
-        new FlushGuard(
-            () -> own.isDirty() && context.isEntryFor(state.entity), REPLACED.formatted(name)));
+    guardReplaced(state, i, own::isDirty);
     state.load(i, type.getCollection(key, session, state.entity, false));
-    Hibernate.initialize(state.current[i]);
+    // After the release, nothing else keeps the second-level cache out.
+    CacheMode mode = session.getCacheMode();
+    session.setCacheMode(CacheMode.REFRESH);
+    try {
+      Hibernate.initialize(state.current[i]);
+    } finally {
+      session.setCacheMode(mode);
+    }
     return true;
   }
 
@@ -333,7 +390,8 @@ final class SessionRefresh {
   /** The row is gone. A later change fails, as Hibernate's own update would. */
   private void forget(EntityState state) {
     String name = state.entry.getEntityName();
-    if (occasion != Occasion.AFTER_BODY && state.isUnsaved()) {
+    if (occasion == Occasion.BEFORE_UPDATE
+        || (occasion != Occasion.AFTER_BODY && state.isUnsaved())) {
       throw conflict(name);
     }
     // Not by detach, which cascades.
@@ -348,7 +406,7 @@ final class SessionRefresh {
   }
 
   private List<@Nullable Object> fingerprints(EntityState state) {
-    Object[] values = state.persister.getValues(state.entity);
+    Object[] values = EntityState.values(state.persister, state.entity);
     return IntStream.range(0, values.length)
         .<@Nullable Object>mapToObj(i -> fingerprints.of(state.types[i], values[i]))
         .toList();

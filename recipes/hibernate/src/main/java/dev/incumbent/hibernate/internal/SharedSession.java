@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("serial")
 final class SharedSession implements SessionEventListener {
   private static final String PROPERTY = "incumbent.shared";
+  private static final String UNCHECKED =
+      "The request's entities cannot be saved, because they could not be checked after a lock or leadership. An earlier warning has the cause.";
 
   /** For events of other sessions. A transaction of a caller that has none gets its own. */
   private static final ThreadLocal<Set<SharedSession>> OF_THREAD = new ThreadLocal<>();
@@ -55,8 +57,11 @@ final class SharedSession implements SessionEventListener {
   /** They last until a rollback, which discards what they protect. */
   private final List<FlushGuard> guards = new ArrayList<>();
 
-  /** The entities from before the latest release, for rule 2. Empty during a body. */
+  /** The entities from before the latest release, for rule 2. A later body has another lock. */
   private final Set<Object> released = identitySet();
+
+  /** Those of them that the current flush has locked and read again. */
+  private final Set<Object> locked = identitySet();
 
   /** The managed entities with {@link Leftovers}, for rule 3. */
   private final Set<Object> marked = identitySet();
@@ -66,6 +71,8 @@ final class SharedSession implements SessionEventListener {
 
   /** The entities that an open transaction of another session has locked and merged. */
   private final Set<Object> merging = identitySet();
+
+  private final LastKnownRows lastKnown = new LastKnownRows();
 
   /** Asking the session would make it join another session's JTA transaction. */
   private volatile boolean hasEnded;
@@ -108,6 +115,10 @@ final class SharedSession implements SessionEventListener {
     return ofThread().filter(it -> !it.hasEnded && it.context.isEntryFor(entity)).findAny();
   }
 
+  static boolean isAnyOnThread() {
+    return ofThread().anyMatch(it -> !it.hasEnded);
+  }
+
   private static Stream<SharedSession> ofThread() {
     return Stream.ofNullable(OF_THREAD.get()).flatMap(Set::stream);
   }
@@ -126,17 +137,21 @@ final class SharedSession implements SessionEventListener {
     // The body would take a stale holder's values for stored ones.
     requireNoLeftovers(Reason.LOST);
     List<EntityState> states = EntityState.all(session);
-    // If this fails, rule 2 protects the rows that have changed.
-    states.forEach(it -> released.add(it.entity));
     var refresh = new SessionRefresh(session, Occasion.BEFORE_BODY, it -> hasPlainValues, guards);
     try {
       refresh.run(states, session);
+    } catch (RuntimeException e) {
+      // Rule 2 then protects the rows that have changed.
+      states.forEach(it -> released.add(it.entity));
+      throw e;
     } finally {
       advanced.addAll(refresh.advanced);
     }
     entered.outdated.addAll(refresh.outdated);
-    released.clear();
-    EntityState.all(session).forEach(body::addOfCaller);
+    for (EntityState state : EntityState.all(session)) {
+      body.addOfCaller(state);
+      lastKnown.record(state);
+    }
     if (!refresh.needsConnection) {
       disconnect(session);
     }
@@ -176,11 +191,12 @@ final class SharedSession implements SessionEventListener {
         Predicate<Object> mayAdvance = it -> !outdated.contains(it);
         new SessionRefresh(session, Occasion.AFTER_BODY, mayAdvance, guards)
             .run(EntityState.all(session), session);
+        recordKnown();
       }
     }
 
     /** Prepares rules 2 and 3. */
-    void leave(Reason reason, boolean hasFailed) {
+    void leave(Reason reason) {
       call = outer;
       if (!session.isOpen()) {
         return;
@@ -188,13 +204,24 @@ final class SharedSession implements SessionEventListener {
       released.clear();
       for (EntityState state : EntityState.all(session)) {
         released.add(state.entity);
+        if (!lastKnown.contains(state.entity)) {
+          lastKnown.record(state);
+        }
         if (body.markManaged(state, reason)) {
           marked.add(state.entity);
         }
       }
       advanced.removeIf(it -> !context.isEntryFor(it));
-      rejectPending();
-      if (hasFailed && !hadStatements) {
+      rejectPending(reason);
+    }
+
+    /** For a session whose leftovers are unknown. */
+    void rejectFlushes() {
+      guards.add(new FlushGuard(() -> true, UNCHECKED));
+    }
+
+    void closeStatements() {
+      if (!hadStatements && session.isOpen()) {
         // A lazy load that the fence rejects leaves its statement open, which keeps the connection.
         session
             .getJdbcCoordinator()
@@ -205,10 +232,10 @@ final class SharedSession implements SessionEventListener {
     }
 
     /** A read-only transaction leaves its inserts and deletes in the session's queue. */
-    private void rejectPending() {
-      String message = Reason.UNSAVED.explain("a new or removed entity");
+    private void rejectPending(Reason reason) {
+      String message = reason.explain("a new, removed or unloaded entity");
       Set<Object> ofBody = findPending();
-      ofBody.removeIf(pending::contains);
+      ofBody.removeIf(it -> reason != Reason.LOST && pending.contains(it));
       var queue = session.getActionQueue();
       if (!ofBody.isEmpty()) {
         guards.add(new FlushGuard(() -> ofBody.stream().anyMatch(context::isEntryFor), message));
@@ -221,7 +248,8 @@ final class SharedSession implements SessionEventListener {
   private Set<Object> findPending() {
     Set<Object> pending = identitySet();
     for (Map.Entry<Object, EntityEntry> it : context.reentrantSafeEntityEntries()) {
-      if (!EntityState.isStored(it.getValue()) && it.getValue().getStatus() != Status.GONE) {
+      if ((!EntityState.isStored(it.getValue()) && it.getValue().getStatus() != Status.GONE)
+          || EntityState.isChangedReference(it.getKey())) {
         pending.add(it.getKey());
       }
     }
@@ -230,10 +258,20 @@ final class SharedSession implements SessionEventListener {
 
   @Override
   public void transactionCompletion(boolean successful) {
-    if (!successful) {
+    if (successful) {
+      recordKnown();
+    } else {
       guards.clear();
       for (SessionCall it = call; it != null; it = it.outer) {
         it.hasRolledBack = true;
+      }
+    }
+  }
+
+  private void recordKnown() {
+    for (EntityState state : EntityState.all(session)) {
+      if (lastKnown.contains(state.entity)) {
+        lastKnown.record(state);
       }
     }
   }
@@ -249,7 +287,8 @@ final class SharedSession implements SessionEventListener {
   @Override
   public void partialFlushStart() {
     if (flushesAutomatically()) {
-      flushStart();
+      // Hibernate may write nothing, and a needless row lock could block the request's other work.
+      beforeFlush(Occasion.BEFORE_QUERY);
     }
   }
 
@@ -259,6 +298,11 @@ final class SharedSession implements SessionEventListener {
 
   @Override
   public void flushStart() {
+    beforeFlush(Occasion.BEFORE_FLUSH);
+  }
+
+  private void beforeFlush(Occasion occasion) {
+    locked.clear();
     requireNoLeftovers(Reason.FAILED);
     requireGuards();
     advanced.forEach(it -> requireVersion(it, false));
@@ -267,19 +311,31 @@ final class SharedSession implements SessionEventListener {
           EntityState.all(session).stream()
               .filter(it -> released.contains(it.entity) && it.mayBeWritten())
               .toList();
-      // Otherwise the next holder could commit between this read and the update.
-      changed.forEach(it -> lock(it.entity));
-      new SessionRefresh(session, Occasion.BEFORE_FLUSH, it -> false, guards).run(changed, session);
+      refreshReleased(changed, occasion);
     }
   }
 
-  private void lock(Object entity) {
-    EntityManager manager = session;
-    manager.lock(entity, LockModeType.PESSIMISTIC_WRITE);
+  /** Covers a flush before a query, and an entity that a callback has changed during a flush. */
+  void beforeUpdate(Object entity) {
+    EntityState state = EntityState.find(session, entity);
+    if (state != null && released.contains(entity) && !locked.contains(entity)) {
+      refreshReleased(List.of(state), Occasion.BEFORE_UPDATE);
+    }
+  }
+
+  private void refreshReleased(List<EntityState> states, Occasion occasion) {
+    if (occasion != Occasion.BEFORE_QUERY) {
+      // Otherwise the next holder could commit between this read and the update.
+      EntityManager manager = session;
+      states.forEach(it -> manager.lock(it.entity, LockModeType.PESSIMISTIC_WRITE));
+      states.forEach(it -> locked.add(it.entity));
+    }
+    new SessionRefresh(session, occasion, it -> false, guards).run(states, session);
   }
 
   /** Applies rule 2 to an entity of this session that another session is about to copy. */
   void beforeMerge(Object entity, SessionImplementor other) {
+    requireGuards();
     requireVersion(entity, true);
     EntityState state = EntityState.find(session, entity);
     if (state == null || !other.isTransactionInProgress()) {
@@ -287,13 +343,26 @@ final class SharedSession implements SessionEventListener {
     }
     // Not twice in one transaction, whose own update would look like another writer's.
     if (released.contains(entity) && merging.add(entity)) {
-      EntityManager manager = other;
-      manager.find(
-          state.persister.getMappedClass(), state.entry.getId(), LockModeType.PESSIMISTIC_WRITE);
+      StoredRows.lock(other, state.persister, state.entry.getId());
       new SessionRefresh(session, Occasion.BEFORE_MERGE, it -> false, guards)
           .run(List.of(state), other);
     }
-    Runnable onCommit = MergedValues.prepare(state);
+    afterMerge(entity, other, MergedValues.prepare(state));
+  }
+
+  /** Rejects the merge of an outdated entity that a shared session has detached. */
+  static void beforeDetachedMerge(Object entity, SessionImplementor other) {
+    for (SharedSession it : ofThread().filter(it -> !it.hasEnded).toList()) {
+      if (it.lastKnown.contains(entity)
+          && other.isTransactionInProgress()
+          && it.merging.add(entity)) {
+        it.afterMerge(entity, other, () -> {});
+        it.lastKnown.requireUnchanged(entity, other);
+      }
+    }
+  }
+
+  private void afterMerge(Object entity, SessionImplementor other, Runnable onCommit) {
     other.addEventListeners(
         new SessionEventListener() {
           private boolean isDone;
@@ -303,6 +372,7 @@ final class SharedSession implements SessionEventListener {
             merging.remove(entity);
             if (successful && !isDone) {
               onCommit.run();
+              lastKnown.remove(entity);
             }
             isDone = true;
           }

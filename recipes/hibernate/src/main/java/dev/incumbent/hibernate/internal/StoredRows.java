@@ -2,11 +2,21 @@ package dev.incumbent.hibernate.internal;
 
 import static dev.incumbent.hibernate.internal.Fingerprints.UNLOADED;
 
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.LockModeType;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.hibernate.CacheMode;
+import org.hibernate.Filter;
 import org.hibernate.Hibernate;
+import org.hibernate.JDBCException;
 import org.hibernate.LockMode;
 import org.hibernate.LockOptions;
 import org.hibernate.Session;
@@ -15,8 +25,10 @@ import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.internal.FilterImpl;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +51,7 @@ final class StoredRows {
     var options = factory.withOptions().tenantIdentifier(lender.getTenantIdentifierValue());
     // JTA would flush it at the commit.
     options.autoJoinTransactions(false);
+    boolean isOwnTransaction = !lender.isTransactionInProgress();
     return lender.doReturningWork(
         connection -> {
           // PostgreSQL reads a @Lob only in a transaction.
@@ -55,6 +68,11 @@ final class StoredRows {
                 .filter(it -> lender.getLoadQueryInfluencers().getEnabledFilter(it) == null)
                 .forEach(session::disableFilter);
             return work.apply(new StoredRows(reader));
+          } catch (JDBCException e) {
+            if (isOwnTransaction) {
+              connection.rollback();
+            }
+            throw e;
           } finally {
             if (begins) {
               connection.setAutoCommit(true);
@@ -88,6 +106,52 @@ final class StoredRows {
     return value == UNLOADED && type instanceof LazyPropertyInitializer lazy
         ? lazy.initializeLazyProperty(type.getPropertyNames()[i], row, reader)
         : value;
+  }
+
+  /** The fingerprints of some attributes of a row, by index. Empty if the row is gone. */
+  Optional<Map<Integer, @Nullable Object>> fingerprints(
+      EntityPersister type, Object id, Collection<Integer> attributes, boolean isLocked) {
+    Object row = load(type, List.of(id), isLocked).get(0);
+    if (row == null) {
+      return Optional.empty();
+    }
+    Map<Integer, @Nullable Object> values = new HashMap<>();
+    for (int i : attributes) {
+      Type attribute = type.getPropertyTypes()[i];
+      Object stored = value(type, row, i);
+      EntityState.collections(attribute, stored).forEach(PersistentCollection::forceInitialization);
+      // Two locators never compare as equal.
+      boolean isLocator = stored instanceof Blob || stored instanceof Clob;
+      values.put(
+          i, isLocator ? UNLOADED : new Fingerprints(reader.getFactory()).of(attribute, stored));
+    }
+    return Optional.of(values);
+  }
+
+  /** Locks a row that a merge is about to load, until the end of the transaction. */
+  static void lock(EntityManager session, EntityPersister type, Object id) {
+    session.find(type.getMappedClass(), id, LockModeType.PESSIMISTIC_WRITE);
+  }
+
+  /** Makes the collections that are loaded from now on as complete as those of {@code view}. */
+  void enableFilters(SessionImplementor view) {
+    Session session = reader;
+    var filters = view.getLoadQueryInfluencers();
+    for (String name : filters.getEnabledFilterNames()) {
+      if (filters.getEnabledFilter(name) instanceof FilterImpl own
+          && session.getEnabledFilter(name) == null) {
+        Filter copy = session.enableFilter(name);
+        own.getParameters()
+            .forEach(
+                (parameter, value) -> {
+                  if (value instanceof Collection<?> list) {
+                    copy.setParameterList(parameter, list);
+                  } else {
+                    copy.setParameter(parameter, value);
+                  }
+                });
+      }
+    }
   }
 
   /** Not yet loaded, so that many can be loaded together. */

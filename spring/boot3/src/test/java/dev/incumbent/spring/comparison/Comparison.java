@@ -71,7 +71,6 @@ final class Comparison {
     }
     restore.run();
     shop.replacesLeader = false;
-    assertThat(shop.warnings).isEmpty();
     assertThat(shop.staleWrites).as("the fence's rejections in mode %s", mode).hasPositiveValue();
   }
 

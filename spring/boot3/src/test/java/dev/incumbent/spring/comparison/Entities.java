@@ -3,17 +3,21 @@ package dev.incumbent.spring.comparison;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Basic;
 import jakarta.persistence.CascadeType;
+import jakarta.persistence.Column;
+import jakarta.persistence.ConstraintMode;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
+import jakarta.persistence.ForeignKey;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.Inheritance;
 import jakarta.persistence.InheritanceType;
+import jakarta.persistence.JoinColumn;
 import jakarta.persistence.Lob;
 import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
@@ -23,17 +27,21 @@ import jakarta.persistence.OrderColumn;
 import jakarta.persistence.Version;
 import java.sql.Blob;
 import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.annotations.ParamDef;
 import org.hibernate.annotations.SQLDelete;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.TenantId;
+import org.hibernate.annotations.UpdateTimestamp;
 import org.hibernate.type.SqlTypes;
 
 /** The shop's mappings. Scenarios use methods, which proxies and enhanced classes intercept. */
@@ -41,6 +49,7 @@ final class Entities {
   private Entities() {}
 
   @Entity(name = "Customer")
+  @DynamicUpdate
   public static class Customer {
     @Id long id;
     int total;
@@ -56,6 +65,10 @@ final class Entities {
 
     public void add() {
       total++;
+    }
+
+    public void setTotal(int value) {
+      total = value;
     }
 
     public int total() {
@@ -83,6 +96,7 @@ final class Entities {
 
   @Entity(name = "Purchase")
   @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+  @FilterDef(name = "named", parameters = @ParamDef(name = "name", type = String.class))
   @FilterDef(name = "paid")
   @Filter(name = "paid", condition = "paid")
   public static class Purchase {
@@ -101,6 +115,7 @@ final class Entities {
     @ElementCollection
     List<String> items;
 
+    @Filter(name = "named", condition = "name = :name")
     @OneToMany(mappedBy = "purchase", cascade = CascadeType.ALL, orphanRemoval = true)
     List<Line> lines;
 
@@ -242,6 +257,46 @@ final class Entities {
     @Id long id;
     int views;
     @Lob Blob image;
+  }
+
+  /** Has what only {@code SharedViewTest} uses. */
+  @Entity(name = "Parcel")
+  public static class Parcel {
+    @Id long id;
+    int scans;
+    boolean sent;
+    ZonedDateTime due;
+    @UpdateTimestamp Instant updated;
+    @Embedded Address address;
+    @ElementCollection List<Instant> history;
+
+    @OneToMany(cascade = CascadeType.ALL)
+    @JoinColumn(name = "parcel_id", nullable = false)
+    @OrderColumn
+    List<Sticker> stickers;
+
+    @Column(name = "customer_id")
+    Long customerId;
+
+    @ManyToOne
+    @JoinColumn(
+        name = "customer_id",
+        insertable = false,
+        updatable = false,
+        foreignKey = @ForeignKey(ConstraintMode.NO_CONSTRAINT))
+    Customer customer;
+  }
+
+  @Entity(name = "Sticker")
+  public static class Sticker {
+    @Id @GeneratedValue Long id;
+    String text;
+  }
+
+  /** Receives a native query's results. Its test drops the table. */
+  @Entity(name = "Report")
+  public static class Report {
+    @Id long id;
   }
 
   @Entity(name = "Payment")

@@ -5,16 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.spring.comparison.Entities.Parcel;
 import dev.incumbent.spring.comparison.Entities.Profile;
 import dev.incumbent.spring.comparison.Entities.Purchase;
 import dev.incumbent.spring.comparison.Entities.Scan;
 import dev.incumbent.spring.comparison.Shop.Mode;
 import dev.incumbent.testing.PostgresServer;
+import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.hibernate.Session;
+import org.hibernate.SessionEventListener;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** The three rules of T-1, for requests that meet another writer or lose their lease. */
 @Tag("spring")
-@Timeout(600)
+@Timeout(120)
 @Isolated
 class SharedViewTest {
   private static final String CONFLICT = "Another writer has changed";
@@ -126,7 +131,7 @@ class SharedViewTest {
               other("INSERT INTO purchase_items VALUES (1, 'b')").run();
               steps.body(() -> items.add("c"));
             });
-    assertThat(outcome).contains("Get the collection from its entity again", "[items=a,b]");
+    assertThat(outcome).contains("Get the value from its entity again", "[items=a,b]");
   }
 
   @Test
@@ -138,6 +143,18 @@ class SharedViewTest {
         .isEqualTo("[amount=20, mailed=true]");
     assertThat(request(steps::pay, next, () -> steps.tx(() -> steps.order().add())))
         .contains(CONFLICT, "[amount=10, paid=true]");
+  }
+
+  /** The later call could hold another key, so the first lock's next holder can run meanwhile. */
+  @Test
+  void t1_anUpdateInALaterCallKeepsItToo() {
+    Runnable later =
+        () -> {
+          other("UPDATE purchase SET amount = 10").run();
+          steps.order().mail();
+        };
+    assertThat(request(steps::pay, () -> steps.body(later)))
+        .isEqualTo("[amount=10, mailed=true, paid=true]");
   }
 
   /** Hibernate updates such an entity in every flush. */
@@ -358,6 +375,217 @@ class SharedViewTest {
     assertThat(outcome).isEqualTo("[orders=1000]");
     assertThat(counts.getEntityLoadCount()).isEqualTo(1000);
     assertThat(counts.getPrepareStatementCount()).isOne();
+  }
+
+  @Test
+  void ownRoundedElementsAreNoConflict() {
+    Runnable add =
+        () -> parcel().history.add(Instant.ofEpochSecond(parcel().history.size(), 123_456_789));
+    assertThat(withParcel(() -> steps.body(add), () -> steps.tx(add), add, steps::pay))
+        .isEqualTo("[paid=true]");
+  }
+
+  @Test
+  void anotherWritersChangeDoesNotReachAnEntityThatSharesAnEmbeddedValue() {
+    Runnable share = () -> steps.tx(() -> parcel().address = steps.order().address());
+    assertThat(withParcel(share, other("UPDATE parcel SET city = 'b'"), steps::pay))
+        .isEqualTo("[paid=true]");
+    String outcome =
+        withOrder(
+            order -> {
+              var address = order.address();
+              other("UPDATE purchase SET city = 'b'").run();
+              steps.body(() -> address.setStreet("b"));
+            });
+    assertThat(outcome).contains("Get the value from its entity again", "[city=b]");
+  }
+
+  @Test
+  void theRequestKeepsAnAssociationThatHasNoColumnOfItsOwn() {
+    Runnable assign =
+        () -> {
+          parcel().customerId = 2L;
+          parcel().customer = steps.em.find(Entities.Customer.class, 2L);
+        };
+    assertThat(withParcel(assign, () -> steps.body(() -> parcel().customer.total())))
+        .isEqualTo("[]");
+  }
+
+  @Test
+  void anEntityWithoutATableIsLeftAsItIs() {
+    String outcome =
+        request(
+            other("DROP TABLE report"),
+            () ->
+                steps.em.createNativeQuery("SELECT 1 AS id", Entities.Report.class).getResultList(),
+            steps::order,
+            other("UPDATE purchase SET amount = 10"),
+            () -> steps.body(() -> steps.order().add()));
+    assertThat(outcome).isEqualTo("[amount=11]");
+  }
+
+  @Test
+  void aCallbackDoesNotUndoTheNextHoldersWrite() {
+    Runnable touch =
+        () -> {
+          // Stands for a callback that runs after the flush has begun.
+          steps
+              .em
+              .unwrap(Session.class)
+              .addEventListeners(
+                  new SessionEventListener() {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    public void flushStart() {
+                      parcel().scans++;
+                    }
+                  });
+        };
+    Runnable load = () -> steps.body(SharedViewTest::parcel);
+    assertThat(withParcel(load, () -> steps.tx(touch))).isEqualTo("[]");
+    assertThat(withParcel(load, other("UPDATE parcel SET sent = true"), () -> steps.tx(touch)))
+        .contains(CONFLICT);
+  }
+
+  @Test
+  void aQueryLocksNoRowThatItDoesNotWrite() {
+    Runnable later =
+        () -> {
+          steps.order().mail();
+          steps.em.createQuery("from Ticket").getResultList();
+          other("SELECT FROM purchase FOR UPDATE NOWAIT").run();
+          other("UPDATE purchase SET amount = 10").run();
+          steps.purchases.count();
+        };
+    assertThat(request(steps::pay, () -> steps.tx(later)))
+        .isEqualTo("[amount=10, mailed=true, paid=true]");
+  }
+
+  @Test
+  void onlyAnotherCallSavesADetachedArgumentOfAStaleHolder() {
+    Purchase order = Purchase.withId(2);
+    Runnable save = () -> steps.purchases.save(order.pay());
+    Runnable lose = () -> loseLease(Scenarios.REQUIRED, save);
+    assertThat(request(lose, save)).contains("under the lock again").endsWith("[]");
+    assertThat(request(lose, () -> steps.body(save))).isEqualTo("[orders=2]");
+  }
+
+  @Test
+  void addingToAnUnsavedMutableValueDoesNotStoreIt() {
+    Consumer<String> put = key -> steps.em.find(Profile.class, 1L).extras.put(key, key);
+    String outcome =
+        request(
+            () -> steps.tx(() -> steps.em.find(Profile.class, 1L)),
+            () -> steps.call(Methods::bare, () -> put.accept("a")),
+            () -> steps.tx(() -> put.accept("b")));
+    assertThat(outcome).contains(UNSAVED).endsWith("[]");
+  }
+
+  @Test
+  void t1_anEntityThatARollbackDetachedDoesNotUndoAnotherHoldersWrite() {
+    for (Consumer<Runnable> transaction : List.<Consumer<Runnable>>of(steps::body, steps::tx)) {
+      String outcome =
+          withOrder(
+              order -> {
+                steps.failingBody(() -> {});
+                other("UPDATE purchase SET note = 'next'").run();
+                transaction.accept(() -> steps.purchases.save(order.mail()));
+              });
+      assertThat(outcome).startsWith("failed").endsWith("[note=next]");
+    }
+    String outcome =
+        withOrder(
+            order -> {
+              steps.body(order::add);
+              steps.tx(order::add);
+              steps.em.clear();
+              order.add();
+              steps.purchases.save(order);
+              steps.purchases.save(order.pay());
+            });
+    assertThat(outcome).isEqualTo("[amount=3, paid=true]");
+    assertThat(
+            withOrder(
+                order -> {
+                  steps.pay();
+                  steps.em.clear();
+                  other("UPDATE purchase SET amount = 1").run();
+                  order.add();
+                  steps.purchases.save(order);
+                }))
+        .contains(CONFLICT);
+  }
+
+  @Test
+  void aTimeKeepsItsZone() {
+    var due = ZonedDateTime.parse("2027-03-01T00:30+01:00[Europe/Berlin]");
+    Runnable check = () -> assertThat(parcel().due.getZone()).isEqualTo(due.getZone());
+    assertThat(withParcel(() -> steps.tx(() -> parcel().due = due), () -> steps.body(check)))
+        .isEqualTo("[]");
+  }
+
+  @Test
+  void theCallerSavesAnEntityWhoseAuditColumnWasRolledBack() {
+    Runnable request =
+        () -> {
+          Parcel parcel = parcel();
+          steps.failingBody(
+              () -> {
+                parcel.sent = true;
+                steps.em.flush();
+              });
+          parcel.sent = false;
+          steps.tx(() -> steps.em.merge(parcel));
+        };
+    assertThat(withParcel(request)).isEqualTo("[]");
+  }
+
+  @Test
+  void theBodySeesAReplacedOneToOne() {
+    String outcome =
+        request(
+            () -> steps.tx(() -> steps.em.find(Profile.class, 1L).addAvatar()),
+            steps.em::clear,
+            () -> steps.tx(() -> steps.em.find(Profile.class, 1L)),
+            other("UPDATE avatar SET id = -1"),
+            () ->
+                steps.body(
+                    () -> assertThat(steps.em.find(Profile.class, 1L).avatar.id).isEqualTo(-1)));
+    assertThat(outcome).isEqualTo("[avatars=1]");
+  }
+
+  @Test
+  void aListsElementsHaveAttributesThatOnlyHibernateSees() {
+    Runnable add = () -> steps.body(() -> parcel().stickers.add(new Entities.Sticker()));
+    Runnable edit = () -> steps.tx(() -> parcel().stickers.get(0).text = "a");
+    Runnable check =
+        () -> assertThat(parcel().stickers).extracting(it -> it.text).containsExactly("a", null);
+    assertThat(withParcel(add, add, edit, steps.em::clear, check, steps::pay))
+        .isEqualTo("[paid=true]");
+  }
+
+  @Test
+  void aStaleHoldersChangeToTheCallersNewChildIsNeverInserted() {
+    String outcome =
+        withOrder(
+            order -> {
+              var line = order.addLine("y");
+              loseLease(Methods::bare, line::add);
+              steps.mail();
+            });
+    assertThat(outcome).contains(LOST).endsWith("[]");
+  }
+
+  private static Parcel parcel() {
+    return steps.em.find(Parcel.class, 1L);
+  }
+
+  private static String withParcel(Runnable... request) {
+    shop.rows.execute(
+        "DELETE FROM sticker; DELETE FROM parcel_history; DELETE FROM parcel;"
+            + " INSERT INTO parcel (id, scans, sent, updated) VALUES (1, 0, false, now())");
+    return request(request);
   }
 
   private static void loseLease(Methods.Choice method, Runnable body) {

@@ -322,6 +322,11 @@ final class ViewScenarios extends Scenarios {
   }
 
   private void unsavedChanges() {
+    Runnable set = () -> em.getReference(Entities.Customer.class, 1L).setTotal(5);
+    Runnable setAgain = () -> em.getReference(Entities.Customer.class, 1L).setTotal(6);
+    run("change a reference twice", () -> body(set), () -> tx(setAgain));
+    run("change a reference before", set, this::pay);
+    run("leave a reference changed", () -> call(Methods::bare, set), this::mail).rejected(UNSAVED);
     run(
         "query after an unsaved change",
         () -> call(Methods::bare, () -> order().pay()),
@@ -429,6 +434,11 @@ final class ViewScenarios extends Scenarios {
         () -> body(() -> order().address().setCity("b")),
         this::mail);
     run("nobody saves an earlier change", () -> order().setNote("a"), this::pay);
+    run(
+        "add to a filtered collection",
+        () -> em.unwrap(Session.class).enableFilter("named").setParameter("name", "y"),
+        () -> whole().addLine("y"),
+        this::pay);
     ask(
         "filter",
         () -> {

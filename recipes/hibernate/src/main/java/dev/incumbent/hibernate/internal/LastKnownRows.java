@@ -1,0 +1,75 @@
+package dev.incumbent.hibernate.internal;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a shared session last knew of each entity's row. A rollback or {@code clear} detaches the
+ * entities, so that they can no longer be read again, and a merge would write all their old values.
+ */
+final class LastKnownRows {
+  private record KnownRow(EntityPersister type, Object id, Map<Integer, @Nullable Object> values) {}
+
+  private final WeakIdentityMap<KnownRow> rows = new WeakIdentityMap<>();
+
+  /** Ignores a versioned entity, whose outdated merge Hibernate rejects. */
+  void record(EntityState state) {
+    if (state.persister.isVersioned() || state.isReadOnly()) {
+      return;
+    }
+    var fingerprints = new Fingerprints(state.persister.getFactory());
+    Map<Integer, @Nullable Object> values = new HashMap<>();
+    for (int i = 0; i < state.types.length; i++) {
+      if (state.current[i] instanceof PersistentCollection<?> own) {
+        var type = state.findPersister(own);
+        if (type != null && own.wasInitialized()) {
+          values.put(i, fingerprints.ofSnapshot(type, own));
+        }
+      } else if (state.current[i] != Fingerprints.UNLOADED
+          && !state.types[i].isCollectionType()
+          && state.persister.getPropertyUpdateability()[i]) {
+        values.put(i, fingerprints.of(state.types[i], state.known[i]));
+      }
+    }
+    values.values().removeIf(it -> it == Fingerprints.UNLOADED);
+    rows.put(state.entity, new KnownRow(state.persister, state.entry.getId(), values));
+  }
+
+  boolean contains(Object entity) {
+    return rows.get(entity) != null;
+  }
+
+  void remove(Object entity) {
+    rows.remove(entity);
+  }
+
+  /** Locks the entity's row in {@code session}, and throws if another writer has changed it. */
+  void requireUnchanged(Object entity, SessionImplementor session) {
+    KnownRow known = rows.get(entity);
+    if (known == null) {
+      return;
+    }
+    StoredRows.lock(session, known.type, known.id);
+    var stored =
+        StoredRows.read(
+                session, it -> it.fingerprints(known.type, known.id, known.values.keySet(), true))
+            .orElseThrow(() -> SessionRefresh.conflict(known.type.getEntityName()));
+    var fingerprints = new Fingerprints(session.getFactory());
+    stored.forEach(
+        (i, value) -> {
+          Object own = known.type.getValue(entity, i);
+          // Both may have added the same amount to a number.
+          boolean isHarmless =
+              !(own instanceof Number)
+                  && Fingerprints.matches(
+                      fingerprints.of(known.type.getPropertyTypes()[i], own), value);
+          if (!isHarmless && !Fingerprints.matches(known.values.get(i), value)) {
+            throw SessionRefresh.conflict(EntityState.name(known.type, i));
+          }
+        });
+  }
+}
