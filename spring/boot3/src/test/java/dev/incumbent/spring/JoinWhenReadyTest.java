@@ -89,7 +89,7 @@ class JoinWhenReadyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"await", "call", "limit"})
+  @ValueSource(strings = {"await", "call", "method", "limit"})
   void theDefaultWaitEndsWhenARunnerNeedsAShardOrNeverReturns(String cause) {
     Consumer<ConfigurableApplicationContext> runner =
         context -> {
@@ -98,6 +98,7 @@ class JoinWhenReadyTest {
                   () -> {
                     switch (cause) {
                       case "await" -> shards.awaitOwner(0, Duration.ofMinutes(1)).orElseThrow();
+                      case "method" -> context.getBean(Relay.class).relay();
                       case "call" -> shards.call(0, () -> 1);
                       default ->
                           context
@@ -189,9 +190,14 @@ class JoinWhenReadyTest {
                 }
               });
         },
-        List.of(),
+        List.of(Relay.class),
         name,
         url,
         all.toArray(String[]::new));
+  }
+
+  static class Relay {
+    @PerShard("routed")
+    public void relay() {}
   }
 }

@@ -337,9 +337,10 @@ class KafkaLifecycleTest {
     }
   }
 
-  @Test
-  void aDeadLetterHandlerThatIsTurnedOffIsNotBound() {
-    try (Replica a = start("a", OrdersApplication.Retries.class, "dead-letters=false")) {
+  @ParameterizedTest
+  @ValueSource(classes = {OrdersApplication.Retries.class, OrdersApplication.RetryHandlers.class})
+  void aDeadLetterHandlerThatIsTurnedOffIsNotBound(Class<?> application) {
+    try (Replica a = start("a", application, "dead-letters=false")) {
       assertThat(a.bean(LeaderElections.class).bindComponents())
           .extracting(it -> ((MessageListenerContainer) it.component()).getListenerId())
           .containsExactly("orders", "orders-retry");

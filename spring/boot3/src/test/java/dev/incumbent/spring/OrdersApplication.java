@@ -291,7 +291,7 @@ class OrdersApplication {
   }
 
   @EnableScheduling
-  static class Retries extends Bound {
+  static class Retries extends RetryTopics {
     @RetryableTopic(attempts = "2", autoStartDltHandler = "${dead-letters:}")
     @KafkaListener(id = "orders", idIsGroup = false, topics = "${topic}", autoStartup = "false")
     void on(String order) {
@@ -303,7 +303,17 @@ class OrdersApplication {
     void onDeadLetter(String order) {
       store.save(CurrentLeadership.find().map(it -> "dead ").orElse("unfenced ") + order);
     }
+  }
 
+  @EnableScheduling
+  @RetryableTopic(attempts = "2", autoStartDltHandler = "${dead-letters:}")
+  @KafkaListener(id = "orders", idIsGroup = false, topics = "${topic}", autoStartup = "false")
+  static class RetryHandlers extends RetryTopics {
+    @KafkaHandler
+    void on(String order) {}
+  }
+
+  abstract static class RetryTopics extends Bound {
     @Bean
     static KafkaTemplate<String, String> kafkaTemplate(
         DefaultKafkaProducerFactory<String, String> producers) {

@@ -120,7 +120,7 @@ class ShutdownTest {
 
   @Test
   void theElectionOfAMessageListenerIsKeptUntilItsContainerHasStopped() throws Exception {
-    try (Replica replica = start(List.of(CampaignTest.Orders.class, Draining.class), "1m", "5m")) {
+    try (Replica replica = start(List.of(Prices.class, Draining.class), "1m", "5m")) {
       replica.awaitLeading();
       Leadership leadership = replica.leadership();
       Draining container = replica.bean(Draining.class);
@@ -176,5 +176,11 @@ class ShutdownTest {
     public int getPhase() {
       return DEFAULT_PHASE - 1_024;
     }
+  }
+
+  static class Prices {
+    @CampaignTest.KafkaListener
+    @LeaderOnly(value = "job", broadcast = true)
+    public void on(String price) {}
   }
 }

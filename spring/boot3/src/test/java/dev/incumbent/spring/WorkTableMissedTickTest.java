@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.testing.Await;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Level;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -152,6 +154,52 @@ class WorkTableMissedTickTest extends WorkTable {
   }
 
   @Test
+  void l12_aTickThatAnotherMethodsRecordCoversHasPossiblyBeenMissed() {
+    List<Class<?>> beans = List.of(Cron.class, OtherCron.class);
+    Replica a = start("a", beans);
+    awaitElected(a);
+    Replica b = start("b", beans);
+    awaitStandby(b, "work");
+    setClock(TICK);
+    a.bean(OtherCron.class).run();
+    b.bean(OtherCron.class).run();
+    b.bean(Cron.class).tick();
+
+    a.stop();
+
+    awaitWarning(MISSED + " at " + TICK);
+    assertThat(calls(b)).isZero();
+  }
+
+  @Test
+  void aMakeUpThatTheStopSignalOvertakesWaitsForTheNextLeadership() {
+    Replica a = startLeader();
+    Replica b = startStandby("b");
+    setClock(TICK);
+    b.bean(Cron.class).tick();
+    CompletableFuture<Void> free = new CompletableFuture<>();
+    var unused = b.bean(TaskScheduler.class).schedule(free::join, Instant.now());
+    a.stop();
+    Await.until(() -> b.leads("work"));
+    Await.until(() -> view(b, "work").lastRun().orElseThrow().token().value() == 2);
+    Leadership first = b.bean(LeaderElections.class).findLeadership("work").orElseThrow();
+    new Thread(b.bean(Cron.class)::hold).start();
+    b.bean(Work.class).awaitHang();
+    var off = b.bean(CampaignSwitch.class).switchOff().toCompletableFuture();
+    Await.until(first.stopSignal()::isSet);
+
+    free.complete(null);
+    awaitDecision(b);
+    awaitDecision(b);
+
+    assertThat(lines(Level.INFO, "Catching up")).hasSizeLessThan(2);
+    released.complete(null);
+    off.join();
+    b.bean(CampaignSwitch.class).switchOn();
+    Await.until(() -> calls(b) == 1);
+  }
+
+  @Test
   void l12_anEarlierLeadersRecordDoesNotCount() {
     Replica a = startLeader();
     Incumbent unrecording = coordinator.connect();
@@ -256,6 +304,17 @@ class WorkTableMissedTickTest extends WorkTable {
     public void tick() {
       work.run();
     }
+
+    @LeaderOnly("work")
+    public void hold() {
+      work.hang();
+    }
+  }
+
+  static class OtherCron {
+    @Scheduled(cron = CRON, zone = "UTC")
+    @LeaderOnly("work")
+    public void run() {}
   }
 
   @Import(Scheduler.class)

@@ -58,7 +58,7 @@ class WorkTablePerShardCallTest extends WorkTable {
     awaitCalls(a, 2);
     assertThat(problems(a)).singleElement().asString().startsWith("misuse tenants: ");
     assertThat(warnings(FIRST_CALL)).hasSize(1);
-    assertThat(thrown).hasPositiveValue();
+    assertThat(thrown.get() > 0).as("it throws").isEqualTo(kind != WorkKind.PER_SHARD);
   }
 
   @ParameterizedTest

@@ -101,6 +101,7 @@ class WorkTableStartupLoopTest extends WorkTable {
 
     assertThat(a.bean(LeaderElections.class).getExitCode()).isZero();
     assertThat(a.bean(Work.class).calls()).isOne();
+    assertThat(warnings("Runner.run() has returned without reading")).hasSize(1);
   }
 
   @Test

@@ -2,7 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
-import java.lang.reflect.Method;
+import java.lang.reflect.AnnotatedElement;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -71,11 +71,14 @@ final class AsyncListenerAdapter extends HandlerAdapter {
     return false;
   }
 
-  /** The listener's method, unless it has several or none. */
-  static Optional<Method> findMethod(ContainerProperties properties) {
+  /** The listener's method, or its class if it has several. */
+  static Optional<AnnotatedElement> findDeclaration(ContainerProperties properties) {
     Object handler = field(unwrap(properties.getMessageListener()), "handlerMethod");
-    return field(handler, "invokerHandlerMethod") instanceof InvocableHandlerMethod single
-        ? Optional.of(single.getMethod())
+    if (field(handler, "invokerHandlerMethod") instanceof InvocableHandlerMethod single) {
+      return Optional.of(single.getMethod());
+    }
+    return handler instanceof HandlerAdapter several
+        ? Optional.of(AopProxyUtils.ultimateTargetClass(several.getBean()))
         : Optional.empty();
   }
 

@@ -37,8 +37,17 @@ record PerShardCallers(String method, Shards shards, Misuses misuses) {
           "%s cannot run %s for every shard of '%s', because this replica does not own them all.%s"
               .formatted(caller, method, shards.name(), REMEDY);
       misuses.reportOncePer(this, shards.name(), message);
-      throw new IllegalStateException(message);
+      // Another group's work runs on several replicas, which together may cover all shards.
+      if (job.isPresent() || !isInShard()) {
+        throw new IllegalStateException(message);
+      }
     }
+  }
+
+  private static boolean isInShard() {
+    return LeadershipFrame.findBeyondLocks()
+        .filter(it -> it.election().value().matches(".+/shard/\\d+"))
+        .isPresent();
   }
 
   /** Not a shard of this group, whose work runs on every replica that owns one. */

@@ -7,6 +7,7 @@ import dev.incumbent.shards.NotOwnerException;
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
 import dev.incumbent.spring.internal.jpa.OpenView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -106,6 +107,10 @@ final class PerShardMethod {
   }
 
   void invoke(ProxyMethodInvocation invocation) throws Throwable {
+    if (method.schedule() == Schedule.NONE && method.catchUp() == CatchUp.NEVER) {
+      // The application's own code needs the shards, which ends a default wait for readiness.
+      var unused = shards.awaitOwner(0, Duration.ZERO);
+    }
     callers.check(shards.owned().size());
     Call call = new Call(invocation);
     if (method.catchUp() != CatchUp.NEVER) {

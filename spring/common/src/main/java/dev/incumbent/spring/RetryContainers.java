@@ -39,7 +39,7 @@ record RetryContainers(ConfigurableListableBeanFactory beans) {
   }
 
   private boolean isDeadLetterOff(MessageListenerContainer main) {
-    return AsyncListenerAdapter.findMethod(main.getContainerProperties())
+    return AsyncListenerAdapter.findDeclaration(main.getContainerProperties())
             .map(it -> AnnotatedElementUtils.findMergedAnnotation(it, RetryableTopic.class))
             .map(
                 it -> new EmbeddedValueResolver(beans).resolveStringValue(it.autoStartDltHandler()))

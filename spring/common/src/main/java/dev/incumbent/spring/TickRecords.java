@@ -11,6 +11,7 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -41,6 +42,10 @@ import java.util.function.Supplier;
 final class TickRecords {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
   private static final long POLL_MILLIS = 100;
+
+  /** How long a tick is assumed to wait for its scheduler at most. It affects only a warning. */
+  private static final Duration LONGEST_DELAY = Duration.ofHours(1);
+
   private static final String POSSIBLY_MISSED =
       "%s has possibly missed its tick at %s, because %s. Check whether it ran, or use @ClusterJob.";
 
@@ -62,13 +67,14 @@ final class TickRecords {
 
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The leadership that the following fields describe. The lock guards all four. */
+  /** The leadership that the following fields describe. The lock guards them all. */
   private Optional<Leadership> current = Optional.empty();
 
   /** Empty if it records nothing. */
   private Optional<Elections> records = Optional.empty();
 
   private Optional<Instant> predecessorsMark = Optional.empty();
+  private boolean endedSoonAfterMark;
   private Instant mark = Instant.EPOCH;
 
   TickRecords(
@@ -135,7 +141,11 @@ final class TickRecords {
     lock.lock();
     try {
       begin(leadership);
-      for (SkippedTick tick : skipped) {
+      if (leadership.stopSignal().isSet()) {
+        return; // No call can start, so the next leadership decides.
+      }
+      List<SkippedTick> all = List.copyOf(skipped);
+      for (SkippedTick tick : all) {
         if (!skipped.removeIf(it -> it.again().equals(tick.again()))) {
           continue; // A newer call has replaced it.
         }
@@ -144,6 +154,11 @@ final class TickRecords {
         } else if (isMissed(tick)) {
           calls.keep(tick.bean(), tick.method(), () -> run(tick, leadership));
           calls.catchUp();
+        } else if (endedSoonAfterMark && all.stream().anyMatch(it -> mayHide(it, tick))) {
+          warn(
+              tick.method(),
+              tick.at(),
+              "another method may have delayed it until the leader changed");
         }
       }
     } catch (LeadershipLostException e) {
@@ -155,6 +170,12 @@ final class TickRecords {
 
   private boolean isMissed(SkippedTick tick) {
     return predecessorsMark.filter(tick.at()::isAfter).isPresent();
+  }
+
+  /** Methods share the mark, so one tick's record also covers those that were waiting. */
+  private boolean mayHide(SkippedTick other, SkippedTick tick) {
+    return !other.isOf(tick.bean(), tick.method())
+        && predecessorsMark.equals(Optional.of(other.at()));
   }
 
   /** If a busy scheduler has delayed it beyond its leadership, another may have made up for it. */
@@ -179,6 +200,10 @@ final class TickRecords {
             .flatMap(read -> read.value().map(Elections.Listed::view));
     mark = view.flatMap(ElectionView::lastRun).map(TickRecords::markOf).orElse(Instant.EPOCH);
     predecessorsMark = view.flatMap(TickRecords::findPredecessorsMark);
+    endedSoonAfterMark =
+        view.flatMap(it -> it.history().stream().findFirst())
+            .filter(it -> it.endedAtMillis() < mark.plus(LONGEST_DELAY).toEpochMilli())
+            .isPresent();
     // Just above the old mark, a missed tick stays missed if this leader fails before it too.
     Instant least = mark.plusMillis(1);
     Instant now = clock.instant();
@@ -207,13 +232,19 @@ final class TickRecords {
     }
   }
 
-  /** Repeats the request while the leadership is valid. After a refusal, ticks run unrecorded. */
+  /**
+   * Repeats the request while the leadership is valid. If its first mark is refused, it records
+   * none.
+   */
   private <T> Optional<T> ask(
       Leadership leadership, Function<Elections, CompletableFuture<T>> request) {
     while (records.isPresent()) {
       try {
         return Optional.ofNullable(await(leadership, request.apply(records.get())));
       } catch (RejectedException e) {
+        if (current.equals(Optional.of(leadership))) {
+          throw e; // The stored mark would let a successor repeat this tick.
+        }
         String cause = "Cannot record the cron ticks of '%s', so a failover can miss one. %s";
         LOG.log(Level.WARNING, cause.formatted(leadership.election(), e.getMessage()));
         records = Optional.empty();

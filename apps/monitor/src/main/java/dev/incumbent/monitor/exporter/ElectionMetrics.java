@@ -173,7 +173,7 @@ public final class ElectionMetrics {
 
   /** A service and a lock have no schedule, but they record their runs too. */
   private void addJob(ElectionHealth it) {
-    JobStatus records = it.records();
+    JobStatus records = it.endedRuns();
     Optional<JobSummary> job = it.job();
     if (job.isEmpty() && records.equals(JobStatus.NONE)) {
       return;

@@ -17,7 +17,7 @@ final class JobOutput {
 
   /** The end of a line of {@code list}, for a service or a lock; empty without a recorded run. */
   static String brief(ElectionHealth it) {
-    JobStatus runs = it.records();
+    JobStatus runs = it.endedRuns();
     return runs.lastSuccess().map(run -> "; last success " + JobStatus.text(run.start())).orElse("")
         + runs.lastFailure()
             .map(
@@ -34,7 +34,7 @@ final class JobOutput {
   /** The lines of {@code show} for the last success and the last failure. */
   static String full(ElectionHealth it) {
     Optional<String> success =
-        it.records()
+        it.endedRuns()
             .lastSuccess()
             .map(run -> line(run.start(), run))
             .or(() -> it.job().map(job -> job.lastSuccess().map(JobStatus::text).orElse("none")));

@@ -147,6 +147,17 @@ public record ElectionHealth(
             .map(ElectionView.Past::candidate));
   }
 
+  /**
+   * The records of runs that have ended. A service's run without a duration is only the mark that a
+   * leader with cron methods stores before a tick (L-12), and no success.
+   */
+  public JobStatus endedRuns() {
+    Optional<PeriodicRun> success =
+        records.lastSuccess().filter(it -> kind != Kind.SERVICE || it.duration().isPresent());
+    return new JobStatus(
+        records.schedule(), records.since(), success, records.lastFailure(), records.failures());
+  }
+
   /** Whether it belongs to a {@code Locks} group or a {@code NamedLock}. */
   public boolean isFencedLock() {
     return kind == Kind.STRIPE || (kind == Kind.LOCK && wasFencedLock(view()));

@@ -52,7 +52,7 @@ public final class ElectionJobs {
     // The last success and failure outlive the history of leaderships.
     Map<Instant, Outcome> runs = new TreeMap<>(Comparator.reverseOrder());
     Stream.concat(
-            Stream.of(election.records().lastSuccess(), election.records().lastFailure()),
+            Stream.of(election.endedRuns().lastSuccess(), election.records().lastFailure()),
             election.view().history().stream().map(JobRecord::runOf))
         .flatMap(Optional::stream)
         .forEach(run -> runs.put(run.start(), outcome(run)));

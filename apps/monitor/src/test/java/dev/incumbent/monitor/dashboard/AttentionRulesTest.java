@@ -10,6 +10,7 @@ import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.monitor.dashboard.Concern.Kind;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.output.ShellWords;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobSchedule;
@@ -39,6 +40,17 @@ class AttentionRulesTest {
 
   private static Listing healthy() {
     return new Listing("orders").led(100).standby();
+  }
+
+  @Test
+  void l12_theMarkOfACronTickIsNoSuccessOfAService() {
+    Listing marked = healthy().completed();
+    ElectionHealth health =
+        HealthReport.of(List.of(marked.listed()), Instant.EPOCH).elections().get(0);
+
+    assertThat(kinds(marked)).isEmpty();
+    assertThat(health.kind()).isEqualTo(ElectionHealth.Kind.SERVICE);
+    assertThat(health.endedRuns()).isEqualTo(JobStatus.NONE);
   }
 
   @Test

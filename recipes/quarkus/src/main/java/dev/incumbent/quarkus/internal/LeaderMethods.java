@@ -14,6 +14,7 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.quarkus.LeaderOnly;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.ObservesAsync;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
@@ -81,7 +82,11 @@ final class LeaderMethods {
   static boolean mayBeSkipped(Method method) {
     return AnnotatedMethods.has(method, "Schedule[ds]")
         || method.getAnnotation(LeaderOnly.class).broadcast()
-        || Stream.of(method.getParameters()).anyMatch(it -> it.isAnnotationPresent(Observes.class));
+        || Stream.of(method.getParameters())
+            .anyMatch(
+                it ->
+                    it.isAnnotationPresent(Observes.class)
+                        || it.isAnnotationPresent(ObservesAsync.class));
   }
 
   /** Quarkus checks security at 150, and begins transactions at 200. */
