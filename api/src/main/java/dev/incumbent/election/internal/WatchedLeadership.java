@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * One call's view of a leadership, which shows whether that call has read a set stop signal. Work
@@ -29,6 +30,24 @@ public final class WatchedLeadership extends ForwardingLeadership {
   /** Returns the leadership through which Incumbent's own code reads the signal. */
   public static Leadership unwatched(Leadership leadership) {
     return leadership instanceof WatchedLeadership view ? unwatched(view.granted) : leadership;
+  }
+
+  /** Returns a view of a lock if the thread's work is watched, because it copies that signal. */
+  public static Leadership inner(Leadership lock) {
+    return watched().findAny().isPresent() ? new WatchedLeadership(lock) : lock;
+  }
+
+  /** After the body of {@link #inner}: a stop that it has seen counts for the work around it. */
+  public static void leaveInner(Leadership lock) {
+    if (lock instanceof WatchedLeadership view && view.hasSeenStop()) {
+      watched().forEach(it -> it.stopSignal().cause());
+    }
+  }
+
+  private static Stream<Leadership> watched() {
+    return LeadershipFrame.all()
+        .map(LeadershipFrame::leadership)
+        .filter(WatchedLeadership.class::isInstance);
   }
 
   /** Whether the work has found the signal set, or has a stage that the signal has completed. */

@@ -40,10 +40,10 @@ final class JobDeployment {
   /**
    * Stores the job, and logs its lease and its next run.
    *
-   * @param isFirst false if this replica already has the job, which it then keeps in any case
+   * @param isDrained if true, the replica runs nothing, so it neither needs nor takes the job
    */
-  void start(boolean isFirst) throws SQLException {
-    Reading reading = settings.store().autoCommit((table, it) -> store(table, it, isFirst));
+  void start(boolean isDrained) throws SQLException {
+    Reading reading = settings.store().autoCommit((table, it) -> store(table, it, isDrained));
     JobRow row = reading.row(name).orElseThrow();
     Optional<CronSchedule> schedule = plan.schedule(row);
     JobInfo info = JobPlan.info(schedule, row, reading.now());
@@ -133,8 +133,9 @@ final class JobDeployment {
   }
 
   /** Returns the job's row as it then is. Tries again if it was written at the same time. */
-  private Reading store(JobTable table, Connection connection, boolean isFirst)
+  private Reading store(JobTable table, Connection connection, boolean isDrained)
       throws SQLException {
+    boolean isFirst = !isDrained && !settings.admitted().contains(name);
     SQLException conflict = JobControl.keepsChanging();
     for (int tries = 0; tries < MAX_TRIES; tries++) {
       Reading reading = table.read(connection, name);
@@ -149,6 +150,9 @@ final class JobDeployment {
         }
         Optional<JobRow> stored = write(table, connection, reading.row(name), reading.now());
         if (stored.isPresent() && (exists || claim(table, connection, reading, isFirst))) {
+          if (isFirst) {
+            settings.admitted().add(name);
+          }
           return reading.with(stored.get());
         }
       } catch (SQLException e) {
@@ -204,7 +208,8 @@ final class JobDeployment {
       throws SQLException {
     String own = settings.application();
     String stored = reading.application(name);
-    if (own.isEmpty() || own.equals(stored) || !(isFirst || stored.isEmpty())) {
+    boolean mayTake = isFirst || (stored.isEmpty() && settings.admitted().contains(name));
+    if (own.isEmpty() || own.equals(stored) || !mayTake) {
       return true;
     }
     try {

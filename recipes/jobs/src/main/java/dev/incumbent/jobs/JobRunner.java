@@ -94,9 +94,7 @@ final class JobRunner {
     hung = earlier == null ? new CopyOnWriteArrayList<>() : earlier.hung;
     Optional<SecondaryDelay> delay =
         settings.secondary() ? Optional.of(SecondaryDelay.of(job)) : Optional.empty();
-    this.plan =
-        new JobPlan(
-            transactional ? job : job.withoutDefaultRetries(), settings.candidate().value(), delay);
+    this.plan = new JobPlan(job.forRunner(transactional), settings.candidate().value(), delay);
     this.transactional = transactional;
     this.task = task;
     this.worker = RemoteWorker.of(task);

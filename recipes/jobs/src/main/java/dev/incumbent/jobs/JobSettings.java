@@ -9,8 +9,14 @@ import dev.incumbent.jobs.internal.JobLifecycle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
-/** What all jobs of one {@link Jobs} share. {@link Jobs.Builder} describes the values. */
+/**
+ * What all jobs of one {@link Jobs} share. {@link Jobs.Builder} describes the values.
+ *
+ * @param admitted the jobs that this replica has had in service, and so keeps whatever application
+ *     the table names later (J-9)
+ */
 record JobSettings(
     Coordinator coordinator,
     FencedDataSource database,
@@ -19,6 +25,7 @@ record JobSettings(
     CandidateName candidate,
     String application,
     List<String> predecessors,
+    Set<String> admitted,
     Duration pollInterval,
     int maxConcurrentRuns,
     int maxElectedAhead,

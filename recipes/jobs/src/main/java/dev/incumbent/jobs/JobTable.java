@@ -405,11 +405,12 @@ final class JobTable {
         paused ? 1 : 0);
   }
 
-  /** Returns false, and changes nothing, unless the job's application is {@code before}. */
+  /** Returns false, and changes nothing, if the job has another application than {@code before}. */
   boolean replaceApplication(Connection connection, String job, String before, String after)
       throws SQLException {
     String sql =
-        "UPDATE {table} SET runner = ? WHERE run = 0 AND job = ? AND COALESCE(runner, '') = ?";
+        "UPDATE {table} SET runner = ? WHERE run = 0 AND job = ?"
+            + " AND (runner = ? OR COALESCE(LENGTH(runner), 0) = 0)";
     return update(connection, sql, after, job, before);
   }
 

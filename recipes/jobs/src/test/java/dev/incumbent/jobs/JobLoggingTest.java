@@ -236,12 +236,29 @@ class JobLoggingTest {
       heir.unschedule("cleanup");
 
       Await.until(() -> !lines("'shop' is also scheduled by application 'billing'").isEmpty());
-      shop.reschedule(JOB);
+      shop.unschedule("cleanup");
+      shop.schedule(JOB, run -> {});
       var unused = shop.drain();
       shop.join();
       JobTester.run(shop, "cleanup", Instant.EPOCH);
       billing.schedule(JOB, run -> {});
       assertThatThrownBy(() -> start("shop")).hasMessageContaining("takes-over-from=billing");
+    }
+  }
+
+  @Test
+  void j9_aDrainedReplicaNeitherTakesAJobNorRunsAnothersAfterItJoins() {
+    try (Jobs web = builder().application("web").build()) {
+      var unused = web.drain();
+      web.schedule(JOB, run -> {});
+      start("worker").close();
+      web.reschedule(JOB);
+      web.runNow("cleanup");
+
+      web.join();
+
+      Await.until(() -> !lines("belongs to application 'worker'").isEmpty());
+      assertThat(web.history("cleanup", 1)).isEmpty();
     }
   }
 

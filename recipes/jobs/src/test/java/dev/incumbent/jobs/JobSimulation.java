@@ -195,7 +195,7 @@ final class JobSimulation {
             .onUnknownOutcome(options.onUnknownOutcome())
             .catchUp(options.catchUp())
             .timeout(Duration.ofMinutes(10));
-    job = retries ? job : job.withoutDefaultRetries();
+    job = job.forRunner(retries);
     return random.nextInt(5) == 0 ? job.skipAfter(Duration.ofMinutes(4)) : job;
   }
 

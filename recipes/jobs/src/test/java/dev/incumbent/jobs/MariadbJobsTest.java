@@ -43,7 +43,9 @@ class MariadbJobsTest extends MysqlJobsContract {
     pool.setConnectionInitSql("SET sql_mode = '" + mode + "'");
     Incumbent incumbent =
         Incumbent.connect(pool, ClientConfig.of("a").withTtl(Duration.ofSeconds(20)));
-    Jobs jobs = replica("a", incumbent, FencedDataSource.of(pool), it -> it.historySize(2));
+    Jobs jobs =
+        replica(
+            "a", incumbent, FencedDataSource.of(pool), it -> it.historySize(2).application("shop"));
     jobs.scheduleTransactional(
         DAILY.catchUp(10),
         (run, tx) -> {

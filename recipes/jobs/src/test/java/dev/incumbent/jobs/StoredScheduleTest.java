@@ -70,4 +70,16 @@ class StoredScheduleTest extends JobPlanFixture {
 
     assertThat(row.schedule()).isEqualTo("15 2 * * * Australia/Lord_Howe adjusted for DST");
   }
+
+  @Test
+  void j4_aRunningReplicaKeepsTheZoneAfterAnotherHasStoredNoSchedule() {
+    deploy(JobDefinition.of("job", "0 4 * * *", KATHMANDU));
+    JobDefinition running = JobDefinition.of("job", "0 4 * * *");
+    deploy(running);
+    deploy(JobDefinition.onRequest("job"));
+
+    deploy(running);
+
+    assertThat(row.schedule()).isEqualTo("0 4 * * * Asia/Kathmandu");
+  }
 }

@@ -7,6 +7,7 @@ import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.election.internal.ParallelStreams;
+import dev.incumbent.election.internal.WatchedLeadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
@@ -108,11 +109,13 @@ final class LockCall {
         frame = new LeadershipFrame(lock, false, frame);
       }
     }
+    Leadership last = WatchedLeadership.inner(locks.get(locks.size() - 1));
     LeadershipFrame.set(frame);
     try {
-      return body.run(locks.get(locks.size() - 1));
+      return body.run(last);
     } finally {
       LeadershipFrame.set(before);
+      WatchedLeadership.leaveInner(last);
     }
   }
 
@@ -134,7 +137,7 @@ final class LockCall {
   }
 
   private static boolean isEntered(LeadershipFrame frame, Leadership lock) {
-    return !frame.isPropagated() && frame.leadership().equals(lock);
+    return !frame.isPropagated() && WatchedLeadership.unwatched(frame.leadership()).equals(lock);
   }
 
   private Leadership requireHeld(LockCall holder, LockTarget wanted) {
@@ -190,10 +193,11 @@ final class LockCall {
       throws E {
     LeadershipFrame before = LeadershipFrame.innermost();
     LeadershipFrame frame = checkedOuter(before);
-    for (LockQueue.Hold hold : holds) {
+    for (LockQueue.Hold hold : holds.subList(0, holds.size() - 1)) {
       frame = new LeadershipFrame(hold.leadership(), false, frame);
     }
-    Leadership lock = holds.get(holds.size() - 1).leadership();
+    Leadership lock = WatchedLeadership.inner(holds.get(holds.size() - 1).leadership());
+    frame = new LeadershipFrame(lock, false, frame);
     Duration waited = since(startNanos);
     lock.annotateEnd(LockNames.endNote(waited.toMillis(), config.timeouts().getAndSet(0)));
     tell(it -> it.acquired(config.name(), waited));
@@ -217,6 +221,7 @@ final class LockCall {
     } finally {
       RUNNING.set(outer);
       LeadershipFrame.set(before);
+      WatchedLeadership.leaveInner(lock);
       if (!expired) {
         holds.forEach(it -> Lineage.detach(it.leadership()));
       }

@@ -265,29 +265,37 @@ class ClusterJobTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"reads the signal, 2", "takes a lock, 1"})
-  void j3_onlyAJobThatHasReadItsStopSignalRollsBackAndRunsAgain(String how, int attempts) {
-    try (Replica replica = start(List.of(Billing.class, JobLifecycleTest.Locked.class))) {
+  @CsvSource({"reads the signal, 2", "reads the signal of a lock, 2", "takes a lock, 1"})
+  void j3_onlyAJobThatHasReadItsStopSignalRunsAgain(String how, int attempts) {
+    try (Replica replica = start(List.of(Billing.class, Locked.class))) {
+      boolean isTransactional = how.equals("reads the signal");
       AtomicInteger calls = new AtomicInteger();
+      Runnable read =
+          () -> assertThat(CurrentLeadership.find().orElseThrow().stopSignal().isSet()).isTrue();
       Body body =
           () -> {
             replica.bean(Billing.class).write("attempt " + calls.incrementAndGet());
-            Leadership own = CurrentLeadership.find().orElseThrow();
             if (calls.get() == 1) {
-              ((FencedLeadership) ForwardingLeadership.unwrap(own))
-                  .signalStop(StopSignal.Cause.HANDOVER);
-              assertThat(
-                      attempts == 1
-                          ? replica.bean(JobLifecycleTest.Locked.class).call()
-                          : own.stopSignal().isSet())
-                  .isTrue();
+              Leadership own = ForwardingLeadership.unwrap(CurrentLeadership.find().orElseThrow());
+              ((FencedLeadership) own).signalStop(StopSignal.Cause.HANDOVER);
+              if (isTransactional) {
+                read.run();
+              } else {
+                replica.bean(Locked.class).run(how.startsWith("reads") ? read : () -> {});
+              }
             }
           };
 
-      assertThat(run(replica, attempts == 1 ? "plain" : "required", body).attempts())
-          .as(how)
+      assertThat(run(replica, isTransactional ? "required" : "plain", body).attempts())
           .isEqualTo(attempts);
-      assertThat(entries()).containsExactly("attempt " + attempts);
+      assertThat(entries()).hasSize(isTransactional ? 1 : attempts).endsWith("attempt " + attempts);
+    }
+  }
+
+  static class Locked {
+    @ClusterLock(name = "order")
+    void run(Runnable body) {
+      body.run();
     }
   }
 
