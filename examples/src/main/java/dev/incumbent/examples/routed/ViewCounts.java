@@ -8,19 +8,16 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Counts the views of each page in the memory of its shard's owner. A clean move loses none, and a
- * crash loses those since the last checkpoint.
+ * Counts the views of each page on its shard's owner. Each view is stored before it is
+ * acknowledged, and memory only spares the reads.
  */
 final class ViewCounts {
-  private static final Duration CHECKPOINT = Duration.ofSeconds(5);
-
-  private final Map<Integer, Map<String, Long>> state = new ConcurrentHashMap<>();
+  private final Map<Integer, Map<String, Counter>> cache = new ConcurrentHashMap<>();
   private final FencedDataSource database;
 
   ViewCounts(FencedDataSource database) throws SQLException {
@@ -36,80 +33,61 @@ final class ViewCounts {
   Shards start(Shards.Builder builder) {
     // docs begin
     builder
-        .onOpen(shard -> state.put(shard.number(), load(shard)))
-        .onClose(
-            shard -> {
-              try {
-                if (!shard.leadership().remaining().isZero()) {
-                  store(shard);
-                }
-              } finally {
-                state.remove(shard.number());
-              }
-            });
+        .onOpen(shard -> cache.put(shard.number(), new ConcurrentHashMap<>()))
+        .onClose(shard -> cache.remove(shard.number()));
     // docs end
-    return builder.start(this::checkpoint);
+    return builder.start();
   }
 
   /** Adds a view and returns the total. Call it inside {@link Shards#call}. */
-  long add(String page) {
-    return pages(Shard.current()).merge(page, 1L, Long::sum);
-  }
-
-  private Map<String, Long> pages(Shard shard) {
-    return Objects.requireNonNull(state.get(shard.number()));
-  }
-
-  private void checkpoint(Shard shard) throws InterruptedException {
-    while (!shard.stopSignal().await(CHECKPOINT)) {
-      try {
-        store(shard);
-      } catch (SQLException e) {
-        // Another replica would fail too, and a move would lose the views in memory.
-        System.out.println("shard " + shard.number() + " was not stored: " + e);
-      }
+  // docs begin
+  long add(String page) throws SQLException {
+    Map<String, Counter> pages = Objects.requireNonNull(cache.get(Shard.current().number()));
+    Counter counter = pages.computeIfAbsent(page, it -> new Counter());
+    synchronized (counter) { // calls to one shard can run concurrently
+      long total = (counter.isCurrent ? counter.total : load(page)) + 1;
+      counter.isCurrent = false; // a write that throws may still have committed
+      store(page, total); // before the caller gets its answer
+      counter.total = total;
+      counter.isCurrent = true;
+      return total;
     }
   }
 
-  private Map<String, Long> load(Shard shard) throws SQLException {
-    Map<String, Long> pages = new ConcurrentHashMap<>();
+  // docs end
+
+  private long load(String page) throws SQLException {
     try (Connection connection = database.getConnection();
         PreparedStatement select =
-            connection.prepareStatement("SELECT page, total FROM page_views WHERE shard = ?")) {
-      select.setInt(1, shard.number());
-      try (ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          pages.put(rows.getString(1), rows.getLong(2));
-        }
+            connection.prepareStatement(
+                "SELECT total FROM page_views WHERE shard = ? AND page = ?")) {
+      select.setInt(1, Shard.current().number());
+      select.setString(2, page);
+      try (ResultSet row = select.executeQuery()) {
+        return row.next() ? row.getLong(1) : 0;
       }
     }
-    return pages;
   }
 
-  /** One fenced transaction, which is accepted after the stop signal while the lease is valid. */
-  private void store(Shard shard) throws SQLException {
-    if (pages(shard).isEmpty()) {
-      return;
-    }
-    try (Connection connection = database.getConnection()) {
-      connection.setAutoCommit(false);
-      try (PreparedStatement delete =
-              connection.prepareStatement("DELETE FROM page_views WHERE shard = ?");
-          PreparedStatement insert =
-              connection.prepareStatement("INSERT INTO page_views VALUES (?, ?, ?)")) {
-        delete.setInt(1, shard.number());
-        delete.executeUpdate();
-        for (Map.Entry<String, Long> page : pages(shard).entrySet()) {
-          insert.setInt(1, shard.number());
-          insert.setString(2, page.getKey());
-          insert.setLong(3, page.getValue());
-          insert.executeUpdate();
-        }
-        connection.commit();
-      } catch (SQLException e) {
-        connection.rollback();
-        throw e;
+  /** It expects the previous total, so that a write that arrives late cannot undo a newer one. */
+  private void store(String page, long total) throws SQLException {
+    String sql =
+        total == 1
+            ? "INSERT INTO page_views (total, shard, page) VALUES (? + 1, ?, ?)"
+            : "UPDATE page_views SET total = total + 1 WHERE total = ? AND shard = ? AND page = ?";
+    try (Connection connection = database.getConnection();
+        PreparedStatement write = connection.prepareStatement(sql)) {
+      write.setLong(1, total - 1);
+      write.setInt(2, Shard.current().number());
+      write.setString(3, page);
+      if (write.executeUpdate() != 1) {
+        throw new SQLException("The cached total of '" + page + "' was outdated.");
       }
     }
+  }
+
+  private static final class Counter {
+    boolean isCurrent;
+    long total;
   }
 }

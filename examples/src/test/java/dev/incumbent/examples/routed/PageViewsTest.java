@@ -7,9 +7,16 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -62,6 +69,26 @@ final class PageViewsTest {
     try (PageViews restarted = new PageViews(pool, Duration.ZERO)) {
       for (int page = 0; page < PAGES; page++) {
         view(restarted, page);
+      }
+    }
+  }
+
+  @Test
+  void storesConcurrentViewsOfOnePageBeforeItAcknowledgesThem() throws Exception {
+    pool.setMaxConnections(60);
+    try (PageViews replica = new PageViews(pool, Duration.ZERO)) {
+      Callable<String> view = () -> post(replica, "popular").body();
+      Set<String> answers = new HashSet<>();
+      for (Future<String> it : threads.invokeAll(Collections.nCopies(20, view))) {
+        answers.add(it.get());
+      }
+
+      assertThat(answers).hasSize(20);
+      try (Connection connection = pool.getConnection();
+          Statement statement = connection.createStatement();
+          ResultSet row =
+              statement.executeQuery("SELECT total FROM page_views WHERE page = 'popular'")) {
+        assertThat(row.next() ? row.getLong(1) : 0).isEqualTo(20);
       }
     }
   }

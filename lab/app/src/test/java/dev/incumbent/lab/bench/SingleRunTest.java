@@ -84,7 +84,7 @@ class SingleRunTest {
   }
 
   @Test
-  void aRoutedServiceSurvivesADeploymentAndLosesOnlyUnstoredUpdatesInACrash() {
+  void aRoutedServiceLosesNothingInADeploymentARestartOrACrash() {
     JsonObject object = bench("shards-routed");
 
     assertThat(incumbent(object).get("median").getAsDouble()).isBetween(64.0, 70.0);

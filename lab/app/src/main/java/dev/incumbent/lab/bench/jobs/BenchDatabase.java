@@ -94,10 +94,15 @@ public final class BenchDatabase {
 
   /** As {@code pg_ctl restart} does by default: open transactions are rolled back. */
   void restart() throws InterruptedException {
+    restart(Duration.ZERO);
+  }
+
+  public void restart(Duration downtime) throws InterruptedException {
     server.signal("INT");
     if (!server.awaitEnd(TIMEOUT)) {
       throw new IllegalStateException("PostgreSQL did not stop: " + children.lastWords(NAME));
     }
+    Thread.sleep(downtime.toMillis());
     server = start();
   }
 

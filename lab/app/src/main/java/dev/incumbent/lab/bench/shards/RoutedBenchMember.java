@@ -32,12 +32,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A replica of {@link RoutedBenchmark}, built like the example {@code routed}. It keeps one counter
- * per shard in memory. {@code POST /SHARD} increments it on the owner, and returns the owner's
- * address and the new value.
+ * A replica of {@link RoutedBenchmark}, built like the example {@code routed}. It caches one
+ * counter per shard. {@code POST /SHARD} increments and stores it on the owner, and returns the
+ * owner's address and the new value.
  *
  * <p>Reads the database's URL from stdin, joins at the next line, and drains and exits at the
  * third. Prints its address, {@code joined}, and each shard that it opens or closes.
@@ -46,14 +45,13 @@ public final class RoutedBenchMember {
   static final int SHARDS = 64;
   static final Duration TTL = Duration.ofSeconds(5);
   static final Duration REBALANCE_DELAY = Duration.ofSeconds(15);
-  static final Duration CHECKPOINT = Duration.ofSeconds(2);
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final int MISDIRECTED = 421;
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final Map<Integer, AtomicLong> counters = new ConcurrentHashMap<>();
+  private final Map<Integer, Counter> counters = new ConcurrentHashMap<>();
   private final FencedDataSource database;
   private final String address;
 
@@ -100,48 +98,49 @@ public final class RoutedBenchMember {
         .address(address)
         .fencedBy(database.fence())
         .rebalanceDelay(REBALANCE_DELAY)
-        .onOpen(this::load)
-        .onClose(this::unload)
-        .start(
-            shard -> {
-              while (!shard.stopSignal().await(CHECKPOINT)) {
-                store(shard);
-              }
-            });
+        .onOpen(this::open)
+        .onClose(this::close)
+        .start();
   }
 
-  private void load(Shard shard) throws SQLException {
-    try (Connection connection = database.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery("SELECT n FROM counter WHERE shard = " + shard.number())) {
-      row.next();
-      counters.put(shard.number(), new AtomicLong(row.getLong(1)));
-    }
+  private void open(Shard shard) {
+    counters.put(shard.number(), new Counter(shard.number()));
     System.out.println("opened " + shard.number());
   }
 
-  private void unload(Shard shard) throws SQLException {
-    try {
-      if (!shard.leadership().remaining().isZero()) {
-        store(shard);
+  private void close(Shard shard) {
+    counters.remove(shard.number());
+    System.out.println("closed " + shard.number());
+  }
+
+  private final class Counter {
+    private final int shard;
+    private boolean isCurrent;
+    private long value;
+
+    Counter(int shard) {
+      this.shard = shard;
+    }
+
+    synchronized long increment() throws SQLException {
+      try (Connection connection = database.getConnection();
+          Statement statement = connection.createStatement()) {
+        if (!isCurrent) {
+          try (ResultSet row =
+              statement.executeQuery("SELECT n FROM counter WHERE shard = " + shard)) {
+            row.next();
+            value = row.getLong(1);
+          }
+        }
+        isCurrent = false;
+        String update = "UPDATE counter SET n = n + 1 WHERE shard = %s AND n = %s";
+        if (statement.executeUpdate(update.formatted(shard, value)) != 1) {
+          throw new SQLException("The cached counter was outdated.");
+        }
+        isCurrent = true;
+        return ++value;
       }
-    } finally {
-      counters.remove(shard.number());
-      System.out.println("closed " + shard.number());
     }
-  }
-
-  private void store(Shard shard) throws SQLException {
-    try (Connection connection = database.getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.executeUpdate(
-          "UPDATE counter SET n = " + counter(shard.number()) + " WHERE shard = " + shard.number());
-    }
-  }
-
-  private AtomicLong counter(int shard) {
-    return Objects.requireNonNull(counters.get(shard));
   }
 
   private void handle(Shards shards, HttpExchange request) throws IOException {
@@ -198,7 +197,8 @@ public final class RoutedBenchMember {
 
   private Reply increment(Shards shards, int shard) throws Exception {
     try {
-      long value = shards.call(shard, () -> counter(shard).incrementAndGet());
+      long value =
+          shards.call(shard, () -> Objects.requireNonNull(counters.get(shard)).increment());
       return new Reply(200, address + " " + value);
     } catch (NotOwnerException e) {
       return new Reply(MISDIRECTED, "not the owner");

@@ -14,19 +14,19 @@ import dev.incumbent.lab.bench.driver.MeasuredUnit;
 import dev.incumbent.lab.bench.jobs.BenchDatabase;
 import dev.incumbent.lab.bench.shards.RoutedLoad.Increment;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Three replicas of a routed service with state run on PostgreSQL, under {@link RoutedLoad}. A
  * surge deployment replaces one after another: a new replica joins, and 3 s later an old one
- * drains. Then one of the new replicas is killed.
+ * drains. Then the database is down for 4 s, and then one of the new replicas is killed.
  *
- * <p>A run fails if the deployment loses an acknowledged update, fails a request or moves more than
- * 70 shards, or if the crash loses an update that its victim had stored or another had accepted.
+ * <p>A run fails if any of the three loses an acknowledged update, or if the deployment fails a
+ * request or moves more than 70 shards.
  */
 public final class RoutedBenchmark implements BenchmarkProcedure {
   public static final Benchmark BENCHMARK =
@@ -41,6 +41,7 @@ public final class RoutedBenchmark implements BenchmarkProcedure {
   private static final int REPLICAS = 3;
   private static final int MAX_MOVES = 70;
   private static final long OVERLAP_MILLIS = 3_000;
+  private static final Duration DOWNTIME = Duration.ofSeconds(4);
   private static final String DATABASE = "routed";
 
   private RoutedBenchmark() {}
@@ -54,7 +55,7 @@ public final class RoutedBenchmark implements BenchmarkProcedure {
 
   @Override
   public long estimateRoundMillis(ComparedSystem system, int runs) {
-    return runs * 70_000L;
+    return runs * 90_000L;
   }
 
   @Override
@@ -74,6 +75,7 @@ public final class RoutedBenchmark implements BenchmarkProcedure {
   private static final class Run {
     private final List<Replica> replicas = new ArrayList<>();
     private final List<String> ready = new CopyOnWriteArrayList<>();
+    private final List<Increment> acknowledged = new ArrayList<>();
     private final BenchDatabase database;
     private final Figure figure;
     private final List<String> failures;
@@ -100,7 +102,16 @@ public final class RoutedBenchmark implements BenchmarkProcedure {
       List<Replica> next = replicas.subList(REPLICAS, 2 * REPLICAS);
       join(old);
       awaitBalance(old);
-      List<Increment> deployed = deploy(old, next);
+      deploy(old, next);
+
+      try (RoutedLoad load = new RoutedLoad(ready)) {
+        Thread.sleep(OVERLAP_MILLIS);
+        database.restart(DOWNTIME);
+        Thread.sleep(RoutedBenchMember.TTL.toMillis());
+        awaitBalance(next);
+        load.finish();
+        add("restart", load);
+      }
 
       Replica victim = next.get(0);
       List<Replica> survivors = next.subList(1, REPLICAS);
@@ -108,7 +119,6 @@ public final class RoutedBenchmark implements BenchmarkProcedure {
         Thread.sleep(OVERLAP_MILLIS);
         ready.remove(victim.address);
         victim.process.crash();
-        long[] atCrash = stored();
         awaitBalance(survivors);
         Thread.sleep(OVERLAP_MILLIS);
         load.finish();
@@ -116,13 +126,10 @@ public final class RoutedBenchmark implements BenchmarkProcedure {
           drain(survivor);
         }
         add("kill", load);
-        countLosses(deployed, List.copyOf(load.acknowledged), victim.address, atCrash);
       }
     }
 
-    /** Returns the acknowledged updates, once a checkpoint has stored them. */
-    private List<Increment> deploy(List<Replica> old, List<Replica> next)
-        throws InterruptedException {
+    private void deploy(List<Replica> old, List<Replica> next) throws InterruptedException {
       int before = opened();
       try (RoutedLoad load = new RoutedLoad(ready)) {
         for (int i = 0; i < REPLICAS; i++) {
@@ -139,28 +146,16 @@ public final class RoutedBenchmark implements BenchmarkProcedure {
         add("deployment", load);
         check(moves <= MAX_MOVES, "the deployment moved shards " + moves + " times");
         check(load.failures.isEmpty(), "the deployment failed a request: " + load.failures.peek());
-        Thread.sleep(RoutedBenchMember.CHECKPOINT.toMillis());
-        return List.copyOf(load.acknowledged);
       }
     }
 
-    private void countLosses(
-        List<Increment> deployed, List<Increment> later, String victim, long[] atCrash) {
-      long[] atEnd = stored();
-      List<Increment> all = new ArrayList<>(deployed);
-      long inDeployment = RoutedLoad.countLost(all, shard -> atCrash[shard]);
-      all.addAll(later);
-      long inAll = RoutedLoad.countLost(all, shard -> atEnd[shard]);
-      all.removeIf(it -> it.owner().equals(victim) && it.value() > atCrash[it.shard()]);
-      long stored = RoutedLoad.countLost(all, shard -> atEnd[shard]);
-      Map.of("deployment: lost", inDeployment, "kill: lost", inAll - inDeployment)
-          .forEach((name, lost) -> figure.beside(name, "updates").add(lost.doubleValue()));
-      figure.beside("kill: lost although stored", "updates").add((double) stored);
-      check(inDeployment == 0, "the deployment lost " + inDeployment + " updates");
-      check(stored == 0, stored + " updates were lost that the crash does not explain");
-    }
-
+    /** Counts the losses of all phases so far, because a fault can also undo earlier updates. */
     private void add(String phase, RoutedLoad load) {
+      acknowledged.addAll(load.acknowledged);
+      long[] stored = stored();
+      long lost = RoutedLoad.countLost(acknowledged, shard -> stored[shard]);
+      figure.beside(phase + ": lost", "updates").add((double) lost);
+      check(lost == 0, lost + " acknowledged updates were lost after the " + phase);
       figure.beside(phase + ": acknowledged", "requests").add(load.acknowledged.size());
       figure.beside(phase + ": failed", "requests").add(load.failures.size());
       figure.beside(phase + ": slowest request", "ms").addNanos(load.slowestNanos.get());
