@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +18,8 @@ final class JtaEnlistment {
   private static final @Nullable Method DBCP_CONTEXT =
       find("org.apache.commons.dbcp2.managed.ManagedConnection", "getTransactionContext");
 
-  private static final @Nullable Method DBCP_COMPLETE =
-      find("org.apache.commons.dbcp2.managed.TransactionContext", "isTransactionComplete");
+  private static final MethodByClass CONTEXTS = new MethodByClass("getTransactionContext");
+  private static final MethodByClass COMPLETIONS = new MethodByClass("isTransactionComplete");
 
   static final @Nullable Method ATOMIKOS_MANAGER =
       find("com.atomikos.icatch.config.Configuration", "getCompositeTransactionManager");
@@ -32,10 +33,14 @@ final class JtaEnlistment {
       "a connection that serves several JTA transactions could write without the fence's check";
 
   private final Connection pooled;
+  private final boolean isDbcp;
   private volatile @Nullable Object transaction;
 
   JtaEnlistment(Connection pooled) {
     this.pooled = pooled;
+    // By parts of the name, to include a later major version and Tomcat's repackaged copy.
+    String type = pooled.getClass().getName();
+    isDbcp = type.contains(".dbcp") && type.contains(".managed.");
   }
 
   /** Remembers the connection's current JTA transaction, or that it has none. */
@@ -50,11 +55,7 @@ final class JtaEnlistment {
       throw MissingHooks.rejection(
           "atomikos", UNCHECKED + ", or report a rejected commit as successful");
     }
-    // By parts of the name, to include a later major version and Tomcat's repackaged copy.
-    String type = pooled.getClass().getName();
-    if (type.contains(".dbcp")
-        && type.contains(".managed.")
-        && (DBCP_CONTEXT == null || !DBCP_CONTEXT.getDeclaringClass().isInstance(pooled))) {
+    if (isDbcp && CONTEXTS.get(pooled.getClass()).isEmpty()) {
       throw MissingHooks.rejection("commons-dbcp", UNCHECKED);
     }
   }
@@ -70,9 +71,11 @@ final class JtaEnlistment {
   /** Whether DBCP has completed the remembered transaction, and may have lent its session again. */
   boolean hasEnded() {
     Object last = transaction;
-    return DBCP_COMPLETE != null
-        && DBCP_COMPLETE.getDeclaringClass().isInstance(last)
-        && Boolean.TRUE.equals(ConnectionLoan.call(last, DBCP_COMPLETE));
+    return last != null
+        && COMPLETIONS
+            .get(last.getClass())
+            .filter(it -> Boolean.TRUE.equals(ConnectionLoan.call(last, it)))
+            .isPresent();
   }
 
   /** By default, Atomikos reports success for the commit of a session that has ended. */
@@ -95,16 +98,15 @@ final class JtaEnlistment {
         Object manager = ATOMIKOS_MANAGER.invoke(null);
         return manager == null ? null : ATOMIKOS_TRANSACTION.invoke(manager);
       }
+      Method context = isDbcp ? CONTEXTS.get(pooled.getClass()).orElse(null) : DBCP_CONTEXT;
       Object managed =
-          DBCP_CONTEXT == null
-              ? null
-              : DriverProxy.unwrap(pooled, DBCP_CONTEXT.getDeclaringClass());
-      if (DBCP_CONTEXT == null || managed == null) {
+          context == null ? null : DriverProxy.unwrap(pooled, context.getDeclaringClass());
+      if (context == null || managed == null) {
         return null;
       }
       // The pool enlists a connection when it is used.
       boolean unused = pooled.getAutoCommit();
-      return DBCP_CONTEXT.invoke(managed);
+      return context.invoke(managed);
     } catch (ReflectiveOperationException e) {
       throw new SQLException("The fence cannot identify the connection's JTA transaction.", e);
     }
@@ -115,6 +117,23 @@ final class JtaEnlistment {
       return Class.forName(type, false, JtaEnlistment.class.getClassLoader()).getMethod(method);
     } catch (ReflectiveOperationException | LinkageError e) {
       return null;
+    }
+  }
+
+  private static final class MethodByClass extends ClassValue<Optional<Method>> {
+    private final String name;
+
+    MethodByClass(String name) {
+      this.name = name;
+    }
+
+    @Override
+    protected Optional<Method> computeValue(Class<?> type) {
+      try {
+        return Optional.of(type.getMethod(name));
+      } catch (NoSuchMethodException | LinkageError e) {
+        return Optional.empty();
+      }
     }
   }
 }

@@ -29,8 +29,6 @@ final class MissingHooksTest {
   @ParameterizedTest
   @CsvSource({
     "dbcp, getTransactionContext, commons-dbcp",
-    "dbcp, ManagedConnection, commons-dbcp",
-    "dbcp, org.apache.commons.dbcp2, commons-dbcp",
     "atomikos, getCompositeTransactionManager, atomikos",
     "atomikos, CompositeTransactionManager, atomikos",
     "atomikos, setRollbackOnly, atomikos"
@@ -45,12 +43,16 @@ final class MissingHooksTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"dbcp, getCompositeTransactionManager", "atomikos, getTransactionContext"})
+  @CsvSource({
+    "dbcp, ManagedConnection",
+    "dbcp, org.apache.commons.dbcp2",
+    "dbcp, getCompositeTransactionManager",
+    "atomikos, getTransactionContext"
+  })
   @Tag("h2")
   @ResourceLock("Atomikos")
-  void reportsNeitherAnIntactPoolNorAnUnusedOne(String pool, String otherPoolsHook)
-      throws Exception {
-    assertThat(run(otherPoolsHook, pool, H2Database.INSTANCE)).isEmpty();
+  void acceptsARepackagedPoolAndIgnoresAnUnusedOne(String pool, String renamed) throws Exception {
+    assertThat(run(renamed, pool, H2Database.INSTANCE)).isEmpty();
   }
 
   @Test
