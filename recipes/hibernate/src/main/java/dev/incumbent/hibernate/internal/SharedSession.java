@@ -72,6 +72,9 @@ final class SharedSession implements SessionEventListener {
   /** The entities that an open transaction of another session has locked and merged. */
   private final Set<Object> merging = identitySet();
 
+  /** The entities that the open transaction has updated, which {@link #lastKnown} does not show. */
+  private final Set<Object> updated = identitySet();
+
   private final LastKnownRows lastKnown = new LastKnownRows();
 
   /** Asking the session would make it join another session's JTA transaction. */
@@ -259,6 +262,7 @@ final class SharedSession implements SessionEventListener {
   @Override
   public void transactionCompletion(boolean successful) {
     if (successful) {
+      updated.stream().filter(it -> !context.isEntryFor(it)).forEach(lastKnown::remove);
       recordKnown();
     } else {
       guards.clear();
@@ -266,6 +270,7 @@ final class SharedSession implements SessionEventListener {
         it.hasRolledBack = true;
       }
     }
+    updated.clear();
   }
 
   private void recordKnown() {
@@ -317,6 +322,7 @@ final class SharedSession implements SessionEventListener {
 
   /** Covers a flush before a query, and an entity that a callback has changed during a flush. */
   void beforeUpdate(Object entity) {
+    updated.add(entity);
     EntityState state = EntityState.find(session, entity);
     if (state != null && released.contains(entity) && !locked.contains(entity)) {
       refreshReleased(List.of(state), Occasion.BEFORE_UPDATE);
@@ -354,6 +360,7 @@ final class SharedSession implements SessionEventListener {
   static void beforeDetachedMerge(Object entity, SessionImplementor other) {
     for (SharedSession it : ofThread().filter(it -> !it.hasEnded).toList()) {
       if (it.lastKnown.contains(entity)
+          && !it.updated.contains(entity)
           && other.isTransactionInProgress()
           && it.merging.add(entity)) {
         it.afterMerge(entity, other, () -> {});
@@ -379,9 +386,13 @@ final class SharedSession implements SessionEventListener {
         });
   }
 
-  /** For an entity that the application has refreshed. */
+  /** For an entity that is loaded or refreshed. A body can detach it before it ends. */
   void afterLoad(Object entity) {
     advanced.remove(entity);
+    EntityState state = call == null ? null : EntityState.find(session, entity);
+    if (state != null) {
+      lastKnown.record(state);
+    }
   }
 
   private void requireVersion(Object entity, boolean isCopied) {

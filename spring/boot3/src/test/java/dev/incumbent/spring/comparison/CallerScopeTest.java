@@ -95,7 +95,14 @@ class CallerScopeTest {
       scenarios.addAll(new ViewScenarios(steps.shop).all);
       for (Scenario scenario : scenarios) {
         var scoped =
-            steps.run("scope", () -> steps.plain(Methods::supports, scenario.request::get));
+            steps.run(
+                "scope",
+                () ->
+                    steps.plain(
+                        Methods::supports,
+                        () -> {
+                          var unused = scenario.request.get();
+                        }));
         var plain = steps.shop.request(Mode.PLAIN, 1, scoped.request);
         var locked = steps.shop.request(Mode.LOCK, 1, scoped.request);
         String exception = scenario.exceptions.get(Mode.LOCK);

@@ -577,6 +577,33 @@ class SharedViewTest {
     assertThat(outcome).contains(LOST).endsWith("[]");
   }
 
+  @Test
+  void anEntityThatTheBodyDetachedIsSavedUnlessAnotherWriterHasChangedIt() {
+    var order = new AtomicReference<Purchase>();
+    Runnable load = () -> order.set(steps.order());
+    Runnable save = () -> steps.purchases.save(order.get().mail());
+    Runnable detach =
+        () ->
+            steps.body(
+                () -> {
+                  load.run();
+                  steps.em.clear();
+                });
+    assertThat(request(detach, other("UPDATE purchase SET amount = 10"), save))
+        .contains(CONFLICT, "[amount=10]");
+    Runnable flushed =
+        () ->
+            steps.body(
+                () -> {
+                  load.run();
+                  order.get().add();
+                  steps.em.flush();
+                  steps.em.clear();
+                  save.run();
+                });
+    assertThat(request(flushed, save)).isEqualTo("[amount=1, mailed=true]");
+  }
+
   private static Parcel parcel() {
     return steps.em.find(Parcel.class, 1L);
   }
