@@ -74,6 +74,8 @@ class SecondLevelCacheTest {
                 clear,
                 readOutside,
                 () -> seen.add(shop.call(Methods::bare, read::get)),
+                // Rule 2 would lock the row first, and Hibernate then invalidates its cache entry.
+                clear,
                 () -> steps.body(() -> steps.order().add()),
                 () -> shop.rows.execute("UPDATE purchase SET amount = 20"),
                 clear,
