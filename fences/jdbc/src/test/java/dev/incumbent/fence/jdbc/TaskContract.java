@@ -39,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The statements of a task that only remembers the work that started it (S-3). */
 abstract class TaskContract {
@@ -146,6 +147,26 @@ abstract class TaskContract {
             return execute(connection, "ROLLBACK");
           });
       execute(connection, insertOf("of a request"));
+    }
+    assertThat(scene.entries()).containsExactly("of a request");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void s3_leavesNoTransactionOfARejectedTaskToTheNextBorrower(boolean commits)
+      throws Exception {
+    try (HikariDataSource pool = database().pool()) {
+      pool.setMaximumPoolSize(1);
+      use(FencedScene.created(database(), pool));
+      try (Connection connection = scene.dataSource().getConnection()) {
+        inTask(work, () -> execute(connection, "BEGIN", insertOf("stale")));
+        work.giveUp("expired");
+        if (commits) {
+          assertThatThrownBy(() -> inTask(work, () -> execute(connection, "COMMIT")))
+              .isInstanceOf(LeadershipLostException.class);
+        }
+      }
+      write(Way.COMMIT, "of a request");
     }
     assertThat(scene.entries()).containsExactly("of a request");
   }

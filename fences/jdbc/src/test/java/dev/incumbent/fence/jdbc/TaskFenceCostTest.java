@@ -46,7 +46,7 @@ final class TaskFenceCostTest {
       ordinary[i] = System.nanoTime() - between;
     }
     System.out.printf(
-        "%s, %s, microseconds: task %d, ordinary %d%n",
+        "%s, %s, microseconds: task %s, ordinary %s%n",
         scene.ledger().database().dialect(), name, median(task), median(ordinary));
   }
 
