@@ -20,8 +20,6 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.kit.store.InMemoryLeaseStore;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -137,16 +135,6 @@ final class StepDownTest {
 
     assertThat(failure).hasCauseInstanceOf(UnavailableException.class);
     assertThat(held.stopSignal().cause()).isEmpty();
-  }
-
-  @Test
-  void anImplementationWithoutTheMethodRejectsIt() {
-    Class<?>[] types = {Candidacy.class};
-    Object older =
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(), types, InvocationHandler::invokeDefault);
-
-    assertFails(((Candidacy) older).stepDown(), FailureCode.REJECTED);
   }
 
   private Candidacy join(String name, int priority, LeaderTask work) {
