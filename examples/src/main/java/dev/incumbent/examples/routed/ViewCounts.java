@@ -41,7 +41,7 @@ final class ViewCounts {
 
   /** Adds a view and returns the total. Call it inside {@link Shards#call}. */
   // docs begin
-  long add(String page) throws SQLException {
+  public long add(String page) throws SQLException {
     Map<String, Counter> pages = Objects.requireNonNull(cache.get(Shard.current().number()));
     Counter counter = pages.computeIfAbsent(page, it -> new Counter());
     synchronized (counter) { // calls to one shard can run concurrently
