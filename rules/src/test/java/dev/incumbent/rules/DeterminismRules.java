@@ -49,8 +49,9 @@ final class DeterminismRules {
           "dev.incumbent.election.internal.ParallelStreams",
           // It reads another library's thread-local for locks and fences: nothing in core asks.
           "dev.incumbent.fencing.internal.DsTransactions",
-          // The JDBC fence reports to a job's runner through it: nothing in core does.
+          // The JDBC fence reports to a job's runner through them: nothing in core does.
           "dev.incumbent.fencing.internal.EarlyEnds",
+          "dev.incumbent.fencing.internal.SecondConnections",
           // Fences and the starter report other libraries through it: nothing in core does.
           "dev.incumbent.fencing.internal.MissingHooks",
           // It passes the user's tasks to the user's executor: nothing in core has one.

@@ -56,6 +56,10 @@ final class SharedPoolRules {
    */
   private static final Set<String> HTTP = Set.of("sendAsync", "buildAsync", "fromSubscriber");
 
+  /** It asks whether the application's streams have left the common pool, and submits nothing. */
+  private static final String POOL_WATCHER =
+      "dev.incumbent.election.internal.ParallelStreams$RunningWork";
+
   private SharedPoolRules() {}
 
   static ArchRule nothingRunsOnSharedThreads(Layout layout) {
@@ -92,6 +96,9 @@ final class SharedPoolRules {
     String method = access.getTarget().getName();
     if (owner.startsWith("java.net.http.")) {
       return HTTP.contains(method);
+    }
+    if (method.equals("commonPool") && access.getOriginOwner().getName().equals(POOL_WATCHER)) {
+      return false;
     }
     boolean isOfFutures = owner.startsWith("java.util.concurrent.Complet");
     return owner.startsWith("java.util.")

@@ -341,7 +341,11 @@ public class IncumbentShardsAutoConfiguration {
       while (!left.isDone() && groups.stream().anyMatch(it -> !it.owned().isEmpty())) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
       }
-      var unused = left.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS).thenRun(callback);
+      long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+      while (!left.isDone() && endNanos - System.nanoTime() > 0) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+      }
+      callback.run();
     }
 
     @Override

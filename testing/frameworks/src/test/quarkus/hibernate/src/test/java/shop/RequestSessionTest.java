@@ -52,6 +52,16 @@ public class RequestSessionTest {
 
   @Test
   void t1_anAnnotationChangesNoResult() {
+    requests().forEach(
+        (name, request) -> {
+          String plain = request(() -> request.accept(Runnable::run));
+          for (Guard guard : guards()) {
+            assertThat(request(() -> request.accept(guard))).as(name).isEqualTo(plain);
+          }
+        });
+  }
+
+  private Map<String, Consumer<Guard>> requests() {
     Map<String, Consumer<Guard>> requests = new LinkedHashMap<>();
     requests.put("by id", guard -> guard.accept(() -> change(Purchase::pay)));
     requests.put(
@@ -97,13 +107,7 @@ public class RequestSessionTest {
           order().items().size();
           guard.accept(() -> change(Purchase::delete));
         });
-    requests.forEach(
-        (name, request) -> {
-          String plain = request(() -> request.accept(Runnable::run));
-          for (Guard guard : guards()) {
-            assertThat(request(() -> request.accept(guard))).as(name).isEqualTo(plain);
-          }
-        });
+    return requests;
   }
 
   @Test
