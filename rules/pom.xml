@@ -81,6 +81,13 @@
       <artifactId>incumbent-hibernate</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- That module's public classes implement Hibernate's interfaces. -->
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-quarkus</artifactId>

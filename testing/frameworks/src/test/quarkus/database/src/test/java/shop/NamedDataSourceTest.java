@@ -3,8 +3,6 @@ package shop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.smallrye.mutiny.Uni;
-import java.util.UUID;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
@@ -17,6 +15,7 @@ import io.agroal.api.AgroalDataSource;
 import io.quarkus.hibernate.orm.PersistenceUnitExtension;
 import io.quarkus.hibernate.orm.runtime.tenant.TenantResolver;
 import io.quarkus.test.QuarkusUnitTest;
+import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
@@ -24,6 +23,7 @@ import jakarta.transaction.Transactional;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.time.Instant;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.context.ManagedExecutor;
@@ -129,7 +129,9 @@ public class NamedDataSourceTest {
       connection
           .createStatement()
           .executeUpdate(
-              "UPDATE PUBLIC.incumbent_fence SET token = token " + change + " WHERE scope = 'relay'");
+              "UPDATE PUBLIC.incumbent_fence SET token = token "
+                  + change
+                  + " WHERE scope = 'relay'");
     }
   }
 

@@ -52,13 +52,14 @@ public class RequestSessionTest {
 
   @Test
   void t1_anAnnotationChangesNoResult() {
-    requests().forEach(
-        (name, request) -> {
-          String plain = request(() -> request.accept(Runnable::run));
-          for (Guard guard : guards()) {
-            assertThat(request(() -> request.accept(guard))).as(name).isEqualTo(plain);
-          }
-        });
+    requests()
+        .forEach(
+            (name, request) -> {
+              String plain = request(() -> request.accept(Runnable::run));
+              for (Guard guard : guards()) {
+                assertThat(request(() -> request.accept(guard))).as(name).isEqualTo(plain);
+              }
+            });
   }
 
   private Map<String, Consumer<Guard>> requests() {
