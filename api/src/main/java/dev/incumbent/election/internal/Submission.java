@@ -1,6 +1,7 @@
 package dev.incumbent.election.internal;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -14,6 +15,10 @@ public final class Submission {
   private static final long MAX_RUN_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final Lineage lineage;
+
+  /** An executor and {@code @Async} both enter it, and a continuation runs between their ends. */
+  private final AtomicInteger scopes = new AtomicInteger();
+
   private volatile BooleanSupplier isDiscarded = () -> false;
   private volatile long startNanos;
   private volatile boolean hasStarted;
@@ -27,10 +32,13 @@ public final class Submission {
   public Lineage.Scope enter() {
     startNanos = System.nanoTime();
     hasStarted = true;
+    scopes.incrementAndGet();
     Lineage.Scope scope = lineage.set();
     return () -> {
       scope.close();
-      discard();
+      if (scopes.decrementAndGet() == 0) {
+        discard();
+      }
     };
   }
 

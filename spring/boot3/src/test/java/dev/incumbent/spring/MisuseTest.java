@@ -143,7 +143,7 @@ class MisuseTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aFailoverOrHandOverIsNoMisuse(boolean isPlanned) throws Exception {
+  void reportsATaskThatOutlastsAFailoverOrHandOver(boolean isPlanned) throws Exception {
     try (Replica a = start(Work.class)) {
       a.awaitLeading();
       Leadership leadership = a.leadership();
@@ -160,7 +160,7 @@ class MisuseTest {
       assertThatThrownBy(receipt::join)
           .cause()
           .isInstanceOfAny(LeadershipLostException.class, StaleTokenException.class);
-      assertThat(misuses(a, "job")).isEmpty();
+      assertThat(misuses(a, "job")).singleElement().asString().contains("A task was rejected");
     }
   }
 

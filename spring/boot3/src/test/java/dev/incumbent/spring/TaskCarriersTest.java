@@ -27,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,13 +35,18 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.task.SimpleAsyncTaskExecutorBuilder;
 import org.springframework.boot.task.ThreadPoolTaskExecutorBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
@@ -166,6 +172,51 @@ class TaskCarriersTest extends TaskFixture {
     Await.until(latest::toString, () -> latest.stream().noneMatch(it -> it.get().equals("stored")));
   }
 
+  @Test
+  void theScheduleOfALazyBeanIsNoTaskOfItsFirstUser() throws Exception {
+    start(Ticking.class);
+
+    Ticker ticker = work.ask(() -> replica.bean(Ticker.class));
+
+    assertThat(Await.answer(ticker.remembered).isEmpty()).isTrue();
+  }
+
+  @EnableScheduling
+  static class Ticking {
+    @Bean
+    @Lazy
+    Ticker ticker() {
+      return new Ticker();
+    }
+  }
+
+  static class Ticker {
+    final CompletableFuture<Lineage> remembered = new CompletableFuture<>();
+
+    @Scheduled(fixedDelay = 60_000)
+    void tick() {
+      remembered.complete(Lineage.current());
+    }
+  }
+
+  @Test
+  void s5_awaitsTheContinuationOfAnAsyncMethod() throws Exception {
+    start(Executing.class);
+    var attached = new CompletableFuture<Boolean>();
+    var continued = new CompletableFuture<Boolean>();
+    var checked = new CompletableFuture<Boolean>();
+    var unused =
+        work.ask(() -> work.fetch(attached))
+            .thenRun(() -> assertThat(continued.complete(true) && checked.join()).isTrue());
+    attached.complete(true);
+    Await.answer(continued);
+
+    boolean isAwaited = awaitsTasks();
+    checked.complete(true);
+
+    assertThat(isAwaited).isTrue();
+  }
+
   /** Whether a hand-over would wait for a task now. */
   private boolean awaitsTasks() {
     var asked = new AtomicInteger();
@@ -277,6 +328,9 @@ class TaskCarriersTest extends TaskFixture {
         .succeedsWithin(Duration.ofMinutes(1))
         .isEqualTo(7);
 
+    var adapter = replica.bean("ownPool", TaskExecutorAdapter.class);
+    assertThat(adapter.submit(task)).isInstanceOf(CompletableFuture.class);
+
     Executor ordered = replica.bean("ordered", Executor.class);
     Queue<Integer> ran = new ConcurrentLinkedQueue<>();
     var free = new CompletableFuture<Boolean>();
@@ -328,6 +382,22 @@ class TaskCarriersTest extends TaskFixture {
     @Bean(destroyMethod = "shutdownNow")
     ExecutorService jdk() {
       return Executors.newSingleThreadExecutor();
+    }
+
+    @Bean
+    TaskExecutorAdapter ownPool() {
+      return new TaskExecutorAdapter(
+          new ScheduledThreadPoolExecutor(0) {
+            @Override
+            public Future<?> submit(Runnable task) {
+              return CompletableFuture.runAsync(task, Runnable::run);
+            }
+          });
+    }
+
+    @Bean
+    InitializingBean lateDecorator(@Qualifier("simple") SimpleAsyncTaskExecutor simple) {
+      return () -> simple.setTaskDecorator(task -> task);
     }
 
     @Bean

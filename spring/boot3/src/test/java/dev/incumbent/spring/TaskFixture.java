@@ -101,6 +101,11 @@ abstract class TaskFixture {
       task.run();
     }
 
+    @Async("pooled")
+    public CompletableFuture<Boolean> fetch(CompletableFuture<Boolean> reply) {
+      return CompletableFuture.completedFuture(reply.join());
+    }
+
     @Async("jdk")
     public Future<?> onJdkPool(Runnable task) {
       task.run();

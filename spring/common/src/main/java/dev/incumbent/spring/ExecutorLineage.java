@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -17,6 +18,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.task.SimpleAsyncTaskExecutorBuilder;
@@ -35,7 +37,9 @@ import org.springframework.util.ReflectionUtils;
  * Gives each task of Spring's executor and scheduler beans the {@link Lineage} of the thread that
  * submits it. The beans stay the same objects, and a task that no leader started is not wrapped.
  */
-final class ExecutorLineage implements BeanPostProcessor {
+final class ExecutorLineage implements BeanPostProcessor, SmartInitializingSingleton {
+  private static final String POOL = "concurrentExecutor";
+
   private final ConfigurableListableBeanFactory beans;
 
   ExecutorLineage(ConfigurableListableBeanFactory beans) {
@@ -56,6 +60,17 @@ final class ExecutorLineage implements BeanPostProcessor {
     return bean;
   }
 
+  /** Another bean may have replaced a decorator. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    for (String name : beans.getSingletonNames()) {
+      if (beans.getSingleton(name) instanceof Executor it
+          && !(it instanceof ThreadPoolTaskScheduler)) {
+        install(it);
+      }
+    }
+  }
+
   private void install(Object bean) {
     if (AopUtils.isAopProxy(bean)) {
       // A scoped proxy's target is post-processed on its own.
@@ -70,14 +85,22 @@ final class ExecutorLineage implements BeanPostProcessor {
     } else if (bean instanceof SimpleAsyncTaskExecutor it) {
       decorate(it, SimpleAsyncTaskExecutor.class, it::setTaskDecorator, () -> it);
     } else if (bean instanceof TaskExecutorAdapter it) {
-      decorate(it, TaskExecutorAdapter.class, it::setTaskDecorator, () -> it);
+      var pool = (Executor) ReflectionUtils.getField(field(TaskExecutorAdapter.class, POOL), it);
+      adapt(it, TaskExecutorAdapter.class, it::setTaskDecorator, Objects.requireNonNull(pool));
     } else if (bean instanceof ConcurrentTaskExecutor it && !(bean instanceof TaskScheduler)) {
-      if (!isOrdered(it.getConcurrentExecutor())) {
-        decorate(it, ConcurrentTaskExecutor.class, it::setTaskDecorator, it::getConcurrentExecutor);
-      }
+      adapt(it, ConcurrentTaskExecutor.class, it::setTaskDecorator, it.getConcurrentExecutor());
     }
     if (bean instanceof TaskScheduler scheduler) {
       SchedulerLineage.install(scheduler, beans);
+    }
+  }
+
+  /** With a decorator, an adapter bypasses its pool's {@code submit}, which a subclass may need. */
+  private static void adapt(
+      Object adapter, Class<?> type, Consumer<TaskDecorator> setter, Executor pool) {
+    if (!(pool instanceof ExecutorService)
+        || (pool.getClass().getName().startsWith("java.") && !isOrdered(pool))) {
+      decorate(adapter, type, setter, () -> pool);
     }
   }
 
@@ -91,7 +114,11 @@ final class ExecutorLineage implements BeanPostProcessor {
 
   /** Executors have a setter for it, but no getter. */
   static Field decoratorField(Class<?> type) {
-    Field field = Objects.requireNonNull(ReflectionUtils.findField(type, "taskDecorator"));
+    return field(type, "taskDecorator");
+  }
+
+  private static Field field(Class<?> type, String name) {
+    Field field = Objects.requireNonNull(ReflectionUtils.findField(type, name));
     ReflectionUtils.makeAccessible(field);
     return field;
   }
@@ -136,6 +163,7 @@ final class ExecutorLineage implements BeanPostProcessor {
               TaskExecutorAdapter.class,
               ConcurrentTaskExecutor.class)
           .forEach(it -> hints.reflection().registerField(decoratorField(it)));
+      hints.reflection().registerField(field(TaskExecutorAdapter.class, POOL));
     }
   }
 }

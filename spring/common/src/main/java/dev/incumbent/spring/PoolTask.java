@@ -27,6 +27,12 @@ class PoolTask implements Runnable {
         : new PoolTask(submission, work);
   }
 
+  /** Gives the submission up, and returns the plain task. */
+  Runnable unwrap() {
+    submission.discard();
+    return work;
+  }
+
   @Override
   public void run() {
     hasStarted = true;

@@ -20,6 +20,7 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.support.AbstractAutowireCapableBeanFactory;
 import org.springframework.core.NativeDetector;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.TaskScheduler;
@@ -95,7 +96,13 @@ final class SchedulerLineage {
     @Nullable Object[] arguments = call.getArguments();
     // A trigger's task is its own future, and schedules itself again after each execution.
     if (method.matches("schedule.+") || arguments[0] instanceof ScheduledFuture) {
-      wrap(call, () -> lineage.renewed().enter());
+      if (arguments[0] instanceof PoolTask once) {
+        // Spring 7 decorates a fixed-delay task when it is scheduled.
+        arguments[0] = once.unwrap();
+      }
+      if (!isCreatingBean()) {
+        wrap(call, () -> lineage.renewed().enter());
+      }
       return call.proceed();
     }
     if (method.equals("schedule") && arguments[1] instanceof Long delay && delay > 0) {
@@ -114,6 +121,13 @@ final class SchedulerLineage {
       submission.discard();
       throw rejected;
     }
+  }
+
+  /** The schedule of a lazy bean belongs to the application, not to the work that first uses it. */
+  private static boolean isCreatingBean() {
+    String factory = AbstractAutowireCapableBeanFactory.class.getName();
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(it -> it.getClassName().equals(factory)));
   }
 
   private static void wrap(MethodInvocation call, Supplier<Lineage.Scope> enter) {
