@@ -23,9 +23,11 @@ import jakarta.transaction.Transactional;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.time.Instant;
-import java.util.UUID;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
+import org.assertj.core.api.SoftAssertions;
 import org.eclipse.microprofile.context.ManagedExecutor;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.junit.jupiter.api.Test;
@@ -100,38 +102,54 @@ public class NamedDataSourceTest {
 
   @Test
   void checksTheTasksOfAManagedExecutorAndMutiny() throws Exception {
-    Callable<Object> managed = () -> executor.supplyAsync(notes::delete).get();
-    Callable<Object> mutiny =
+    Map<String, Callable<Object>> tasks = new LinkedHashMap<>();
+    tasks.put(
+        "autocommit",
+        () -> executor.submit(() -> update("DELETE FROM acme.Note WHERE id IS NULL")).get());
+    tasks.put("JTA", () -> executor.supplyAsync(notes::saveAndDelete).get());
+    tasks.put(
+        "Mutiny",
         () ->
             Uni.createFrom()
                 .item(1)
                 .emitOn(task -> new Thread(task).start())
-                .map(it -> notes.delete())
+                .map(it -> notes.saveAndDelete())
                 .await()
-                .indefinitely();
-    notes.lead(managed);
-    notes.lead(mutiny);
+                .indefinitely());
+    SoftAssertions all = new SoftAssertions();
+    for (var task : tasks.entrySet()) {
+      notes.lead(task.getValue());
+      // As a successor's claim does.
+      assertThat(
+              update(
+                  "UPDATE PUBLIC.incumbent_fence SET token = token + 1000 WHERE scope LIKE 'relay%'"))
+          .isPositive();
 
-    // As a successor's claim does.
-    changeToken("+ 1");
-    try {
-      assertThatThrownBy(() -> notes.lead(managed)).hasStackTraceContaining("StaleTokenException");
-      assertThatThrownBy(() -> notes.lead(mutiny)).hasStackTraceContaining("StaleTokenException");
-      managed.call();
-      mutiny.call();
-    } finally {
-      changeToken("- 1");
+      task.getValue().call();
+      all.assertThatCode(() -> notes.lead(task.getValue()))
+          .as(task.getKey())
+          .hasStackTraceContaining("StaleTokenException");
+      awaitLeadership();
+    }
+    all.assertAll();
+  }
+
+  /** A rejection ends the leadership, and this replica is then elected again. */
+  private void awaitLeadership() throws Exception {
+    for (int attempt = 0; ; attempt++) {
+      try {
+        notes.lead(notes::saveAndDelete);
+        return;
+      } catch (RuntimeException e) {
+        assertThat(attempt).as("%s", e).isLessThan(300);
+        Thread.sleep(100);
+      }
     }
   }
 
-  private void changeToken(String change) throws Exception {
+  private int update(String sql) throws Exception {
     try (Connection connection = qualified.getConnection()) {
-      connection
-          .createStatement()
-          .executeUpdate(
-              "UPDATE PUBLIC.incumbent_fence SET token = token "
-                  + change
-                  + " WHERE scope = 'relay'");
+      return connection.createStatement().executeUpdate(sql);
     }
   }
 
@@ -139,8 +157,10 @@ public class NamedDataSourceTest {
   public static class Notes {
     @jakarta.enterprise.context.control.ActivateRequestContext
     @Transactional
-    Object delete() {
-      return Note.delete("id", UUID.randomUUID());
+    Object saveAndDelete() {
+      Note note = new Note();
+      note.persistAndFlush();
+      return Note.delete("id", note.id);
     }
 
     @ClusterLock(name = "notes")

@@ -18,7 +18,7 @@ public class TaskAtShutdownTest {
 
   @RegisterExtension
   static final QuarkusUnitTest APPLICATION =
-      Applications.of("incumbent.ttl=2s", Note.class)
+      Applications.of("incumbent.ttl=4s", Note.class)
           .setAfterUndeployListener(
               () -> assertThat(System.clearProperty(OUTCOME)).isEqualTo("stored"));
 
@@ -39,7 +39,7 @@ public class TaskAtShutdownTest {
       executor.submit(
           () -> {
             // Time is the subject.
-            Thread.sleep(4_000);
+            Thread.sleep(6_000);
             try (Connection connection = database.getConnection()) {
               connection.createStatement().execute("UPDATE incumbent_fence SET token = token WHERE scope = 'none'");
             }
