@@ -41,7 +41,7 @@ public class JobDefaultsTest {
 
   @ParameterizedTest
   @CsvSource({"plain, FAILED", "suspending, RETRYING", "elsewhere, FAILED"})
-  void retriesOnlyAJobWhoseWritesRollBackOrAreDeclaredSeparate(String job, RunState state)
+  void retriesOnlyAJobWhoseWritesRollBackOrAreDeclaredSeparate(String job, String state)
       throws InterruptedException {
     Optional<RunRecord> first = Optional.empty();
     for (; first.isEmpty(); Thread.sleep(50)) {
@@ -49,7 +49,7 @@ public class JobDefaultsTest {
     }
 
     assertThat(first.get().detail()).endsWith("planted");
-    assertThat(first.get().state()).isEqualTo(state);
+    assertThat(first.get().state()).isEqualTo(RunState.valueOf(state));
   }
 
   @Test
