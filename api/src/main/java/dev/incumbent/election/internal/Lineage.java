@@ -48,12 +48,11 @@ public final class Lineage {
     this.leaderships = leaderships;
   }
 
-  @SuppressWarnings("deprecation") // ForwardingLeadership is deprecated only for applications.
   static Lineage of(Stream<Leadership> all) {
     return new Lineage(
         all.map(it -> it instanceof Guess ? it : ForwardingLeadership.unwrap(it))
-            .distinct()
             .filter(it -> it instanceof FencedLeadership || it instanceof Guess)
+            .distinct()
             .filter(it -> !tasks(it).isDetached())
             .toList());
   }
