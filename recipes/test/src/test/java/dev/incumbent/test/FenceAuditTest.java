@@ -123,7 +123,7 @@ class FenceAuditTest {
   }
 
   @Test
-  void findsAParallelStream() throws Exception {
+  void acceptsTheCheckedCommitsOfAParallelStream() throws Exception {
     Phaser onTwoThreads = new Phaser(2);
     Callable<List<Boolean>> stream =
         () ->
@@ -136,7 +136,7 @@ class FenceAuditTest {
     new Thread(work).start();
 
     assertThat(work.get()).hasSize(2);
-    assertUnfenced("1 of 2");
+    audit.assertAllWritesFenced();
   }
 
   @Test
