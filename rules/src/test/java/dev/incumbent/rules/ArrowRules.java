@@ -40,7 +40,7 @@ final class ArrowRules {
 
   private static Map<Module, Set<Module>> allowed() {
     Map<Module, Set<Module>> arrows = new EnumMap<>(Module.class);
-    arrows.put(Module.API, EnumSet.noneOf(Module.class));
+    arrows.put(Module.API, EnumSet.of(Module.THREADS));
     arrows.put(Module.CORE, EnumSet.of(Module.API));
     arrows.put(Module.CLIENT, EnumSet.of(Module.API, Module.CORE));
     arrows.put(Module.CLUSTER, EnumSet.of(Module.API, Module.CORE, Module.CLIENT));

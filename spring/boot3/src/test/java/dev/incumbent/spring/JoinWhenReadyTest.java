@@ -97,7 +97,8 @@ class JoinWhenReadyTest {
           assertThatCode(
                   () -> {
                     switch (cause) {
-                      case "await" -> shards.awaitOwner(0, Duration.ofMinutes(1)).orElseThrow();
+                      case "await" ->
+                          assertThat(shards.awaitOwner(0, Duration.ofMinutes(1))).isPresent();
                       case "method" -> context.getBean(Relay.class).relay();
                       case "call" -> shards.call(0, () -> 1);
                       default ->

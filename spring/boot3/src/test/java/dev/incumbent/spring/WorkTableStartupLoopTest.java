@@ -91,11 +91,10 @@ class WorkTableStartupLoopTest extends WorkTable {
           NamedLock lock = it.getBean(ClusterLocks.class).builder("lock").buildNamed();
           LockBody<Boolean, RuntimeException> locked =
               held -> {
-                coordinator.revoke("work");
-                Await.until(held.stopSignal()::isSet);
+                revokeUnseen(it);
                 return true;
               };
-          catchThrowable(() -> lock.call(Duration.ofMinutes(1), locked));
+          var unused = catchThrowable(() -> lock.call(Duration.ofMinutes(1), locked));
         };
     Replica a = start("a", body, List.of(Runner.class), List.of());
 

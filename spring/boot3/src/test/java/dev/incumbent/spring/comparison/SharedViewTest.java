@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.spring.comparison.Entities.Parcel;
 import dev.incumbent.spring.comparison.Entities.Profile;
 import dev.incumbent.spring.comparison.Entities.Purchase;
 import dev.incumbent.spring.comparison.Entities.Scan;
 import dev.incumbent.spring.comparison.Shop.Mode;
-import dev.incumbent.testing.PostgresServer;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -21,9 +19,6 @@ import java.util.function.Consumer;
 import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
 import org.hibernate.SessionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,37 +28,14 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("spring")
 @Timeout(120)
 @Isolated
-class SharedViewTest {
+class SharedViewTest extends SharedViewFixture {
   private static final String CONFLICT = "Another writer has changed";
   private static final String UNSAVED = "but did not save it";
   private static final String LOST = "lost its lock or leadership";
 
-  private static PostgresServer server;
-  private static Shop shop;
-  private static Scenarios steps;
-
   private record Deposit(long id, List<Integer> amounts, Optional<String> note) {}
 
   private record Holder(Object value) {}
-
-  @BeforeAll
-  static void start() throws Exception {
-    server = PostgresServer.begin(List.of("fsync=off"));
-    shop = new Shop(server.url(server.port()), List.of());
-    steps = new Scenarios(shop);
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    shop.close();
-    server.stop();
-  }
-
-  @AfterEach
-  void reportsNothing() {
-    assertThat(shop.misuses()).isEmpty();
-    assertThat(shop.warnings).isEmpty();
-  }
 
   @Test
   void t1_theBodySeesAnotherWritersValuesAndTheRequestKeepsItsOwn() {
@@ -602,42 +574,5 @@ class SharedViewTest {
                   save.run();
                 });
     assertThat(request(flushed, save)).isEqualTo("[amount=1, mailed=true]");
-  }
-
-  private static Parcel parcel() {
-    return steps.em.find(Parcel.class, 1L);
-  }
-
-  private static String withParcel(Runnable... request) {
-    shop.rows.execute(
-        "DELETE FROM sticker; DELETE FROM parcel_history; DELETE FROM parcel;"
-            + " INSERT INTO parcel (id, scans, sent, updated) VALUES (1, 0, false, now())");
-    return request(request);
-  }
-
-  private static void loseLease(Methods.Choice method, Runnable body) {
-    Runnable stale =
-        () -> {
-          body.run();
-          CurrentLeadership.find().orElseThrow().giveUp("as if the lease had ended");
-        };
-    assertThatThrownBy(() -> steps.call(method, stale));
-  }
-
-  private static void call(Object argument, Runnable body) {
-    Methods.PENDING.set(body);
-    shop.context.getBean(Methods.Locked.class).withArgument(argument);
-  }
-
-  private static Runnable other(String sql) {
-    return () -> shop.rows.execute(sql);
-  }
-
-  private static String withOrder(Consumer<Purchase> request) {
-    return request(() -> request.accept(steps.whole()));
-  }
-
-  private static String request(Runnable... request) {
-    return shop.request(Mode.LOCK, 1, steps.run("request", request).request).toString();
   }
 }
