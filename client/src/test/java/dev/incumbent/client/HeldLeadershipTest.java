@@ -335,7 +335,7 @@ class HeldLeadershipTest {
     Submission task = CurrentLeadership.call(held, Lineage::capture).submit();
     task.discardWhen(() -> nanos.addAndGet(SECOND / 2) < 0);
 
-    held.drain();
+    held.drain(() -> {});
 
     assertThat(nanos.get()).isEqualTo(seconds * SECOND);
     task.discard();
@@ -346,7 +346,7 @@ class HeldLeadershipTest {
     Submission task = held.call(Lineage::capture).submit();
     held.stop(Cause.LOST);
 
-    Await.answer(CompletableFuture.runAsync(held::drain));
+    Await.answer(CompletableFuture.runAsync(() -> held.drain(() -> {})));
     task.discard();
   }
 

@@ -115,6 +115,11 @@ public final class StartedTasks {
     return onRejected.get();
   }
 
+  /** Whether {@link #await} has anything to wait for. */
+  public boolean isBusy() {
+    return hasTasks() || hasCommits();
+  }
+
   /**
    * Waits for the tasks, and for the commits that are being checked. An interrupt that the work has
    * left behind does not end the wait, and is kept.
@@ -123,7 +128,7 @@ public final class StartedTasks {
    */
   public void await(LongSupplier nanosLeft) {
     boolean wasInterrupted = false;
-    while ((hasTasks() || hasCommits()) && nanosLeft.getAsLong() > 0) {
+    while (isBusy() && nanosLeft.getAsLong() > 0) {
       try {
         pause(Math.min(nanosLeft.getAsLong(), POLL_NANOS));
       } catch (InterruptedException e) {

@@ -79,6 +79,40 @@ class CandidacyRulesTest {
   }
 
   @Test
+  void s3_theDefaultDrainBoundOfCloseDoesNotApplyToTasks() {
+    for (boolean closesFirst : List.of(true, false)) {
+      ClientRig rig = ClientRig.leading();
+      List<ClientEvent> events =
+          List.of(new ClientEvent.Leave(1), new ClientEvent.AwaitingTasks(1, ONE));
+      rig.tell(events.get(closesFirst ? 0 : 1));
+      rig.tell(events.get(closesFirst ? 1 : 0));
+
+      rig.keepAlive(20_000);
+      assertThat(rig.acted(ClientAction.LeaveReturns.class)).isEmpty();
+      rig.tell(new ClientEvent.WorkReturned(1, ONE));
+
+      assertThat(rig.requests(Operation.Abandon.class)).isEmpty();
+      assertThat(rig.lastRelease().reason()).isEqualTo(EndReason.RESIGNED);
+    }
+  }
+
+  @Test
+  void s5_theDrainBoundOfAWithdrawalAlsoAppliesToTasks() {
+    for (boolean withdrawsFirst : List.of(true, false)) {
+      ClientRig rig = ClientRig.leading();
+      if (!withdrawsFirst) {
+        rig.tell(new ClientEvent.AwaitingTasks(1, ONE));
+      }
+      rig.event(new SessionEvent.Withdrawn(ELECTION, ONE, EndReason.REVOKED));
+      rig.tell(new ClientEvent.AwaitingTasks(1, ONE));
+
+      rig.keepAlive(6_000);
+
+      assertThat(rig.requests(Operation.Abandon.class)).hasSize(1);
+    }
+  }
+
+  @Test
   void releasesAnAbandonedLeadershipWhenItsWorkReturnsAtLast() {
     ClientRig rig = ClientRig.leading();
     rig.event(new SessionEvent.Withdrawn(ELECTION, ONE, EndReason.REVOKED));

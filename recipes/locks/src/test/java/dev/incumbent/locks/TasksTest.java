@@ -3,6 +3,7 @@ package dev.incumbent.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CurrentLeadership;
@@ -60,6 +61,28 @@ class TasksTest extends LockFixture {
     assertThat(closed).failsWithin(SHORT);
     second.join().run();
 
+    assertThat(Await.answer(candidacy.finished())).contains(EndReason.RESIGNED);
+    assertThat(count()).isEqualTo(1);
+  }
+
+  @Test
+  void s3_closeAwaitsATaskThatTakesLongerThanTheLease() throws Exception {
+    Duration ttl = Duration.ofSeconds(2);
+    Incumbent client = connect(ttl);
+    Candidacy candidacy =
+        client.lead(
+            "poller",
+            LeadOptions.defaults().fencedBy(database.fence()),
+            leadership -> leadership.stopSignal().await());
+    Await.until(() -> candidacy.findLeadership().isPresent());
+    Leadership leadership = candidacy.findLeadership().orElseThrow();
+    Runnable task = leadership.call(() -> Lineage.carry(this::write));
+    CompletableFuture<Void> closed = CompletableFuture.runAsync(client::close);
+
+    assertThat(closed).failsWithin(ttl.plusMillis(500));
+    task.run();
+
+    Await.answer(closed);
     assertThat(Await.answer(candidacy.finished())).contains(EndReason.RESIGNED);
     assertThat(count()).isEqualTo(1);
   }

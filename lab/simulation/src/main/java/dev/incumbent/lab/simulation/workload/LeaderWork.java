@@ -130,12 +130,18 @@ public final class LeaderWork {
     }
   }
 
-  /** Handles the stop signal. The work returns after a delay, which is long if it is stuck. */
+  /**
+   * Handles the stop signal. The work returns after a delay, which is long if it, or a task that it
+   * has started, is stuck.
+   */
   public void stop() {
     if (!stopping) {
       stopping = true;
       long millis = random.between(1, 40);
       if (client.application().isStuck()) {
+        if (leadership.token().value() % 3 == 0) {
+          client.machine().after(millis * Scheduler.MILLI, leadership::onAwaitingTasks);
+        }
         millis += random.between(1, 4) * environment.scenario.shape().ttlMillis() / 2;
         environment.tally.count(Exercised.DRAIN_OVERRUN);
       }
