@@ -12,9 +12,9 @@ public final class DsTransactions {
 
   private static final boolean LACKS_HOOK =
       CURRENT_ID == null
-          && MissingHooks.isPresent(
-              "com.baomidou.dynamic.datasource.annotation.DSTransactional",
-              DsTransactions.class.getClassLoader());
+          && isPresent("com.baomidou.dynamic.datasource.annotation.DSTransactional")
+          // The library cannot run without spring-tx, which also hides the hook.
+          && isPresent("org.springframework.transaction.support.TransactionSynchronization");
 
   private DsTransactions() {}
 
@@ -30,6 +30,10 @@ public final class DsTransactions {
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("Cannot read the transaction of dynamic-datasource.", e);
     }
+  }
+
+  private static boolean isPresent(String type) {
+    return MissingHooks.isPresent(type, DsTransactions.class.getClassLoader());
   }
 
   private static @Nullable Method findGetter() {
