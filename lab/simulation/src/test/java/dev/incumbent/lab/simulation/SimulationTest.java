@@ -61,6 +61,11 @@ class SimulationTest {
     assertThat(Simulation.run(2_000_005_942).violation()).isEmpty();
   }
 
+  @Test
+  void closeAwaitsATaskBeyondTheDefaultDrainBound() {
+    assertThat(Simulation.run(53).violation()).isEmpty();
+  }
+
   /** After a power loss, the leader has a stream to only one node until its keepalive fails. */
   @Test
   void timesACrashOnlyAfterTheDeadStreamsAreReplaced() {

@@ -148,7 +148,7 @@ public final class TimeBounds {
     restart(client);
   }
 
-  /** The default drain bound is the lease that remains at the stop signal. */
+  /** The default drain bound is the lease that remains at the stop signal. Tasks outlast it. */
   private void closeClientWithStuckWork() {
     SimLeadership leader = settle();
     world.tally.count(Exercised.CLOSE_TIMED);
@@ -156,7 +156,19 @@ public final class TimeBounds {
     client.application().setStuck(true);
     client.close();
     long drainMillis = leader.remainingNanos() / Scheduler.MILLI;
-    await("close", "closing a client whose work is stuck", drainMillis, client::isClosed);
+    long endMillis = world.scheduler.now() / Scheduler.MILLI + drainMillis;
+    BooleanSupplier awaitsTasks =
+        () ->
+            !client.isClosed()
+                && client.application().leaderships().stream().anyMatch(SimLeadership::awaitsTasks);
+    String what = "closing a client whose work is stuck";
+    await("close", what, drainMillis, () -> client.isClosed() || awaitsTasks.getAsBoolean());
+    if (!client.isClosed()) {
+      long tasksMillis = 2 * shape.ttlMillis() + SLACK_MILLIS;
+      await("S-3", "the simulated tasks", tasksMillis, () -> !awaitsTasks.getAsBoolean());
+      long leftMillis = Math.max(0, endMillis - world.scheduler.now() / Scheduler.MILLI);
+      await("close", what, leftMillis, client::isClosed);
+    }
     restart(client);
   }
 
