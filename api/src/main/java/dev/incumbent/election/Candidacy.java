@@ -92,11 +92,11 @@ public interface Candidacy extends AutoCloseable {
   CompletionStage<Optional<EndReason>> finished();
 
   /**
-   * Ends the candidacy. A leader sets the stop signal, waits for the work to return, and releases
-   * the leadership with the reason {@link EndReason#RESIGNED}. A waiting candidate leaves the
-   * queue. If the work does not return within the drain bound, the leadership is abandoned and this
-   * method returns. An interrupt flag that is already set does not shorten the wait, and is
-   * restored. Idempotent.
+   * Ends the candidacy. A leader sets the stop signal, waits for the work to return and at most 20
+   * s for its tasks (S-3), and releases the leadership with the reason {@link EndReason#RESIGNED}.
+   * A waiting candidate leaves the queue. If the work does not return within the drain bound, the
+   * leadership is abandoned and this method returns. An interrupt flag that is already set does not
+   * shorten the wait, and is restored. Idempotent.
    */
   @Override
   void close();

@@ -81,7 +81,8 @@ public interface Coordinator extends AutoCloseable {
 
   /**
    * Closes every candidacy, stopping its work before releasing it (S-5), and then closes the
-   * session. It can block for as long as the drain bounds allow. Idempotent.
+   * session. It can block for as long as the drain bounds allow, and then at most 20 s for the
+   * work's tasks (S-3). Idempotent.
    */
   @Override
   void close();

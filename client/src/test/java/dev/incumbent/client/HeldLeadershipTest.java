@@ -363,6 +363,19 @@ class HeldLeadershipTest {
   }
 
   @Test
+  void s3_theDefaultDrainBoundOfCloseDoesNotEndATasksWrite() throws Exception {
+    Submission task = held.call(Lineage::capture).submit();
+    held.startDrain(Cause.CLOSING, Optional.empty(), MARGIN);
+    held.stop(Cause.CLOSING);
+
+    held.drain(task::discard);
+    assertThat(held.drainWaitNanos(0)).isEqualTo(Long.MAX_VALUE);
+    held.startDrain(Cause.WITHDRAWN, Optional.empty(), MARGIN);
+
+    assertThat(held.drainWaitNanos(0)).isEqualTo(9 * SECOND);
+  }
+
+  @Test
   void s3_reservesAtMostAQuarterOfTheDrainBound() {
     held.startDrain(Cause.HANDOVER, Optional.of(Duration.ofSeconds(2)), MARGIN);
 

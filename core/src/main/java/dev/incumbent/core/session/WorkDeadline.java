@@ -19,8 +19,8 @@ final class WorkDeadline {
    */
   private OptionalLong boundNanos = OptionalLong.empty();
 
-  /** Whether a stop cause has started a bound that also applies to the work's tasks. */
-  private boolean boundsTasks;
+  /** The earliest drain bound that also applies to the work's tasks. */
+  private OptionalLong taskBoundNanos = OptionalLong.empty();
 
   /** Whether the work has returned, and only its tasks still run. */
   private boolean awaitsTasks;
@@ -35,33 +35,39 @@ final class WorkDeadline {
 
   /** Sets the deadline, unless an earlier one is set. */
   void until(long nanos) {
-    long setNanos = boundNanos.orElse(nanos);
-    boundNanos = OptionalLong.of(setNanos - nanos < 0 ? setNanos : nanos);
+    boundNanos = earlier(boundNanos, nanos);
     step.timers().set(timer, boundNanos.getAsLong(), overrun);
+  }
+
+  private static OptionalLong earlier(OptionalLong bound, long nanos) {
+    return bound.orElse(nanos) - nanos < 0 ? bound : OptionalLong.of(nanos);
   }
 
   /** Starts the drain bound for this stop cause. */
   void begin(Cause cause, Optional<RenewedLease> lease) {
-    if (CandidacySettings.boundsTasks(cause, configuredNanos)) {
-      boundsTasks = true;
-    } else if (awaitsTasks) {
-      return;
-    }
     OptionalLong leaseLeft =
         lease.isPresent()
             ? OptionalLong.of(lease.get().deadlineNanos() - step.nanos())
             : OptionalLong.empty();
     OptionalLong margin = OptionalLong.of(step.settings().timings().margin().toNanos());
     CandidacySettings.drainBoundNanos(cause, configuredNanos, () -> leaseLeft, () -> margin)
-        .ifPresent(nanos -> until(step.nanos() + nanos));
+        .ifPresent(nanos -> limit(cause, step.nanos() + nanos));
+  }
+
+  private void limit(Cause cause, long nanos) {
+    if (CandidacySettings.boundsTasks(cause, configuredNanos)) {
+      taskBoundNanos = earlier(taskBoundNanos, nanos);
+      until(nanos);
+    } else if (!awaitsTasks) {
+      until(nanos);
+    }
   }
 
   /** Clears a deadline that applies only to the work itself. */
   void awaitTasks() {
     awaitsTasks = true;
-    if (!boundsTasks) {
-      end();
-    }
+    end();
+    taskBoundNanos.ifPresent(this::until);
   }
 
   boolean isSet() {

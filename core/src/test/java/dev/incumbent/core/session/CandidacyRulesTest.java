@@ -113,6 +113,22 @@ class CandidacyRulesTest {
   }
 
   @Test
+  void s5_onlyTheBoundOfAWithdrawalAppliesToTasksAfterAnEarlierClose() {
+    ClientRig rig = ClientRig.leading();
+    rig.tell(new ClientEvent.Leave(1));
+    long closeBound = rig.deadlineMillis();
+    rig.keepAlive(3_000);
+    rig.event(new SessionEvent.Withdrawn(ELECTION, ONE, EndReason.REVOKED));
+    rig.tell(new ClientEvent.AwaitingTasks(1, ONE));
+
+    rig.keepAlive(closeBound + 100 - rig.nowMillis());
+    assertThat(rig.requests(Operation.Abandon.class)).isEmpty();
+    rig.keepAlive(6_000);
+
+    assertThat(rig.requests(Operation.Abandon.class)).hasSize(1);
+  }
+
+  @Test
   void releasesAnAbandonedLeadershipWhenItsWorkReturnsAtLast() {
     ClientRig rig = ClientRig.leading();
     rig.event(new SessionEvent.Withdrawn(ELECTION, ONE, EndReason.REVOKED));
