@@ -15,7 +15,6 @@ import dev.incumbent.quarkus.LeaderOnly;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
-import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 /** Campaigns in the elections of {@link LeaderOnly} methods, and runs their calls. Thread-safe. */
 @Singleton
 final class LeaderMethods {
-  private static final Duration SHUTDOWN_TASK_WAIT = Duration.ofSeconds(15);
   private static final String FROM_JOB =
       "its caller is a job, which can run on any replica. Call a method without @LeaderOnly.";
   private static final String IN_TRANSACTION =
@@ -89,12 +87,6 @@ final class LeaderMethods {
                 it ->
                     it.isAnnotationPresent(Observes.class)
                         || it.isAnnotationPresent(ObservesAsync.class));
-  }
-
-  /** Before the client is closed, which waits for the tasks only for the rest of the lease. */
-  void awaitTasks(@Observes @Priority(Integer.MAX_VALUE - 1) Shutdown event) {
-    long endNanos = System.nanoTime() + SHUTDOWN_TASK_WAIT.toNanos();
-    candidates.values().forEach(it -> it.awaitTasks(endNanos));
   }
 
   /** Quarkus checks security at 150, and begins transactions at 200. */

@@ -10,11 +10,9 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.internal.EndLog;
 import dev.incumbent.quarkus.LeaderOnly;
-import dev.incumbent.spi.ForwardingLeadership;
 import dev.incumbent.threads.internal.Daemon;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -130,13 +128,6 @@ final class StandingCandidate implements AsyncLeaderTask {
       Thread.currentThread().interrupt();
     }
     return candidacy.flatMap(Candidacy::findLeadership);
-  }
-
-  void awaitTasks(long endNanos) {
-    Leadership held = candidacy.flatMap(Candidacy::findLeadership).orElse(null);
-    if (held != null && ForwardingLeadership.unwrap(held) instanceof FencedLeadership own) {
-      own.tasks().await(() -> Math.min(endNanos - System.nanoTime(), held.remaining().toNanos()));
-    }
   }
 
   String role() {
