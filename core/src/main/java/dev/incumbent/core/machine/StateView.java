@@ -138,8 +138,8 @@ public interface StateView {
   record SessionSummary(long ttlMillis, long change, long presentTerm, int unacknowledged) {}
 
   /**
-   * A held leadership that ends when its session's attachments are all closed, or its session is
-   * silent: {@code ON_SUSPICION}.
+   * A held leadership that ends when its session's attachments are all closed or, unless it is a
+   * job's, when its session is silent: {@code ON_SUSPICION}.
    */
   record Suspectable(ElectionName election, FencingToken token) {}
 

@@ -7,20 +7,24 @@ import dev.incumbent.core.node.HostConfig.HostPorts;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Ends, one by one, the {@code ON_SUSPICION} leaderships of a session that has been suspiciously
  * silent. It never ends the session or its other leaderships. Each session's renewals are recorded
  * from when this node becomes the leader, and {@link RenewalArrivals} evaluates them in {@link
  * AwakeTime}.
+ *
+ * <p>It skips the elections of jobs. A transactional job is {@code ON_SUSPICION} without having
+ * asked, so a short pause must not abort its run. Only {@link ClosedSessionDetector} ends it early.
  *
  * <pre>
  * session  event                                               next     action
@@ -128,7 +132,7 @@ final class SilentSessionDetector {
    */
   void open(SessionView view) {
     Counted counted = track(view.session());
-    view.suspectable().forEach(one -> hold(view.session(), one.token()));
+    watched(view).forEach(one -> hold(view.session(), one.token()));
     counted.streamAtReady = attachments.stream(view.session());
     if (counted.streamAtReady.isPresent() && !counted.held.isEmpty()) {
       long half = Math.min(view.ttlMillis() * 1_000_000 / 2, MAX_FIRST_RENEWAL_NANOS);
@@ -137,6 +141,10 @@ final class SilentSessionDetector {
       counted.excusedUntilNanos = OptionalLong.of(time.nanos() + wait);
       due.set(view.session(), time.nanos() + wait);
     }
+  }
+
+  private static Stream<Suspectable> watched(SessionView view) {
+    return view.suspectable().stream().filter(one -> !LockNames.isJob(one.election()));
   }
 
   void opened(SessionId session) {
@@ -192,6 +200,7 @@ final class SilentSessionDetector {
   /** Tracks the grants and ends of {@code ON_SUSPICION} leaderships. */
   void applied(ApplyResult.SessionChange emitted) {
     if (emitted.event() instanceof SessionEvent.Granted grant
+        && !LockNames.isJob(grant.election())
         && state.state().isSuspectable(grant.election(), grant.token())) {
       hold(emitted.session(), grant.token());
     } else if (emitted.event() instanceof SessionEvent.Ended ended) {
@@ -303,11 +312,7 @@ final class SilentSessionDetector {
   }
 
   private void suspect(SessionId session) {
-    List<Suspectable> all =
-        state.state().session(session).map(SessionView::suspectable).orElse(List.of());
-    for (Suspectable one : all) {
-      end(session, one);
-    }
+    state.state().session(session).ifPresent(it -> watched(it).forEach(one -> end(session, one)));
   }
 
   private void end(SessionId session, Suspectable one) {

@@ -108,6 +108,36 @@ class SilentSessionDetectorTest extends SilencesScene {
   }
 
   @Test
+  void l1_leavesAJobToItsLeaseButNotAShardOfAGroupNamedJob() {
+    leading();
+    ElectionName job = new ElectionName("job/report");
+    ElectionName shard = new ElectionName("job/shard/0");
+    node.receive(1, holder.request(TestClient.campaign(job, Revocation.ON_SUSPICION)));
+    node.receive(1, holder.request(TestClient.campaign(shard, Revocation.ON_SUSPICION)));
+    node.commitAll(1);
+    renewBoth(MANY);
+
+    holderSilent(TTL - FAST);
+
+    assertThat(node.machine().state().election(job).orElseThrow().holder()).isPresent();
+    assertThat(node.machine().state().election(shard).orElseThrow().holder()).isEmpty();
+  }
+
+  @Test
+  void doesNotWatchASessionThatHoldsOnlyAJob() {
+    leading(Revocation.AFTER_LEASE);
+    ElectionName job = new ElectionName("job/report");
+    node.receive(1, holder.request(TestClient.campaign(job, Revocation.ON_SUSPICION)));
+    node.commitAll(1);
+    renewBoth(MANY);
+
+    holderSilent(TTL - FAST);
+
+    assertThat(node.warnings()).isEmpty();
+    assertStillLeading();
+  }
+
+  @Test
   void countsARenewalWhenItArrivesAndNotWhenItIsAcknowledged() {
     leading();
     renewBoth(MANY);

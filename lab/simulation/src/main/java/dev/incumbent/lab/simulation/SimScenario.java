@@ -4,6 +4,7 @@ import dev.incumbent.core.access.Permission;
 import dev.incumbent.core.access.Principal;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lease.LeaseTimings;
@@ -143,11 +144,12 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
     SeededRandom random = SeededRandom.of(seed, "scenario");
     Optional<StoreShape> store = store(seed);
     boolean keys = store.isEmpty() && SeededRandom.of(seed, "keys").chance(PERCENT_WITH_KEYS);
+    int several = store.isEmpty() && seed % 2 == 0 ? SimApplication.JOB + 1 : 2;
     Shape shape =
         new Shape(
             /* nodes= */ random.chance(90) ? 3 : 5,
             /* processes= */ (int) random.between(2, 3),
-            /* elections= */ random.chance(80) ? 1 : 2,
+            /* elections= */ random.chance(80) ? 1 : several,
             /* ttlMillis= */ random.between(5, 16) * 100,
             /* onSuspicionMask= */ (int) random.nextLong() & 7 & (int) random.nextLong(),
             /* withinRateBound= */ !random.chance(10),

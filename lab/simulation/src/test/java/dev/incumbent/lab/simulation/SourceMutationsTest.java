@@ -76,6 +76,19 @@ class SourceMutationsTest {
   }
 
   @Test
+  void l1_detectsAJobThatIsEndedForItsSilence() throws Exception {
+    assertDetected(
+        1,
+        1_000,
+        "L-1",
+        new SourceMutation(
+            "dev/incumbent/core/node/SilentSessionDetector",
+            directory,
+            ".filter(one -> !LockNames.isJob(one.election()))",
+            ""));
+  }
+
+  @Test
   void l4_detectsAHandOverThatDoesNotStopTheWork() throws Exception {
     assertTooSlow(
         6,

@@ -6,13 +6,15 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.LogEntry;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.session.SessionId;
 import java.util.HashSet;
 
 /**
  * Checks L-3 from one node's inputs: a Raft leader suspects a session that has not renewed in its
- * term only after 2 s, and only if it has not heard from the previous Raft leader either.
+ * term only after 2 s, and only if it has not heard from the previous Raft leader either. Also
+ * checks L-1's exception for jobs, whose leaders it never suspects for their silence.
  */
 public final class SuspicionCheck {
   private final HashSet<SessionId> renewed = new HashSet<>();
@@ -47,9 +49,13 @@ public final class SuspicionCheck {
 
   public void onSubmit(LogEntry entry, StateView state) {
     for (Command command : entry.commands()) {
+      if (!(command instanceof Command.EndLeadership end) || end.reason() != EndReason.SILENT) {
+        continue;
+      }
+      if (end.election().equals(SimApplication.electionName(SimApplication.JOB))) {
+        throw new ViolationException("L-1", end + " ends a job's leadership before its lease");
+      }
       if (!maySuspect
-          && command instanceof Command.EndLeadership end
-          && end.reason() == EndReason.SILENT
           && state.election(end.election()).flatMap(it -> it.holder()).stream()
               .anyMatch(it -> it.token().equals(end.token()) && !renewed.contains(it.session()))) {
         throw new ViolationException("L-3", end + " has no cause but the Raft election");

@@ -39,6 +39,7 @@ class RaftLeaderLossTest {
   private SimWorld world;
   private RaftGroup group;
   private SimProcess holder;
+  private int election;
 
   enum Loss {
     KILLED,
@@ -48,13 +49,13 @@ class RaftLeaderLossTest {
     MOVED
   }
 
-  private static SimScenario scenario(long seed, List<SimFault> faults) {
+  private static SimScenario scenario(long seed, int elections, List<SimFault> faults) {
     return new SimScenario(
         seed,
         new SimScenario.Shape(
             /* nodes= */ seed % 4 == 0 ? 5 : 3,
             /* processes= */ 3,
-            /* elections= */ 1,
+            elections,
             TTL_MILLIS,
             /* onSuspicionMask= */ 7,
             /* withinRateBound= */ true,
@@ -73,12 +74,17 @@ class RaftLeaderLossTest {
   }
 
   private void start(long seed, WorldListener listener) {
-    world = new SimWorld(scenario(seed, List.of()), Mutation.NONE, listener, false);
+    start(scenario(seed, 1, List.of()), listener, 0);
+  }
+
+  private void start(SimScenario scenario, WorldListener listener, int election) {
+    this.election = election;
+    world = new SimWorld(scenario, Mutation.NONE, listener, false);
     group = ((SimCluster) world.coordinator).group();
     world.faultFree = true;
     world.start();
     millisUntil(() -> LivenessCheck.everyElectionHasLeader(world));
-    holder = world.processes.stream().filter(RaftLeaderLossTest::leads).findAny().orElseThrow();
+    holder = world.processes.stream().filter(this::leads).findAny().orElseThrow();
   }
 
   @Test
@@ -137,6 +143,32 @@ class RaftLeaderLossTest {
       advance(TTL_MILLIS);
 
       assertStillLeading();
+    }
+  }
+
+  @Test
+  void l1_aJobOutlastsAPauseAndIsReplacedImmediatelyAfterACrash() {
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      start(
+          scenario(seed, SimApplication.JOB + 1, List.of()),
+          WorldListener.NONE,
+          SimApplication.JOB);
+      advance(5_000);
+
+      holder.machine().pause();
+      advance(3_000); // The storage would abort an open transaction after 4 s.
+      holder.machine().resume();
+      advance(5_000);
+      assertThat(leads(holder))
+          .as(
+              "seed %s: %s",
+              seed, world.coordinator.election(SimApplication.electionName(election)))
+          .isTrue();
+
+      holder.crash(true);
+      assertThat(millisUntil(() -> world.processes.stream().anyMatch(this::isSuccessor)))
+          .as("seed " + seed)
+          .isLessThan(1_000);
     }
   }
 
@@ -215,7 +247,7 @@ class RaftLeaderLossTest {
             new SimFault(atMillis + random.between(1, 100), SimFault.Kind.FAILOVER, 0, 0, 0));
       }
     }
-    return scenario(seed, faults);
+    return scenario(seed, seed % 2 == 0 ? SimApplication.JOB + 1 : 1, faults);
   }
 
   private void moveRaftLeader() {
@@ -250,8 +282,8 @@ class RaftLeaderLossTest {
     return process != holder && leads(process);
   }
 
-  private static boolean leads(SimProcess process) {
-    return process.client().application().leads(SimApplication.electionName(0).value());
+  private boolean leads(SimProcess process) {
+    return process.client().application().leads(SimApplication.electionName(election).value());
   }
 
   private long millisUntil(BooleanSupplier condition) {
