@@ -166,6 +166,15 @@ groups:
           description: >-
             Run `incumbent resume` or `incumbent jobs resume`, unless the pause is still intended.
       # While one of the following fires, some of the rules above cannot.
+      - alert: IncumbentElectionUnreadable
+        expr: group without (cause) (incumbent_election_unreadable)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The exporter cannot read the entry {{ $labels.election }}, and would miss its problems.'
+          description: >-
+            Run `incumbent list`, which prints the cause.
       - alert: IncumbentJobTableUnreadable
         expr: incumbent_exporter_job_table_up == 0 and incumbent_exporter_coordinator_up == 1
         for: 5m

@@ -3,9 +3,12 @@ package dev.incumbent.election;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.fencing.FencingToken;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,7 +27,8 @@ public interface Elections {
    * Reads a page of elections, in order of name.
    *
    * <p>Of a wide lock group, it returns only the first election and those that are held, unless the
-   * prefix starts with {@code GROUP/lock/0}.
+   * prefix starts with {@code GROUP/lock/0}. An entry that cannot be read does not fail the call,
+   * and is in {@link Page#unreadable}.
    *
    * @param after the last name of the previous page; empty for the first page
    * @param limit 1 to 1,000
@@ -133,10 +137,21 @@ public interface Elections {
     }
   }
 
-  /** One page of a listing. */
-  record Page(List<Listed> elections, boolean more) {
+  /**
+   * One page of a listing.
+   *
+   * @param unreadable the store's entries in this page's range that are damaged, foreign or denied
+   *     to this client, each with its cause, in order of name. Such an election may have a leader
+   */
+  record Page(List<Listed> elections, boolean more, Map<ElectionName, String> unreadable) {
+    /** Creates a page without unreadable entries. */
+    public Page(List<Listed> elections, boolean more) {
+      this(elections, more, Map.of());
+    }
+
     public Page {
       elections = List.copyOf(elections);
+      unreadable = Collections.unmodifiableMap(new TreeMap<>(unreadable));
     }
   }
 }

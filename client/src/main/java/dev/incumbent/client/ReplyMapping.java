@@ -52,7 +52,7 @@ final class ReplyMapping {
               liveness.renewalAgeMillis(),
               liveness.stalled()));
     }
-    return new Elections.Page(listed, elections.more());
+    return new Elections.Page(listed, elections.more(), elections.unreadable());
   }
 
   static Optional<FencedStore.Stored> value(Answer answer) {

@@ -67,6 +67,15 @@ final class StoreListingTest {
     }
   }
 
+  @Test
+  void k3_anUnreadableElectionCountsAsAUseOfItsWidth() throws Exception {
+    put("", "a/lock/7", "b/lock/000007");
+    try (Coordinator client = StoreCoordinators.connect(store, ClientConfig.of("a"), "memory")) {
+      assertThat(groups(client, false)).isEqualTo("a");
+      assertThat(groups(client, true)).isEqualTo("b");
+    }
+  }
+
   private static String groups(Coordinator client, boolean wide) throws Exception {
     StringBuilder used = new StringBuilder();
     for (String group : List.of("a", "b", "c", "d", "e", "f", "g")) {

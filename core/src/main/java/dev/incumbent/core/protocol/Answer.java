@@ -5,9 +5,12 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.NodeView;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The answer to a {@link Query}. */
 public sealed interface Answer {
@@ -32,18 +35,25 @@ public sealed interface Answer {
    *     if there is no holder or this node does not know
    * @param liveness one per election, or empty. Only a client's private node sets it, so it is not
    *     encoded
+   * @param unreadable the entries that a listing could not read, with the causes; not encoded
+   *     either
    */
   record Elections(
-      List<ElectionView> views, List<Long> leaseLeftMillis, boolean more, List<Liveness> liveness)
+      List<ElectionView> views,
+      List<Long> leaseLeftMillis,
+      boolean more,
+      List<Liveness> liveness,
+      SortedMap<ElectionName, String> unreadable)
       implements Answer {
     public Elections(List<ElectionView> views, List<Long> leaseLeftMillis, boolean more) {
-      this(views, leaseLeftMillis, more, List.of());
+      this(views, leaseLeftMillis, more, List.of(), Collections.emptySortedMap());
     }
 
     public Elections {
       views = List.copyOf(views);
       leaseLeftMillis = List.copyOf(leaseLeftMillis);
       liveness = List.copyOf(liveness);
+      unreadable = Collections.unmodifiableSortedMap(new TreeMap<>(unreadable));
     }
 
     @Override

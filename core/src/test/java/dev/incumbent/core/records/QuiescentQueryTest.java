@@ -11,6 +11,7 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.records.step.StoreAction;
 import dev.incumbent.core.records.step.StoreEvent;
 import dev.incumbent.election.ElectionView;
 import java.util.Optional;
@@ -183,5 +184,30 @@ final class QuiescentQueryTest extends QuiescentWorld {
 
     var answer = (Answer.Elections) reader.last(ServerMessage.ReadAnswer.class).answer();
     assertAlive(answer.liveness().get(0));
+  }
+
+  @Test
+  void aListingNamesTheElectionsWhoseHeartbeatIsDenied() {
+    reader
+        .wire()
+        .rejects(
+            call ->
+                call instanceof StoreAction.Read it && it.election().equals(SLOT)
+                    ? Optional.of(StoreListingsTest.denial(it))
+                    : Optional.empty());
+    Answer.Elections all = answer(reader, new Query.Elections(ELECTION.value(), "", 10), false);
+
+    assertThat(all.views()).isEmpty();
+    assertThat(all.unreadable()).containsOnlyKeys(ELECTION).containsValue("no access to " + SLOT);
+  }
+
+  @Test
+  void aListingNamesTheElectionsWhoseHeartbeatIsMissing() {
+    holder.stop();
+    standby.stop();
+    world.put(SLOT, Optional.empty());
+
+    assertThat(answer(reader, new Query.Elections("", "", 10), false).unreadable())
+        .containsOnlyKeys(ELECTION, OTHER);
   }
 }

@@ -77,6 +77,9 @@ final class ShardMember {
   /** Never shrinks, because a slot that a rollback has removed can return. */
   private int usedSlots;
 
+  /** The logged cause of an unreadable slot or shard, until a roster has been read. */
+  private String unreadable = "";
+
   private boolean reading;
   private boolean readAgain;
   private boolean wanted;
@@ -246,11 +249,25 @@ final class ShardMember {
         answer,
         () -> {
           host.later(ShardPace.PAUSE_NANOS, this::readNext);
-          // The client logs an outage itself.
-          if (!answer.isCompletedExceptionally()) {
+          if (answer.isCompletedExceptionally()) {
+            var unused = answer.whenComplete((none, failure) -> readFailed(failure.getCause()));
+          } else {
+            unreadable = "";
             accept(answer.join());
           }
         });
+  }
+
+  /** Logs an unreadable slot or shard once. The client logs an outage itself. */
+  private void readFailed(@Nullable Throwable failure) {
+    if (failure instanceof ShardRoster.Incomplete it && !it.reason.equals(unreadable)) {
+      unreadable = it.reason;
+      ShardLoop.LOG.log(
+          Level.WARNING,
+          "Shard group ''{0}'' cannot assign its shards: {1}",
+          config.group(),
+          unreadable);
+    }
   }
 
   /** A shard that seems to have no owner may belong to a member that only a listing shows. */

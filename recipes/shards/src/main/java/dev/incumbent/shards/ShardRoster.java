@@ -1,6 +1,7 @@
 package dev.incumbent.shards;
 
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
 import dev.incumbent.election.Elections.Listed;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,11 +82,23 @@ record ShardRoster(
     }
   }
 
+  /** A slot or a shard is unreadable. */
+  static final class Incomplete extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final String reason;
+
+    Incomplete(String reason) {
+      super(reason);
+      this.reason = reason;
+    }
+  }
+
   static CompletableFuture<ShardRoster> read(
       ShardConfig config, ShardHost host, boolean withShards) {
     long askedNanos = host.nanos();
     return host.list(config.slotPrefix(), "")
-        .thenApply(page -> slots(config.slotPrefix(), page.elections()))
+        .thenApply(page -> slots(config.slotPrefix(), requireReadable(config.slotPrefix(), page)))
         .thenCompose(
             slots ->
                 withShards
@@ -129,13 +142,25 @@ record ShardRoster(
     return host.list(prefix, after)
         .thenCompose(
             page -> {
-              List<Listed> all = page.elections();
+              List<Listed> all = requireReadable(prefix, page);
               all.stream().filter(it -> suffix(prefix, it).matches("[0-9]+")).forEach(found::add);
               return page.more() && !all.isEmpty()
                   ? listShards(
                       prefix, host, all.get(all.size() - 1).view().election().value(), found)
                   : CompletableFuture.completedFuture(found);
             });
+  }
+
+  /** An unreadable slot or shard may have an owner, so a roster without it would be wrong. */
+  static List<Listed> requireReadable(String prefix, Elections.Page page) {
+    page.unreadable()
+        .forEach(
+            (name, cause) -> {
+              if (name.value().substring(prefix.length()).matches("[0-9]+")) {
+                throw new Incomplete(cause);
+              }
+            });
+    return page.elections();
   }
 
   private static String suffix(String prefix, Listed listed) {

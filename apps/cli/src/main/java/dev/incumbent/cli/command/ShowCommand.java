@@ -77,7 +77,9 @@ public final class ShowCommand implements Runnable {
       known.add(read.value().orElseThrow(() -> notFound(name)));
       // Only the members know whether the group still has this shard.
       ShardName.parse(name.value()).filter(it -> !it.isSlot()).stream()
-          .flatMap(it -> ElectionMonitor.readAll(coordinator, it.slotPrefix(), freshness).stream())
+          .flatMap(
+              it ->
+                  ElectionMonitor.readAll(coordinator, it.slotPrefix(), freshness, output).stream())
           .forEach(page -> known.addAll(page.value().elections()));
       ElectionHealth it = database.judge(known).get(0);
       output.answer(() -> HealthOutput.full(it), () -> HealthOutput.json(it, read));
@@ -100,7 +102,8 @@ public final class ShowCommand implements Runnable {
     if (prefix.getBytes(StandardCharsets.UTF_8).length > Names.MAX_BYTES) {
       return false;
     }
-    List<Read<Elections.Page>> pages = ElectionMonitor.readAll(coordinator, prefix, freshness);
+    List<Read<Elections.Page>> pages =
+        ElectionMonitor.readAll(coordinator, prefix, freshness, options.output());
     List<ElectionHealth> stripes =
         database
             .judge(pages.stream().flatMap(it -> it.value().elections().stream()).toList())

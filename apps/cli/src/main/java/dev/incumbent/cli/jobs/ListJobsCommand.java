@@ -71,7 +71,8 @@ public final class ListJobsCommand implements Runnable {
       return List.of();
     }
     try (Coordinator coordinator = options.connectToInspect()) {
-      return ElectionMonitor.readAll(coordinator, "", Freshness.LINEARIZABLE).stream()
+      return ElectionMonitor.readAll(coordinator, "", Freshness.LINEARIZABLE, options.output())
+          .stream()
           .flatMap(it -> it.value().elections().stream())
           .toList();
     } catch (CompletionException | IllegalArgumentException e) {

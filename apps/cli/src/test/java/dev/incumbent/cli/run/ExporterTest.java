@@ -3,6 +3,7 @@ package dev.incumbent.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cli.ClassArchive;
+import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.hosts.Ports;
@@ -13,6 +14,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +93,31 @@ class ExporterTest {
     holder.close();
 
     awaitMetrics("incumbent_election_has_leader{election=\"orders\"} 0");
+  }
+
+  @Test
+  void namesAnUnreadableEntryAndReportsTheOthers() throws Exception {
+    uri = "jdbc:sqlite:" + directory.resolve("elections.db");
+    assertThat(start("run broken -- true").exitCode()).isZero();
+    assertThat(start("run orders -- true").exitCode()).isZero();
+    try (Connection connection = DriverManager.getConnection(uri);
+        Statement statement = connection.createStatement()) {
+      statement.execute("UPDATE incumbent_election SET body = x'01' WHERE election = 'broken'");
+    }
+    start("exporter --interval 200ms --http " + http);
+    start("ui --http 127.0.0.1:" + ports.get(1));
+
+    awaitMetrics(
+        "incumbent_exporter_coordinator_up 1",
+        "incumbent_election_unreadable{election=\"broken\",cause=\"record 'broken' is unreadable",
+        "incumbent_election_has_leader{election=\"orders\"} 0");
+    String attention = "http://127.0.0.1:" + ports.get(1) + "/data/attention";
+    Await.until(
+        "the dashboard names it",
+        () -> ScheduledRunTest.get(attention).toString().contains("Unreadable entry"));
+    CommandLineRun list = CommandLineRun.at(uri, "list");
+    assertThat(list.out()).contains("orders");
+    assertThat(list.err()).contains("'broken' is left out: record 'broken' is unreadable");
   }
 
   @Test

@@ -65,6 +65,7 @@ record Concern(
     NO_OWNER("No owner", true),
     OVERDUE("Overdue", true),
     UNREADABLE("Unreadable schedule", true),
+    UNREADABLE_ENTRY("Unreadable entry", true),
     FAILED("Failed", false),
     FAILING("Failing", false),
     FLAPPING("Flapping", false),

@@ -94,6 +94,7 @@ public final class Dashboard implements AutoCloseable {
   private final Optional<DashboardJobs> jobs;
   private final JobViews jobViews;
   private volatile Optional<TimedRead<ElectionHealth>> elections = Optional.empty();
+  private volatile Map<String, String> unreadable = Map.of();
   private volatile Optional<TimedRead<NodeReport>> nodes = Optional.empty();
 
   /** A dashboard without a job database. */
@@ -132,6 +133,7 @@ public final class Dashboard implements AutoCloseable {
     ElectionMonitor.Overview read = monitor.refresh();
     if (read.problem().isEmpty()) {
       elections = read.report().map(it -> new TimedRead<>(it.elections(), it.at(), startNanos));
+      unreadable = read.unreadable();
       return Optional.empty();
     }
     return monitor.overview().problem().map(this::redact);
@@ -192,6 +194,7 @@ public final class Dashboard implements AutoCloseable {
               it -> new ElectionConcerns(it, source, at).concerns(),
               reports.map(TimedRead::values).orElse(List.of()),
               at);
+      unreadable.forEach((name, cause) -> views.addUnreadable(name, redact(cause)));
       status.add("jobs", jobViews.status(overview));
       status.addProperty("readAtMillis", read.map(it -> it.at().toEpochMilli()).orElse(null));
       status.addProperty("ageMillis", read.map(TimedRead::ageMillis).orElse(null));

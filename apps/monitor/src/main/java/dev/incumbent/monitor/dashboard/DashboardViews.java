@@ -18,6 +18,7 @@ import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.output.Output;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -70,6 +71,7 @@ final class DashboardViews {
   private final List<List<Affected>> causes;
   private final List<NodeReport> nodes;
   private final List<Concern> nodeConcerns;
+  private final List<Concern> unreadable = new ArrayList<>();
   private final Instant at;
 
   DashboardViews(
@@ -89,6 +91,18 @@ final class DashboardViews {
     this.nodeConcerns = NodeRules.concerns(nodes, Instant.now());
   }
 
+  /** Names an entry of the store that is not among the elections. */
+  void addUnreadable(String name, String cause) {
+    if (unreadable.size() < PAGE_SIZE) {
+      unreadable.add(new Concern(Concern.Kind.UNREADABLE_ENTRY, name, cause, List.of()));
+    }
+  }
+
+  /** The concerns whose subject has no row. */
+  private List<Concern> otherConcerns() {
+    return Stream.concat(nodeConcerns.stream(), unreadable.stream()).toList();
+  }
+
   JsonObject counts() {
     JsonObject counts = new JsonObject();
     FILTERS.forEach((name, it) -> counts.addProperty(name, rows.stream().filter(it).count()));
@@ -104,10 +118,10 @@ final class DashboardViews {
         entries.stream().filter(all -> all.stream().allMatch(ElectionHealth::isIdle)).count());
     counts.addProperty(
         "unknownJobs", elections.stream().filter(ElectionHealth::hasUnknownRuns).count());
-    counts.addProperty("concerns", nodeConcerns.size() + causes.size());
+    counts.addProperty("concerns", otherConcerns().size() + causes.size());
     counts.addProperty(
         "critical",
-        Stream.concat(nodeConcerns.stream(), causes.stream().map(it -> it.get(0).concern()))
+        Stream.concat(otherConcerns().stream(), causes.stream().map(it -> it.get(0).concern()))
             .filter(it -> it.kind().critical)
             .count());
     return counts;
@@ -115,7 +129,7 @@ final class DashboardViews {
 
   JsonObject attention() {
     JsonObject view = new JsonObject();
-    view.add("nodeConcerns", concerns(nodeConcerns));
+    view.add("nodeConcerns", concerns(otherConcerns()));
     view.add("concerns", array(causes.stream().limit(PAGE_SIZE).map(DashboardViews::cause)));
     return view;
   }
@@ -338,6 +352,7 @@ final class DashboardViews {
     JsonObject object = new JsonObject();
     object.addProperty("title", concern.kind().title);
     object.addProperty("critical", concern.kind().critical);
+    object.addProperty("isEntry", concern.kind() == Concern.Kind.UNREADABLE_ENTRY);
     object.addProperty("subject", concern.subject());
     object.addProperty("detail", concern.detail());
     object.addProperty("dueAtMillis", concern.dueAt().map(Instant::toEpochMilli).orElse(null));

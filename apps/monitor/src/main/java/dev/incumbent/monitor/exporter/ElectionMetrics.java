@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  */
 public final class ElectionMetrics {
   private static final double MILLIS_PER_SECOND = 1_000;
+  private static final int MAX_UNREADABLE = 100;
 
   private final PrometheusText text;
   private final String election;
@@ -73,6 +74,9 @@ public final class ElectionMetrics {
           "When the last successful read started.",
           overview.report().get().at().toEpochMilli() / MILLIS_PER_SECOND);
     }
+    overview.unreadable().entrySet().stream()
+        .limit(MAX_UNREADABLE)
+        .forEach(it -> new ElectionMetrics(text, it.getKey()).addUnreadable(it.getValue()));
     HealthReport report =
         overview.report().filter(it -> overview.problem().isEmpty()).orElse(HealthReport.EMPTY);
     Optional<TimedRead<JobInfo>> table =
@@ -88,6 +92,15 @@ public final class ElectionMetrics {
       new ElectionMetrics(text, entry.get(0).entryName()).add(entry, report.at());
     }
     return text;
+  }
+
+  private void addUnreadable(String cause) {
+    gauge(
+        "election_unreadable",
+        "1 for an entry of the store that cannot be read.",
+        1,
+        "cause",
+        cause);
   }
 
   /** Adds one election, or a lock group as if it were one. */

@@ -6,13 +6,16 @@ import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
 import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.output.Output;
 import dev.incumbent.spi.Secrets;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -39,8 +42,14 @@ public final class ElectionMonitor {
    * The elections, or why they are not known.
    *
    * @param report of the last complete read, which is outdated if there is a problem
+   * @param unreadable the entries that the report lacks, with their causes
    */
-  public record Overview(Optional<HealthReport> report, Optional<String> problem) {}
+  public record Overview(
+      Optional<HealthReport> report, Optional<String> problem, Map<String, String> unreadable) {
+    public Overview(Optional<HealthReport> report, Optional<String> problem) {
+      this(report, problem, Map.of());
+    }
+  }
 
   private record Refreshed(Overview overview, long atNanos) {}
 
@@ -73,13 +82,14 @@ public final class ElectionMonitor {
     Instant start = Instant.now();
     Overview overview;
     try {
+      var pages = readAll(coordinator, prefix, Freshness.LINEARIZABLE);
       List<Elections.Listed> all =
-          readAll(coordinator, prefix, Freshness.LINEARIZABLE).stream()
-              .flatMap(it -> it.value().elections().stream())
-              .toList();
+          pages.stream().flatMap(it -> it.value().elections().stream()).toList();
+      Map<String, String> unreadable = unreadable(pages);
       HealthReport last = latest.overview().report().orElse(HealthReport.EMPTY);
-      HealthReport report = last.next(all, start, name -> name.startsWith(prefix));
-      overview = new Overview(Optional.of(report), Optional.empty());
+      HealthReport report =
+          last.next(all, start, name -> name.startsWith(prefix) && !unreadable.containsKey(name));
+      overview = new Overview(Optional.of(report), Optional.empty(), unreadable);
     } catch (CompletionException | DateTimeException | ArithmeticException e) {
       // A record with a time that is out of range must not end the exporter.
       overview = unknown(String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
@@ -93,7 +103,7 @@ public final class ElectionMonitor {
    *
    * @throws CompletionException if a read fails
    */
-  public static List<Read<Elections.Page>> readAll(
+  private static List<Read<Elections.Page>> readAll(
       Coordinator coordinator, String prefix, Freshness freshness) {
     List<Read<Elections.Page>> pages = new ArrayList<>();
     String after = "";
@@ -107,6 +117,26 @@ public final class ElectionMonitor {
       }
       after = page.get(page.size() - 1).view().election().value();
     }
+  }
+
+  /** The causes for the unreadable entries of these pages, in order of name. */
+  public static Map<String, String> unreadable(List<Read<Elections.Page>> pages) {
+    Map<String, String> causes = new TreeMap<>();
+    for (Read<Elections.Page> page : pages) {
+      page.value().unreadable().forEach((name, it) -> causes.put(name.value(), Secrets.mask(it)));
+    }
+    return causes;
+  }
+
+  /** Reads every page for a command, and warns of each unreadable entry. */
+  public static List<Read<Elections.Page>> readAll(
+      Coordinator coordinator, String prefix, Freshness freshness, Output output) {
+    var pages = readAll(coordinator, prefix, freshness);
+    unreadable(pages)
+        .forEach(
+            (name, it) ->
+                output.warn("'" + name + "' is left out: " + it.replaceAll("\\p{Cc}", " ")));
+    return pages;
   }
 
   /** The result of the last refresh, unless it is outdated or the coordinator has failed since. */

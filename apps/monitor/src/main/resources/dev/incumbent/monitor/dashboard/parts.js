@@ -95,7 +95,8 @@ export const causeItem = concernItem((first, {subjects, affected}) => [
     h('a.note', {href: link('elections', {show: 'attention'})}, `and ${number(affected - subjects.length)} more`),
 ]);
 
-export const nodeConcern = concernItem(subject => h('a.name', {href: link('nodes')}, subject));
+export const nodeConcern = concernItem((subject, {isEntry}) =>
+  isEntry ? h('bdi.name', subject) : h('a.name', {href: link('nodes')}, subject));
 
 /** @param address gives the link to a filter */
 export const filters = (labels, counts, shown, address) =>

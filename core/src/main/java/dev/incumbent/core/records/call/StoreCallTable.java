@@ -62,6 +62,7 @@ public final class StoreCallTable {
     void identified(String cluster);
   }
 
+  private static final String ENTRY = "entry";
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
   private static final Duration LOGIN_PAUSE = Duration.ofSeconds(2);
 
@@ -197,6 +198,20 @@ public final class StoreCallTable {
     read(election, renews, StoreDenials.readOf(election), sink::read, sink);
   }
 
+  /**
+   * Reads an entry for a listing. If the store denies that, the read fails with {@code REJECTED}.
+   * The listing names the entry, so the client's health does not.
+   */
+  public void readEntry(ElectionName election, Reading sink) {
+    read(election, false, ENTRY, sink::read, sink);
+  }
+
+  /** Whether the store has responded to {@link #readEntry} that it cannot return this one entry. */
+  public boolean isEntryDenial(StoreEvent.Failed event) {
+    Open<Reading> open = readings.get(event.call());
+    return event.denied() && open != null && open.what().equals(ENTRY);
+  }
+
   private void read(
       ElectionName election, boolean renews, String what, Consumer<Sighting> reply, Sink sink) {
     long eventNumber = step.eventNumber();
@@ -283,6 +298,12 @@ public final class StoreCallTable {
   }
 
   public void failed(StoreEvent.Failed event) {
+    if (isEntryDenial(event)) {
+      Failure rejection = Failure.of(FailureCode.REJECTED, event.failure().message());
+      Optional.ofNullable(readings.remove(event.call()))
+          .ifPresent(it -> it.sink().failed(rejection));
+      return;
+    }
     failures++;
     servers.failed();
     carried.callFailed();
