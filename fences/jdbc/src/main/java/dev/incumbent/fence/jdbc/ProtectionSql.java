@@ -39,6 +39,7 @@ final class ProtectionSql {
         permitted text;
         is_permitted boolean := false;
         subject text;
+        cascades text;
       BEGIN
         IF current_setting('incumbent.bypass', true) IN ('on', 'true') THEN
           RETURN CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
@@ -60,9 +61,15 @@ final class ProtectionSql {
                    regexp_replace(argument, '/shard/$', '/shard/N'))), ' or ' ORDER BY argument))
           INTO subject
           FROM unnest(TG_ARGV) AS argument LEFT JOIN {fence} AS fence ON fence.scope = argument;
+        SELECT 'This may be the cascade of foreign key ' || string_agg(format('%I to %s', conname,
+                 confrelid::regclass), ' or ' ORDER BY conname) || ', which is checked even if it'
+                 ' finds no row. Change that table as a permitted leader, or give the key NO ACTION. '
+          INTO cascades FROM pg_constraint
+         WHERE conrelid = TG_RELID AND pg_trigger_depth() > 1 AND TG_OP <> 'INSERT'
+           AND (confdeltype IN ('c', 'n', 'd') OR confupdtype IN ('c', 'n', 'd'));
         IF coalesce(offered, '') = '' THEN
           RAISE '%, and this transaction has no grant', subject USING ERRCODE = 'IN001',
-            HINT = 'The write probably ran on another thread or data source than the leader''s, or'
+            HINT = coalesce(cascades, '') || 'The write probably ran on another thread or data source than the leader''s, or'
               ' in a script without incumbent run --pgoptions. In a migration or a repair, first'
               ' run SET LOCAL incumbent.bypass = on.';
         ELSIF is_permitted THEN
@@ -70,8 +77,8 @@ final class ProtectionSql {
             HINT = 'A successor has claimed the fence, or this leader did not claim it. Stop the work.';
         END IF;
         RAISE '%, and this transaction''s scope is %', subject, quote_nullable(nullif(named, ''))
-          USING ERRCODE = 'IN003', HINT = 'Set incumbent.scope to the scope that this leader'
-            ' claimed, or permit its election with incumbent fence protect.';
+          USING ERRCODE = 'IN003', HINT = coalesce(cascades, '') || 'Set incumbent.scope to the scope'
+            ' that this leader claimed, or permit its election with incumbent fence protect.';
       END
       """;
 
@@ -126,7 +133,7 @@ final class ProtectionSql {
    * A statement trigger fires only for the table that the statement names, so every partition and
    * child table has one. Row triggers cover writes through a parent, and partitions that are
    * created later. A trigger that is already correct is left alone, because a change locks the
-   * table.
+   * table. So is a working function of an earlier version that belongs to another role.
    */
   private static final String PROTECT =
       """
@@ -142,7 +149,9 @@ final class ProtectionSql {
         SELECT relnamespace::regnamespace || '.{function}' INTO guard
           FROM pg_class WHERE oid = fence;
         body := replace(body, '{fence}', fence::text);
-        IF NOT EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure(guard || '()') AND prosrc = body) THEN
+        IF NOT EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure(guard || '()') AND (prosrc = body
+            OR NOT pg_has_role(proowner, 'USAGE') AND strpos(prosrc, ' ' || fence || ' ') > 0
+              AND strpos(prosrc, 'pg_advisory_xact_lock_shared') > 0)) THEN
           EXECUTE format('SELECT FROM %s WHERE false FOR SHARE', fence);
           EXECUTE format('CREATE OR REPLACE FUNCTION %s() RETURNS trigger LANGUAGE plpgsql'
             ' SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS %L', guard, body);

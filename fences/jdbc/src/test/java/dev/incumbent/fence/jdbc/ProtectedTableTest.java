@@ -342,6 +342,9 @@ final class ProtectedTableTest {
         "INSERT INTO shipment VALUES (1, 'packed', 7)");
     assertThat(db.attempt("DELETE FROM customer WHERE id = 7")).isEqualTo(NO_GRANT);
     assertThat(db.attempt("DELETE FROM customer WHERE id = 8")).isEqualTo(NO_GRANT);
+    assertThatThrownBy(() -> db.run("DELETE FROM customer WHERE id = 8"))
+        .hasMessageContaining("cascade of foreign key shipment_customer_fkey to " + db.name());
+    assertThatThrownBy(() -> db.run("DELETE FROM shipment")).hasMessageNotContaining("cascade");
     assertThat(db.attempt("TRUNCATE customer CASCADE")).isEqualTo(NO_GRANT);
     assertThat(db.attempt(db.as(2), "DELETE FROM customer")).isEmpty();
   }
