@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.common.PathUtils;
-import org.apache.zookeeper.data.ACL;
 
 /**
  * A parsed ZooKeeper URI: the ensemble's servers and the root node of all records.
@@ -138,11 +136,6 @@ record ZooKeeperAddress(
   private static IllegalArgumentException refused(String label, String why) {
     return new IllegalArgumentException(
         "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
-  }
-
-  /** The ACL for new nodes: only the user has access, or every client if there is no user. */
-  List<ACL> access() {
-    return login.isPresent() ? ZooDefs.Ids.CREATOR_ALL_ACL : ZooDefs.Ids.OPEN_ACL_UNSAFE;
   }
 
   /** Returns the address for messages, without user or password. */

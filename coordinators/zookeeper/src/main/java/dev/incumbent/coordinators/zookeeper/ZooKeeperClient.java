@@ -6,6 +6,7 @@ import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -29,6 +30,9 @@ import org.apache.zookeeper.common.ZKConfig;
  * lives. A session that finds no server for a long time is therefore abandoned, so that a new one
  * can connect after an older backup was restored.
  *
+ * <p>A server can raise the session timeout to its own minimum, and the library then waits that
+ * much longer for a frozen server. Such a session is probed, and abandoned after our own timeout.
+ *
  * <p>Threads: thread-safe; nothing blocks, and all threads are daemons.
  */
 final class ZooKeeperClient implements AutoCloseable {
@@ -45,10 +49,16 @@ final class ZooKeeperClient implements AutoCloseable {
   /** Longer than a server restart, because abandoning a session costs a second or two. */
   private static final long LEAST_PATIENCE_MILLIS = 10_000;
 
+  private static final long PROBE_INTERVAL_MILLIS = 1_000;
+
+  /** Limits the only blocking request, which closes a session. */
+  private static final int CLOSE_MILLIS = 1_000;
+
   /** Large enough for the names of all elections. The servers limit request sizes themselves. */
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
   private final ZooKeeperAddress address;
+  private final int sessionMillis;
   private final long patienceMillis;
   private final CuratorZookeeperClient curator;
   private final Consumer<ZooKeeper> connected;
@@ -56,6 +66,9 @@ final class ZooKeeperClient implements AutoCloseable {
   private volatile boolean closed;
   private volatile Optional<String> login = Optional.empty();
   private volatile long lostNanos = System.nanoTime();
+  private volatile Optional<Probe> probe = Optional.empty();
+
+  private record Probe(ZooKeeper session, long sentNanos, CompletableFuture<?> reply) {}
 
   /**
    * Starts connecting.
@@ -66,7 +79,7 @@ final class ZooKeeperClient implements AutoCloseable {
     this.address = address;
     this.connected = connected;
     long millis = Math.max(LEAST_SESSION_MILLIS, CALLS_A_SESSION * call.toMillis());
-    int sessionMillis = (int) Math.min(LONGEST_SESSION_MILLIS, millis);
+    sessionMillis = (int) Math.min(LONGEST_SESSION_MILLIS, millis);
     patienceMillis = Math.max(LEAST_PATIENCE_MILLIS, sessionMillis);
     ZookeeperFactory sessions =
         (servers, timeoutMillis, watcher, canBeReadOnly) -> open(servers, timeoutMillis, watcher);
@@ -89,6 +102,7 @@ final class ZooKeeperClient implements AutoCloseable {
   private ZooKeeper open(String servers, int timeoutMillis, Watcher watcher) throws Exception {
     ZKClientConfig config = new ZKClientConfig();
     config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(MAX_ANSWER_BYTES));
+    config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Integer.toString(CLOSE_MILLIS));
     if (System.getProperty("java.security.auth.login.config") == null) {
       // Otherwise each connection does a DNS lookup of the server's name for Kerberos.
       config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
@@ -128,15 +142,36 @@ final class ZooKeeperClient implements AutoCloseable {
    */
   ZooKeeper session() throws Exception {
     long silentMillis = (System.nanoTime() - lostNanos) / 1_000_000;
-    if (!closed && !curator.isConnected() && silentMillis > patienceMillis) {
+    if (!closed
+        && (curator.isConnected()
+            ? isFrozen(curator.getZooKeeper())
+            : silentMillis > patienceMillis)) {
       renew();
     }
     return curator.getZooKeeper();
   }
 
+  /** Sends a probe if one is due, and returns whether the last one is overdue. */
+  private boolean isFrozen(ZooKeeper session) {
+    if (session.getSessionTimeout() <= sessionMillis) {
+      return false;
+    }
+    Optional<Probe> last = probe.filter(it -> it.session().equals(session));
+    long ageMillis =
+        last.map(it -> (System.nanoTime() - it.sentNanos()) / 1_000_000).orElse(Long.MAX_VALUE);
+    if (last.isPresent() && !last.get().reply().isDone()) {
+      return ageMillis > sessionMillis * 2L / 3;
+    }
+    if (ageMillis > PROBE_INTERVAL_MILLIS) {
+      CompletableFuture<?> reply = new SessionRequests(session).acl(address.root());
+      probe = Optional.of(new Probe(session, System.nanoTime(), reply));
+    }
+    return false;
+  }
+
   /**
    * Replaces the session if the password has been rotated. Adding a login to the old session would
-   * leave the old password in the ACL of every node that it creates.
+   * leave the old password in the ACL of the nodes that name their creator.
    */
   void denied() {
     if (!closed && !address.login().map(Supplier::get).equals(login)) {

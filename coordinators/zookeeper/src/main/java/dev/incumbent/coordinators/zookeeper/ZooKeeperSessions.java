@@ -3,10 +3,8 @@ package dev.incumbent.coordinators.zookeeper;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceSettings;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.data.ACL;
 import org.jetbrains.annotations.ApiStatus;
 
 /**
@@ -52,9 +50,9 @@ public final class ZooKeeperSessions implements AutoCloseable {
     return address.label();
   }
 
-  /** Returns the ACL for new nodes: the URI's user alone, or every client if there is none. */
-  public List<ACL> acl() {
-    return address.access();
+  /** Returns whether the URI has a user. */
+  public boolean hasUser() {
+    return address.login().isPresent();
   }
 
   /** Returns the current session, which replaces an expired one. It may not be connected yet. */

@@ -8,7 +8,6 @@ import dev.incumbent.spi.Coordinators;
 import java.net.URI;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,7 +65,6 @@ final class ZooKeeperAddressTest {
     assertThat(address.root()).isEqualTo("/apps/elections");
     assertThat(of("zookeeper://[::1]/x").servers()).isEqualTo("[::1]:2181");
     assertThat(address.encrypted()).isFalse();
-    assertThat(address.access()).isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
     assertThat(of("zookeeper://a/x?tls=true").encrypted()).isTrue();
   }
 
@@ -75,7 +73,6 @@ final class ZooKeeperAddressTest {
     ZooKeeperAddress address = of("zookeeper://anna:ge%2Fh%40im+%3A@a:1,b:2/x?tls=true");
     assertThat(address).hasToString("zookeeper://a:1,b:2/x");
     assertThat(address.login().map(Supplier::get)).contains("anna:ge/h@im+:");
-    assertThat(address.access()).isEqualTo(ZooDefs.Ids.CREATOR_ALL_ACL);
     assertThat(
             ZooKeeperAddress.of(
                     URI.create("zookeeper://anna@a/x"), Map.of(ZooKeeperProvider.PASSWORD, "x:y"))

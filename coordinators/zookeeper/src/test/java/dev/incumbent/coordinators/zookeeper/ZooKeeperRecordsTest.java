@@ -341,9 +341,9 @@ final class ZooKeeperRecordsTest {
     assertThat(nodes.data("/incumbent")).isEqualTo("the offsets of a queue");
   }
 
-  /** The page's policy: the root is the operator's, who gives the user these rights on it. */
+  /** Without the permission {@code a}, the user sees no digest, and the nodes are its alone. */
   @Test
-  void needsOnlyTheDocumentedPermissions() throws Exception {
+  void needsOnlyCdrwOnTheRoot() throws Exception {
     String login = "app:not-to-be-shown";
     int rights = ZooDefs.Perms.ALL & ~ZooDefs.Perms.ADMIN;
     Id app = new Id("digest", DigestAuthenticationProvider.generateDigest(login));

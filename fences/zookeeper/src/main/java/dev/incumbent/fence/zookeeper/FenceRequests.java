@@ -2,11 +2,16 @@ package dev.incumbent.fence.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.incumbent.coordinators.zookeeper.InheritedAcl;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.internal.RefusedLogin;
 import dev.incumbent.threads.internal.WriteDeadline;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -17,10 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ZKConfig;
 import org.apache.zookeeper.data.Stat;
 
 /**
@@ -32,11 +41,18 @@ import org.apache.zookeeper.data.Stat;
 final class FenceRequests {
   private static final long RETRY_MILLIS = 50;
   private static final Set<Code> DISCONNECTED = Set.of(Code.CONNECTIONLOSS, Code.SESSIONEXPIRED);
-  private static final Set<Code> DENIED =
-      Set.of(Code.NOAUTH, Code.AUTHFAILED, Code.INVALIDACL, Code.QUOTAEXCEEDED);
+
+  /** Names, because the 3.6 client lacks some of these codes. */
+  private static final Set<String> DENIED =
+      Set.of("NOAUTH", "AUTHFAILED", "INVALIDACL", "QUOTAEXCEEDED");
 
   /** A server returns these for a whole request, before it runs any part of it. */
-  private static final Set<Code> NOT_RUN = Set.of(Code.THROTTLEDOP, Code.NOTREADONLY);
+  private static final Set<String> NOT_RUN = Set.of("THROTTLEDOP", "NOTREADONLY");
+
+  private static final int REQUEST_HEADER_BYTES = 8;
+
+  /** Precedes each operation of a transaction, and follows the last. */
+  private static final int OPERATION_HEADER_BYTES = 9;
 
   /** A node's data and metadata. */
   record NodeContent(String text, Stat stat) {}
@@ -117,8 +133,56 @@ final class FenceRequests {
     return reply;
   }
 
+  /** Reads the ACL that a new node copies from its parent. */
+  InheritedAcl inherit(String node, boolean isPrivate, Duration atMost) {
+    try {
+      return WriteDeadline.after(atMost)
+          .await(InheritedAcl.of(session(), InheritedAcl.parent(node), isPrivate));
+    } catch (ExecutionException | TimeoutException e) {
+      throw e.getCause() instanceof KeeperException failure
+          ? notApplied(failure.code())
+          : unavailable("ZooKeeper did not respond in time");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unavailable("the thread was interrupted");
+    }
+  }
+
+  /** Gives a node its parent's ACL in the background. A failure is ignored. */
+  void updateAcl(String node, boolean isPrivate) {
+    ZooKeeper session = session();
+    var unused =
+        InheritedAcl.of(session, InheritedAcl.parent(node), isPrivate)
+            .thenCompose(acl -> acl.update(session, node));
+  }
+
+  /** A server closes the connection of a larger request, which fails all of the client's calls. */
+  private void requireFit(List<Op> operations) {
+    DataOutputStream counter = new DataOutputStream(OutputStream.nullOutputStream());
+    try {
+      for (Op operation : operations) {
+        operation.toRequestRecord().serialize(new BinaryOutputArchive(counter), "request");
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    long bytes =
+        REQUEST_HEADER_BYTES + OPERATION_HEADER_BYTES * (operations.size() + 1L) + counter.size();
+    int limit =
+        session()
+            .getClientConfig()
+            .getInt(ZKConfig.JUTE_MAXBUFFER, ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT);
+    if (bytes > limit) {
+      String message =
+          "the write to fence scope '%s' was not sent: it has %s bytes, and the client's"
+              + " jute.maxbuffer is %s. Split it, or raise that limit on the servers and the client";
+      throw Failure.of(FailureCode.REJECTED, message.formatted(scope, bytes, limit)).toException();
+    }
+  }
+
   /** Sends a transaction once. Throws if ZooKeeper did not reply with a result per operation. */
   MultiReply multi(List<Op> operations, WriteDeadline deadline) {
+    requireFit(operations);
     if (!session().getState().isConnected()) {
       // A write that is queued while connecting would fail with an unknown outcome.
       var unused = read(operations.get(0).getPath(), deadline);
@@ -145,7 +209,7 @@ final class FenceRequests {
     if (reply.code() == Code.OK || reply.failedAt() >= 0) {
       return reply;
     }
-    throw NOT_RUN.contains(reply.code())
+    throw NOT_RUN.contains(reply.code().name())
         ? notApplied(reply.code())
         : unknown(explain(reply.code()));
   }
@@ -163,12 +227,12 @@ final class FenceRequests {
 
   /** Returns the exception for a request that ZooKeeper did not apply. */
   IncumbentException notApplied(Code code) {
-    if (!DENIED.contains(code)) {
+    if (!DENIED.contains(code.name())) {
       return unavailable(explain(code));
     }
     denied.run();
     String remedy =
-        code == Code.QUOTAEXCEEDED
+        code.name().equals("QUOTAEXCEEDED")
             ? "Raise the quota"
             : "Check the user, the password and the node's ACL";
     String message = "ZooKeeper denied access to fence scope '%s' (%s). %s";

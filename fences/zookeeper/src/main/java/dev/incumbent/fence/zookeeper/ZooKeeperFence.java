@@ -2,6 +2,7 @@ package dev.incumbent.fence.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.incumbent.coordinators.zookeeper.InheritedAcl;
 import dev.incumbent.coordinators.zookeeper.ZooKeeperSessions;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.FailureCode;
@@ -19,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -52,10 +54,15 @@ public final class ZooKeeperFence extends CompareAndSetFence {
 
   private final FenceRequests requests;
   private final String path;
-  private final List<ACL> acl;
+
+  /** The caller's ACL. Without one, each node copies its parent's. */
+  private final Optional<List<ACL>> acl;
+
+  private final boolean hasUser;
   private final Runnable closer;
 
-  private ZooKeeperFence(Callable<ZooKeeper> sessions, String path, String name, List<ACL> acl) {
+  private ZooKeeperFence(
+      Callable<ZooKeeper> sessions, String path, String name, Optional<List<ACL>> acl) {
     super(name, path, TIMEOUT);
     PathUtils.validatePath(path);
     if (path.equals("/")) {
@@ -64,7 +71,8 @@ public final class ZooKeeperFence extends CompareAndSetFence {
     this.requests = new FenceRequests(sessions, () -> {}, path);
     this.path = path;
     // ZooKeeper calls contains(null), which List.of rejects.
-    this.acl = new ArrayList<>(acl);
+    this.acl = acl.map(ArrayList::new);
+    this.hasUser = false;
     this.closer = () -> {};
   }
 
@@ -72,20 +80,22 @@ public final class ZooKeeperFence extends CompareAndSetFence {
     super(defaultName(sessions.path()), sessions.label(), timeout);
     this.requests = new FenceRequests(sessions::current, sessions::denied, sessions.label());
     this.path = sessions.path();
-    this.acl = sessions.acl();
+    this.acl = Optional.empty();
+    this.hasUser = sessions.hasUser();
     this.closer = sessions::close;
   }
 
   /**
    * Returns the fence at {@code path}, without contacting ZooKeeper. Its name is {@code zookeeper:}
-   * followed by the path, and {@link #create} leaves its node open to every client.
+   * followed by the path. Its node gets its parent's ACL when it is created, and again at each
+   * claim if the session has the permission {@code a}.
    *
    * @param sessions returns the application's current handle, which the fence never closes. With
    *     Curator, pass {@code curator.getZookeeperClient()::getZooKeeper}
    * @throws IllegalArgumentException if the path is invalid
    */
   public static ZooKeeperFence of(Callable<ZooKeeper> sessions, String path) {
-    return of(sessions, path, defaultName(path), ZooDefs.Ids.OPEN_ACL_UNSAFE);
+    return new ZooKeeperFence(sessions, path, defaultName(path), Optional.empty());
   }
 
   /**
@@ -96,7 +106,7 @@ public final class ZooKeeperFence extends CompareAndSetFence {
    */
   public static ZooKeeperFence of(
       Callable<ZooKeeper> sessions, String path, String name, List<ACL> acl) {
-    return new ZooKeeperFence(sessions, path, name, acl);
+    return new ZooKeeperFence(sessions, path, name, Optional.of(acl));
   }
 
   private static String defaultName(String path) {
@@ -115,7 +125,8 @@ public final class ZooKeeperFence extends CompareAndSetFence {
    * @throws dev.incumbent.error.LeadershipLostException if the leadership has ended or was asked to
    *     stop, or the fence is below its token; nothing was written
    * @throws dev.incumbent.error.RejectedException if the fence is missing or belongs to another
-   *     token space; nothing was written
+   *     token space, or the request exceeds the client's {@code jute.maxbuffer}; nothing was
+   *     written
    * @throws UnavailableException if ZooKeeper was unreachable; nothing was written
    * @throws dev.incumbent.error.OutcomeUnknownException if the reply did not arrive, or the thread
    *     was interrupted; the transaction is applied at most once, and not after the next claim
@@ -190,10 +201,13 @@ public final class ZooKeeperFence extends CompareAndSetFence {
         Op.create(marker(next), new byte[0], ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
     if (expected.isPresent()) {
       Op unmark = Op.delete(marker(expected.get()), -1);
-      return isApplied(List.of(unmark, mark, Op.setData(path, record, -1)), atMost);
+      if (acl.isEmpty()) {
+        requests.updateAcl(path, hasUser);
+      }
+      return isApplied(send(List.of(unmark, mark, Op.setData(path, record, -1)), atMost));
     }
     createParents(atMost);
-    return isApplied(List.of(Op.create(path, record, acl, CreateMode.PERSISTENT), mark), atMost);
+    return createNode(path, record, List.of(mark), atMost);
   }
 
   /** Starts with the nearest parent, because the user may have no permission further up. */
@@ -206,13 +220,30 @@ public final class ZooKeeperFence extends CompareAndSetFence {
       missing.add(0, path.substring(0, end));
     }
     for (String parent : missing) {
-      var unused =
-          isApplied(List.of(Op.create(parent, new byte[0], acl, CreateMode.PERSISTENT)), atMost);
+      var unused = createNode(parent, new byte[0], List.of(), atMost);
     }
   }
 
-  private boolean isApplied(List<Op> operations, Duration atMost) {
-    Code code = requests.multi(operations, WriteDeadline.after(atMost)).code();
+  private boolean createNode(String node, byte[] data, List<Op> children, Duration atMost) {
+    Function<List<ACL>, Code> create =
+        entries -> {
+          List<Op> all = new ArrayList<>(children);
+          all.add(0, Op.create(node, data, entries, CreateMode.PERSISTENT));
+          return send(all, atMost);
+        };
+    if (acl.isPresent()) {
+      return isApplied(create.apply(acl.get()));
+    }
+    InheritedAcl inherited = requests.inherit(node, hasUser, atMost);
+    Code code = create.apply(inherited.entries());
+    return isApplied(code == Code.INVALIDACL ? create.apply(inherited.withoutCreator()) : code);
+  }
+
+  private Code send(List<Op> operations, Duration atMost) {
+    return requests.multi(operations, WriteDeadline.after(atMost)).code();
+  }
+
+  private boolean isApplied(Code code) {
     if (code != Code.OK && code != Code.NONODE && code != Code.NODEEXISTS) {
       throw requests.notApplied(code);
     }

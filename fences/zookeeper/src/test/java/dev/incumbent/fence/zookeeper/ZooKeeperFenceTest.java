@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.incumbent.coordinators.zookeeper.ZooKeeperServer;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
@@ -138,6 +139,53 @@ final class ZooKeeperFenceTest extends CompareAndSetFenceChecks {
           .hasMessageNotContaining("hunter2");
       assertThat(owner.multi(writer(1), scope.effect("mine"))).hasSize(1);
     }
+  }
+
+  private static ACL all(String login) throws Exception {
+    return new ACL(
+        ZooDefs.Perms.ALL, new Id("digest", DigestAuthenticationProvider.generateDigest(login)));
+  }
+
+  @Test
+  void copiesItsParentsAclUnlessTheCallerPassesOne() throws Exception {
+    scope.client.addAuthInfo("digest", "app:old".getBytes(StandardCharsets.UTF_8));
+    List<ACL> parents = Arrays.asList(all("app:old"), all("operator:secret"));
+    scope.client.setACL(scope.root, parents, -1);
+    String path = scope.root + "/missing/orders";
+    ZooKeeperFence.of(() -> scope.client, path).create(SPACE);
+    assertThat(scope.client.getACL(path, null)).isEqualTo(parents);
+
+    List<ACL> own = List.of(all("app:old"));
+    ZooKeeperFence chosen = ZooKeeperFence.of(() -> scope.client, scope.root + "/own", "own", own);
+    chosen.create(SPACE);
+    chosen.claim(TestClaims.of(1));
+
+    assertThat(scope.client.getACL(scope.path, null)).isEqualTo(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+    scope.direct.claim(TestClaims.of(1));
+    Await.until(() -> scope.client.getACL(scope.path, null).equals(parents));
+    assertThat(scope.client.getACL(scope.root + "/own", null)).isEqualTo(own);
+  }
+
+  @Test
+  void rejectsExactlyTheTransactionsThatWouldCloseTheConnection() throws Exception {
+    fence.claim(TestClaims.of(1));
+    int bytes = 1_100_000;
+    List<Op> large = List.of(Op.setData(scope.data, new byte[bytes], -1));
+    Throwable rejection = catchThrowable(() -> fence.multi(writer(1), large));
+    assertThat(rejection)
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("jute.maxbuffer");
+
+    int size = Integer.parseInt(rejection.getMessage().replaceFirst(".* (\\d+) bytes.*", "$1"));
+    int largest = bytes - (size - 0xfffff);
+    List<Op> above = List.of(Op.setData(scope.data, new byte[largest + 1], -1));
+    assertThatThrownBy(() -> fence.multi(writer(1), above)).isInstanceOf(RejectedException.class);
+    assertThat(fence.multi(writer(1), List.of(Op.setData(scope.data, new byte[largest], 0))))
+        .hasSize(1);
+
+    scope.client.getClientConfig().setProperty("jute.maxbuffer", "2000000");
+    assertThatThrownBy(() -> scope.direct.multi(writer(1), above))
+        .isInstanceOf(OutcomeUnknownException.class);
   }
 
   @Test
