@@ -34,6 +34,10 @@ final class MongoUri {
   static final String PASSWORD = "INCUMBENT_MONGODB_PASSWORD";
 
   private static final System.Logger LOG = System.getLogger(MongoUri.class.getName());
+
+  /** The driver's default. Connections are opened only when they are needed. */
+  private static final int MAX_CONNECTIONS = 100;
+
   private static final String CA = "tlsCAFile";
   private static final String IDENTITY = "tlsCertificateKeyFile";
   private static final Pattern OPTION = Pattern.compile("[?&;](\\w+)=([^&;]*)");
@@ -167,6 +171,8 @@ final class MongoUri {
     return MongoClientSettings.builder()
         .applicationName("incumbent")
         .applyConnectionString(parsed)
+        // The URI's sizes are meant for the application. A change stream keeps one connection.
+        .applyToConnectionPoolSettings(pool -> pool.minSize(0).maxSize(MAX_CONNECTIONS))
         .applyToSslSettings(ssl -> tls.ifPresent(it -> ssl.enabled(true).context(it)))
         .compressorList(compressors)
         .timeout(Math.max(1, timeout.toMillis()), MILLISECONDS)

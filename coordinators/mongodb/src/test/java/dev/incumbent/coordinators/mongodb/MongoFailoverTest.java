@@ -2,7 +2,9 @@ package dev.incumbent.coordinators.mongodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.BackendReport.Durability;
 import dev.incumbent.election.CampaignConfig;
@@ -14,9 +16,16 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.store.LeaseStore;
+import dev.incumbent.store.StoredRecord;
 import dev.incumbent.testing.Await;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +70,47 @@ final class MongoFailoverTest {
       assertThat(report.durability()).isEqualTo(Durability.AT_RISK);
       assertThat(report.remedy()).contains("replicaSet=rs ");
       assertThatThrownBy(secondary::clusterId).hasMessageContaining("replicaSet=rs ");
+    }
+  }
+
+  @Test
+  void namesTheMissingMemberOfASetWithAnArbiter() throws Exception {
+    List<MongoServer> members = new ArrayList<>();
+    try {
+      for (int i = 0; i < 3; i++) {
+        members.add(new MongoServer("--replSet", "rs"));
+        members.get(i).launch();
+      }
+      members.get(0).initiate(members, members.get(2));
+      String url = "mongodb://" + members.get(0).host() + "/elections?replicaSet=rs";
+      try (LeaseStore store = MongoStores.open(url, Duration.ofSeconds(3))) {
+        Await.until(() -> catchThrowable(store::ping) == null);
+        boolean isFirst = MongoServer.isPrimary(members.get(0).run(new Document("hello", 1)));
+        MongoServer secondary = members.get(isFirst ? 1 : 0);
+        secondary.stop();
+        Await.until(
+            () ->
+                String.valueOf(catchThrowable(store::ping))
+                    .matches("(?s).*no majority .* arbiter .* " + secondary.host() + "\\. .*"));
+      }
+    } finally {
+      members.forEach(MongoServer::stop);
+    }
+  }
+
+  @Test
+  void writesWithAUriThatLimitsThePoolToOneConnection() throws Exception {
+    MongoServer server = MongoServer.shared();
+    String url = server.url(server.port(), MongoServer.newDatabase()) + "&maxPoolSize=1";
+    try (MongoLeaseStore store = MongoStores.open(url, Duration.ofSeconds(3))) {
+      Queue<ElectionName> changes = new ConcurrentLinkedQueue<>();
+      store.onChange(changes::add);
+      AtomicInteger names = new AtomicInteger();
+      StoredRecord record = new StoredRecord(1, 1, "a", Bytes.EMPTY);
+      Await.until(
+          () ->
+              store.compareAndSet(new ElectionName("e" + names.incrementAndGet()), 0, record)
+                  && changes.size() > 3);
     }
   }
 

@@ -84,11 +84,14 @@ public final class MongoServer implements StoreServer {
     return "db" + UUID.randomUUID().toString().replace("-", "");
   }
 
-  void initiate(List<MongoServer> servers) {
+  void initiate(List<MongoServer> servers, MongoServer... arbiters) {
     List<Document> members = new ArrayList<>();
     for (MongoServer server : servers) {
       server.await("listens", hello -> true);
-      members.add(new Document("_id", members.size()).append("host", server.host()));
+      members.add(
+          new Document("_id", members.size())
+              .append("host", server.host())
+              .append("arbiterOnly", List.of(arbiters).contains(server)));
     }
     Document settings =
         new Document("electionTimeoutMillis", 3_000).append("heartbeatIntervalMillis", 500);
