@@ -10,6 +10,7 @@ import com.mongodb.ReadConcern;
 import com.mongodb.ReadPreference;
 import com.mongodb.TransactionOptions;
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
 import dev.incumbent.coordinators.mongodb.MongoConnection;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
@@ -35,13 +36,22 @@ final class MongoTransaction<T> {
   private static final int MAX_DOUBLINGS = 6;
 
   /** The server's default limit for a transaction. The lease is none, because it is renewed. */
-  private static final long LIFETIME_MILLIS = 60_000;
+  private static final long COMMIT_MILLIS = 60_000;
+
+  /** The innermost transaction whose work the thread is running. */
+  private static final ThreadLocal<@Nullable MongoTransaction<?>> OPEN = new ThreadLocal<>();
 
   private final FenceDocuments documents;
+  private final MongoClient client;
   private final SessionSlots slots;
   private final WriterIdentity writer;
   private final Duration timeout;
   private final Function<ClientSession, T> work;
+  private final @Nullable MongoTransaction<?> outer = OPEN.get();
+
+  // Both belong to the current attempt, and are valid while its work runs.
+  private @Nullable Slot running;
+  private @Nullable Throwable nestedFailure;
 
   /**
    * @param timeout limits the retries, and each request outside the transaction
@@ -53,13 +63,57 @@ final class MongoTransaction<T> {
       Duration timeout,
       Function<ClientSession, T> work) {
     this.documents = documents;
+    try {
+      this.client = documents.client();
+    } catch (MongoException e) {
+      throw documents.notApplied("checked", e);
+    }
     this.slots = slots;
     this.writer = writer;
     this.timeout = timeout;
     this.work = work;
   }
 
+  /** Returns the transaction on this client whose work the calling thread is running. */
+  static Optional<MongoTransaction<?>> findOpen(MongoClient client) {
+    for (MongoTransaction<?> open = OPEN.get(); open != null; open = open.outer) {
+      if (open.client.equals(client)) {
+        return Optional.of(open);
+      }
+    }
+    return Optional.empty();
+  }
+
+  static boolean isAnyOpen() {
+    return OPEN.get() != null;
+  }
+
+  ClientSession session() {
+    return Objects.requireNonNull(running).session();
+  }
+
   T run() {
+    Optional<MongoTransaction<?>> open = findOpen(client);
+    return open.isPresent() ? join(open.get()) : runWithRetries();
+  }
+
+  private T join(MongoTransaction<?> open) {
+    if (!open.documents.where().equals(documents.where())
+        || !open.writer.grant().equals(writer.grant())) {
+      throw new IllegalStateException(
+          ("a transaction of %s was started inside one of another fence or leadership, whose"
+                  + " rollback would not undo it. Run one after the other")
+              .formatted(documents.where()));
+    }
+    try {
+      return work.apply(open.session());
+    } catch (Throwable e) {
+      open.nestedFailure = e;
+      throw e;
+    }
+  }
+
+  private T runWithRetries() {
     long firstFailureNanos = 0;
     for (int failures = 0; ; failures++) {
       try {
@@ -118,14 +172,29 @@ final class MongoTransaction<T> {
 
   private T runWork(Slot slot) {
     long number = slot.server().getTransactionNumber();
+    running = slot;
+    nestedFailure = null;
+    OPEN.set(this);
     T result;
     try {
       result = work.apply(slot.session());
     } catch (RuntimeException e) {
       requireStillOpen(slot, number, e);
       throw e;
+    } finally {
+      if (outer == null) {
+        OPEN.remove();
+      } else {
+        OPEN.set(outer);
+      }
     }
     requireStillOpen(slot, number, null);
+    if (nestedFailure != null) {
+      throw new IllegalStateException(
+          "the transaction was rolled back, because a nested one failed and cannot be undone alone."
+              + " Let its exception propagate",
+          nestedFailure);
+    }
     return result;
   }
 
@@ -153,16 +222,7 @@ final class MongoTransaction<T> {
     try {
       while (true) {
         requireLease();
-        session.startTransaction(
-            TransactionOptions.builder()
-                .readPreference(ReadPreference.primary())
-                .readConcern(ReadConcern.SNAPSHOT)
-                .writeConcern(MongoConnection.DURABLE)
-                .timeout(
-                    Objects.requireNonNullElse(
-                        documents.client().getTimeout(MILLISECONDS), LIFETIME_MILLIS),
-                    MILLISECONDS)
-                .build());
+        session.startTransaction(options());
         check(documents.findHead(session));
         if (documents.lockSlot(session)) {
           return;
@@ -175,6 +235,16 @@ final class MongoTransaction<T> {
       RuntimeException failure = documents.notApplied("checked", e);
       throw isTransient(e) ? failure : explain(failure);
     }
+  }
+
+  /** With a timeout here, the driver would ignore the application's maxTime and socket timeout. */
+  private TransactionOptions options() {
+    return TransactionOptions.builder()
+        .readPreference(ReadPreference.primary())
+        .readConcern(ReadConcern.SNAPSHOT)
+        .writeConcern(MongoConnection.DURABLE)
+        .maxCommitTime(client.getTimeout(MILLISECONDS) == null ? COMMIT_MILLIS : null, MILLISECONDS)
+        .build();
   }
 
   private void check(Optional<FenceState> head) {
@@ -228,6 +298,6 @@ final class MongoTransaction<T> {
   }
 
   private void requireLease() {
-    var unused = writer.requireMillisLeft("nothing was committed");
+    var unused = writer.requireMillisLeft("the fenced transaction was not committed");
   }
 }

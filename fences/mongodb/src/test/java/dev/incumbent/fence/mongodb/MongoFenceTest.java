@@ -7,11 +7,15 @@ import static dev.incumbent.fence.mongodb.MongoScope.EFFECTS;
 import static dev.incumbent.fence.mongodb.MongoScope.SCOPE;
 import static dev.incumbent.fence.mongodb.MongoScope.SPACE;
 import static dev.incumbent.fence.mongodb.MongoScope.claim;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.mongodb.MongoException;
+import com.mongodb.MongoExecutionTimeoutException;
+import com.mongodb.MongoOperationTimeoutException;
 import com.mongodb.client.ClientSession;
 import dev.incumbent.coordinators.mongodb.MongoServer;
 import dev.incumbent.error.LeadershipLostException;
@@ -21,6 +25,7 @@ import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.ManagedFence;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
@@ -197,6 +202,69 @@ class MongoFenceTest {
     assertThatThrownBy(() -> scope.transaction(ending, slow))
         .isInstanceOf(LeadershipLostException.class);
     assertThat(scope.effects()).isEmpty();
+  }
+
+  @Test
+  void aNestedCallJoinsTheTransaction() {
+    MongoFence same = scope.open();
+    Consumer<ClientSession> nesting =
+        outer -> {
+          assertThat(same.isInTransaction()).isTrue();
+          ClientSession inner = same.transaction(WriterIdentity.of(claim(1)), it -> it);
+          assertThat(inner).isSameAs(outer);
+          scope.write(claim(1), "nested");
+        };
+    Consumer<ClientSession> failing =
+        session -> {
+          throw new IllegalStateException("mine");
+        };
+    assertThatThrownBy(() -> scope.transaction(claim(1), nesting.andThen(failing)))
+        .hasMessage("mine");
+    Consumer<ClientSession> swallowing =
+        session -> catchThrowable(() -> scope.transaction(claim(1), nesting.andThen(failing)));
+    assertThatThrownBy(() -> scope.transaction(claim(1), swallowing))
+        .hasMessageContaining("a nested one failed")
+        .hasRootCauseMessage("mine");
+    assertThat(scope.effects()).isEmpty();
+
+    scope.transaction(claim(1), nesting);
+    assertThat(scope.effects()).containsExactly("nested");
+    assertThat(same.isInTransaction()).isFalse();
+  }
+
+  @Test
+  void rejectsANestedCallOfAnotherFenceOrGrantOnlyOnTheSameClient() throws Exception {
+    MongoFence other = MongoFence.of(scope.client, scope.database, SCOPE + "2");
+    WriterIdentity writer = WriterIdentity.of(claim(1));
+    assertThatThrownBy(() -> scope.transaction(claim(1), it -> other.transaction(writer, s -> 1)))
+        .hasMessageContaining("inside one of another fence or leadership");
+    assertThatThrownBy(() -> scope.transaction(claim(1), it -> scope.write(claim(2), "x")))
+        .hasMessageContaining("inside one of another fence or leadership");
+    try (MongoScope second = MongoScope.create()) {
+      second.fence.claim(claim(1));
+      scope.transaction(claim(1), it -> second.write(claim(1), "elsewhere"));
+      assertThat(second.effects()).containsExactly("elsewhere");
+    }
+  }
+
+  @Test
+  void appliesTheApplicationsTimeLimits() throws Exception {
+    scope.collection(EFFECTS).insertOne(new Document());
+    Document slow = new Document("$where", "sleep(20000) || true");
+    assertThatThrownBy(
+            () ->
+                scope.transaction(
+                    claim(1),
+                    it -> scope.collection(EFFECTS).find(it, slow).maxTime(1, SECONDS).first()))
+        .isInstanceOf(MongoExecutionTimeoutException.class);
+    String url = MongoServer.shared().url() + "&timeoutMS=5000";
+    try (MongoScope limited = new MongoScope(url, scope.database)) {
+      assertThatThrownBy(
+              () ->
+                  limited.transaction(
+                      claim(1), it -> limited.collection(EFFECTS).find(it, slow).first()))
+          .isInstanceOf(MongoOperationTimeoutException.class);
+    }
   }
 
   @Test
