@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The coordinator and the fence behind Pgpool-II, configured as the checklist requires. */
+/** The coordinator and the fence behind Pgpool-II, with its default setting. */
 @Tag("spring")
 @Tag("pools")
 class PgpoolTest {
   @Test
   void s3_onlyAHealthyCallStoresItsWrites(@TempDir Path directory) throws Exception {
     PostgresServer server = PostgresServer.begin();
-    try (Pgpool pgpool = Pgpool.start(server, directory, "off");
+    try (Pgpool pgpool = Pgpool.start(server, directory, "on");
         Replica replica = Replica.start(List.of(Transfers.class), "a", pgpool.url())) {
       Transfers transfers = replica.bean(Transfers.class);
       JdbcTemplate jdbc = replica.bean(JdbcTemplate.class);

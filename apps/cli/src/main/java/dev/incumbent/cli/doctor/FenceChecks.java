@@ -65,8 +65,8 @@ final class FenceChecks {
           ? Finding.ok(Check.PGPOOL, "failover_on_backend_shutdown = off")
           : Finding.warn(
               Check.PGPOOL,
-              "failover_on_backend_shutdown = on: when a claim terminates a frozen leader's"
-                  + " session, Pgpool-II detaches the primary for every client",
+              "failover_on_backend_shutdown = on: a claim terminates no session, so a fenced"
+                  + " transaction is rolled back if it is idle for longer than the remaining lease",
               "Set it to off in pgpool.conf, and enable Pgpool-II's health check.");
     }
   }

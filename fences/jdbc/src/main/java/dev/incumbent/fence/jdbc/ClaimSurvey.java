@@ -123,16 +123,33 @@ final class ClaimSurvey {
     }
     if (reach == null && config.claims() == config.writes()) {
       // Another instance made the claim. Claims use this data source, so inspect this connection.
-      var unused = learnReach(writes);
+      if (probe(writes)) {
+        var unused = learnReach(writes);
+      } else {
+        startRefresh();
+      }
     }
     if (mayDropIdleLimit()
         && System.nanoTime() - nextRefreshNanos >= 0
-        && !claimer.equals(writes.getMetaData().getUserName())
-        && refreshing.compareAndSet(false, true)
+        && !claimer.equals(writes.getMetaData().getUserName())) {
+      startRefresh();
+    }
+    return evictableCondition();
+  }
+
+  /** Returns false if the probe for Pgpool-II is due, but the writer's transaction has started. */
+  boolean probe(Connection writes) throws SQLException {
+    boolean isDue =
+        reach == null && config.claims() == config.writes() && !config.keepIdleTimeout();
+    return !(isDue && dialects.of(writes) instanceof PostgresFenceDialect postgres)
+        || postgres.pgpool.findDetaches(writes).isPresent();
+  }
+
+  private void startRefresh() {
+    if (refreshing.compareAndSet(false, true)
         && !FenceDatabase.tryExecute(threads, this::refreshReach)) {
       refreshing.set(false);
     }
-    return evictableCondition();
   }
 
   /** An SQL condition that is true in the sessions that claims are known to be able to end. */

@@ -24,7 +24,8 @@ import javax.sql.DataSource;
  *
  * <p>Not guaranteed: that the predecessor does not open a new session or use an unmarked one. To
  * prevent that, kill its process first or revoke its login. What it has already committed is not
- * undone.
+ * undone. Behind a Pgpool-II with {@code failover_on_backend_shutdown}, it terminates nothing, and
+ * only waits.
  *
  * <p>Threads: thread-safe. A call blocks until the sessions are gone or the action times out.
  *
@@ -35,11 +36,11 @@ public final class DatabaseSessions implements FencingAction {
   private static final String MARK = "incumbent-";
   private static final long LOOK_MILLIS = 10;
   private static final String END =
-      "SELECT pid, pg_terminate_backend(pid) FROM pg_stat_activity"
-          + " WHERE application_name = ? AND pid <> pg_backend_pid()";
+      "SELECT %s FROM pg_stat_activity" + " WHERE application_name = ? AND pid <> pg_backend_pid()";
 
   private final DataSource dataSource;
   private final DialectSource dialects = new DialectSource(Optional.empty());
+  private final PgpoolProbe pgpool = new PgpoolProbe();
 
   private DatabaseSessions(DataSource dataSource) {
     this.dataSource = dataSource;
@@ -76,21 +77,26 @@ public final class DatabaseSessions implements FencingAction {
   public void fence(FencingTarget target) throws SQLException, InterruptedException {
     try (BorrowedConnection borrowed = BorrowedConnection.of(dataSource, dialects, true)) {
       requirePostgres(borrowed.connection());
-      int left = end(borrowed.connection(), target);
+      boolean onlyWaits = pgpool.forbidsTermination(borrowed.connection());
+      String sql = END.formatted(onlyWaits ? "pid" : "pg_terminate_backend(pid)");
+      int left = end(borrowed.connection(), sql, target);
       while (left > 0) {
         if (target.remaining().get().toMillis() < 1) {
           throw new SQLException(
-              left + " of the predecessor's database sessions have not ended yet");
+              left
+                  + " of the predecessor's database sessions have not ended yet"
+                  + (onlyWaits ? ", and " + PgpoolProbe.OBSTACLE + ". " + PgpoolProbe.REMEDY : ""));
         }
         Thread.sleep(LOOK_MILLIS);
-        left = end(borrowed.connection(), target);
+        left = end(borrowed.connection(), sql, target);
       }
     }
   }
 
   /** Asks the server to terminate the predecessor's sessions, and returns how many it found. */
-  private static int end(Connection connection, FencingTarget target) throws SQLException {
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, END)) {
+  private static int end(Connection connection, String sql, FencingTarget target)
+      throws SQLException {
+    try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql)) {
       statement.setQueryTimeout((int) Math.max(1, target.remaining().get().toSeconds()));
       statement.setString(1, MARK + target.predecessor().grant());
       int found = 0;

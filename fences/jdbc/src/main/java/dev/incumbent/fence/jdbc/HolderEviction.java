@@ -92,6 +92,12 @@ final class HolderEviction implements Runnable {
     }
     try (BorrowedConnection borrowed = database.borrowForEviction()) {
       FenceDialect dialect = database.dialects().of(borrowed.connection());
+      if (dialect instanceof PostgresFenceDialect postgres
+          && postgres.pgpool.forbidsTermination(borrowed.connection())) {
+        trouble = "; " + PgpoolProbe.OBSTACLE + ", so the claim waits for the idle timeout";
+        isFailing = true;
+        return;
+      }
       do {
         // On another server, the waiting session's id would be that of an unrelated one.
         if (!(dialect instanceof MysqlFenceDialect) || borrowed.server().equals(attempt.server())) {

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
+import org.postgresql.core.QueryExecutor;
 import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PgStatement;
@@ -30,6 +31,20 @@ final class PostgresDriver {
 
   static boolean isBehind(Connection connection) {
     return find(connection) != null;
+  }
+
+  /**
+   * Returns a query's first value. It uses the simple protocol, and starts no transaction. Call it
+   * only if the driver {@link #isBehind} the connection.
+   */
+  static @Nullable String querySimply(Connection connection, String sql) throws SQLException {
+    try (Statement statement = Objects.requireNonNull(find(connection)).createStatement()) {
+      int flags = QueryExecutor.QUERY_EXECUTE_AS_SIMPLE | QueryExecutor.QUERY_SUPPRESS_BEGIN;
+      boolean hasRows = ((PgStatement) statement).executeWithFlags(sql, flags);
+      return hasRows && statement.getResultSet().next()
+          ? statement.getResultSet().getString(1)
+          : null;
+    }
   }
 
   /** Whether the driver would prepare the statement again. Roll back before this call. */

@@ -117,6 +117,11 @@ public final class DriverConnections {
     return findSocket(physical(connection)).isPresent();
   }
 
+  /** The port of this end of the connection's socket; −1 if it is unknown. */
+  public static int localPort(Connection connection) {
+    return findSocket(physical(connection)).map(Socket::getLocalPort).orElse(-1);
+  }
+
   /** Whether the AWS wrapper restores the session's settings when it is closed, with no timeout. */
   public static boolean resetsOnClose(Connection connection) {
     // Tomcat's pool unwraps only one layer, whichever type it is asked for.
