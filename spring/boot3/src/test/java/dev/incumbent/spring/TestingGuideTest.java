@@ -3,6 +3,8 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.TableProtection;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.shards.Shard;
@@ -16,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -28,6 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.transaction.annotation.Transactional;
@@ -58,6 +62,31 @@ class TestingGuideTest {
   @Test
   void cachedContextsShareAnH2Database() throws Exception {
     runCachedContexts(Replica.memory("guide" + UUID.randomUUID()) + ";USER=sa");
+  }
+
+  @Test
+  void s14_permittedWorkWritesAProtectedTable() throws Exception {
+    PostgresServer server = PostgresServer.begin();
+    url = server.url(server.port());
+    DataSource database = new DriverManagerDataSource(url);
+    FencedDataSource.of(database).create();
+    JdbcTemplate outside = new JdbcTemplate(database);
+    outside.execute("CREATE TABLE entry (what VARCHAR(20))");
+    outside.execute(TableProtection.of("entry").locks("orders").job("job").job("failing").sql());
+    TestContext context = new TestContextManager(UserTests.class).getTestContext();
+    try {
+      run(new UserTests());
+      Work work = context.getApplicationContext().getBean(Work.class);
+      work.locked();
+
+      assertThatThrownBy(work::leaderOnly).hasStackTraceContaining("has no grant");
+      assertThatThrownBy(work::plain).hasStackTraceContaining("has no grant");
+      assertThat(outside.queryForList("SELECT what FROM entry", String.class))
+          .containsExactly("job", "locked");
+    } finally {
+      context.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+      server.stop();
+    }
   }
 
   private static void runCachedContexts(String database) throws Exception {
@@ -155,6 +184,16 @@ class TestingGuideTest {
     @Transactional
     void leaderOnly() {
       jdbc.update("INSERT INTO entry VALUES ('leader')");
+    }
+
+    @ClusterLock(name = "orders", key = "1")
+    void locked() {
+      assertThatThrownBy(() -> jdbc.execute("SELECT 1 / 0")).hasMessageContaining("by zero");
+      jdbc.update("INSERT INTO entry VALUES ('locked')");
+    }
+
+    void plain() {
+      jdbc.update("INSERT INTO entry VALUES ('plain')");
     }
 
     @ClusterJob(name = "job", cron = "* * * * * *")

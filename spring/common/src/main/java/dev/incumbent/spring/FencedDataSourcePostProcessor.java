@@ -30,6 +30,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -58,10 +59,11 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     targetUsers.accept(bean, beanName);
-    if (!(bean instanceof DataSource pool)
-        || bean instanceof FencedDataSource
-        || !database.getObject().wantsFence()) {
+    if (!(bean instanceof DataSource pool) || bean instanceof FencedDataSource) {
       return bean;
+    }
+    if (!database.getObject().wantsFence()) {
+      return forTests(pool, beanName);
     }
     Optional<String> chosen = database.getObject().findName();
     boolean isChosen = chosen.filter(beanName::equals).isPresent();
@@ -83,6 +85,18 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartIni
       }
     }
     return isChosen ? around(pool) : bean;
+  }
+
+  /** Only PostgreSQL has protected tables. */
+  private DataSource forTests(DataSource pool, String beanName) {
+    if (!database.getObject().properties().isUnfencedTest()
+        || !ClassUtils.isPresent("org.postgresql.Driver", null)
+        || database.getObject().findName().filter(beanName::equals).isEmpty()) {
+      return pool;
+    }
+    TestTableAccess access = new TestTableAccess(pool);
+    afterStartup(access::findTables);
+    return ofSameType(pool, access::dataSource);
   }
 
   private DataSource fenceTarget(TransactionAwareBean aware, DataSource bean) {
