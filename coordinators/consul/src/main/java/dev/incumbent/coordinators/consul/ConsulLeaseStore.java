@@ -6,6 +6,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
@@ -128,8 +129,9 @@ final class ConsulLeaseStore implements LeaseStore {
       cluster.requireRecordOf(found.cluster(), key, limit);
       return Optional.of(found);
     } catch (IllegalArgumentException e) {
-      throw agent.unavailable(
-          "key '"
+      throw new StoreDeniedException(
+          agent.label()
+              + ": key '"
               + key
               + "' does not contain an election record ("
               + e.getMessage()

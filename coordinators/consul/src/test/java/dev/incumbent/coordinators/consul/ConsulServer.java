@@ -190,6 +190,10 @@ final class ConsulServer implements StoreServer {
     run("kv", "delete", new ElectionKeys(prefix + "/elections/").of(election));
   }
 
+  void damage(String prefix, ElectionName election) throws Exception {
+    run("kv", "put", new ElectionKeys(prefix + "/elections/").of(election), "foreign");
+  }
+
   void restore(Path file) throws Exception {
     run("snapshot", "restore", file.toString());
   }

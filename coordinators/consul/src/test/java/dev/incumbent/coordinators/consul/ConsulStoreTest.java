@@ -33,6 +33,7 @@ final class ConsulStoreTest extends LeaseStoreKit {
     return StoreUnderTest.at(
             server.port(), (port, callTimeout) -> Stores.open(port, prefix, callTimeout))
         .deletedBy(election -> server.delete(prefix, election))
+        .damagedBy(election -> server.damage(prefix, election))
         .rotatedBy(
             () -> rotate(prefix),
             file ->

@@ -20,6 +20,7 @@ import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.store.internal.ListedNames;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -181,12 +182,9 @@ final class DynamoLeaseStore implements LeaseStore {
       return Optional.ofNullable(item.get(name)).map(type).orElseThrow();
     } catch (NoSuchElementException | NumberFormatException e) {
       String key = item.getOrDefault(DynamoTable.SORT_KEY, fromS("")).s();
-      throw table
-          .failure(
-              FailureCode.UNAVAILABLE,
-              "item '%s' has no valid '%s': delete it, or choose another prefix"
-                  .formatted(key, name))
-          .toException();
+      String why = "item '%s' has no valid '%s': delete it, or choose another prefix";
+      throw new StoreDeniedException(
+          table.failure(FailureCode.UNAVAILABLE, why.formatted(key, name)).message());
     }
   }
 
@@ -232,6 +230,10 @@ final class DynamoLeaseStore implements LeaseStore {
 
   @Override
   public List<ElectionName> list(String prefix, String after, int limit) {
+    return ListedNames.page(after, limit, (last, wanted) -> keys(prefix, last, wanted));
+  }
+
+  private List<String> keys(String prefix, String after, int limit) {
     if (isBefore(prefix + LAST, after)) {
       return List.of();
     }
@@ -241,7 +243,6 @@ final class DynamoLeaseStore implements LeaseStore {
         .map(key -> key.substring(ELECTIONS.length()))
         .filter(name -> !name.equals(after))
         .limit(limit)
-        .map(ElectionName::new)
         .toList();
   }
 

@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.etcd;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.store.internal.ListedNames;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
@@ -67,15 +68,7 @@ final class EtcdLayout {
 
   /** The election of a key; empty if Incumbent did not create the key. */
   Optional<ElectionName> name(ByteSequence key) {
-    return name(text(key));
-  }
-
-  private static Optional<ElectionName> name(String text) {
-    try {
-      return Optional.of(new ElectionName(text));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return ListedNames.parse(text(key));
   }
 
   static ByteSequence clusterValue(String id, String election) {
@@ -89,7 +82,7 @@ final class EtcdLayout {
   /** The most recently written election; empty if there has been no write. */
   static Optional<ElectionName> written(ByteSequence clusterValue) {
     String[] parts = utf8(clusterValue).split(" ", 2);
-    return parts.length < 2 ? Optional.empty() : name(parts[1]);
+    return parts.length < 2 ? Optional.empty() : ListedNames.parse(parts[1]);
   }
 
   static ByteSequence recordValue(StoredRecord record) {

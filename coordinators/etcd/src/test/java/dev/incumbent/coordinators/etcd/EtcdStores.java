@@ -31,7 +31,8 @@ final class EtcdStores {
   static StoreUnderTest underTest(EtcdServer server) {
     String prefix = "/" + UUID.randomUUID();
     return StoreUnderTest.at(
-        server.port(), (port, call) -> open("etcd://127.0.0.1:" + port + prefix, call));
+            server.port(), (port, call) -> open("etcd://127.0.0.1:" + port + prefix, call))
+        .damagedBy(election -> server.ctl("put", prefix + "/election:" + election, "foreign"));
   }
 
   static EtcdLeaseStore open(String uri) {

@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.jdbc;
 import dev.incumbent.client.store.RangeScans.NameRange;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.store.internal.ListedNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -10,6 +11,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A query for the names in one range of the primary key. Each instance is used once.
@@ -85,27 +87,43 @@ final class NameQuery {
   }
 
   List<ElectionName> list(Connection connection, int offset, int limit) throws SQLException {
-    return run(connection, " ORDER BY election LIMIT " + limit + " OFFSET " + offset);
+    return ListedNames.page(
+        after,
+        limit,
+        (last, wanted) -> {
+          String order = " ORDER BY election LIMIT " + wanted;
+          return last.equals(after)
+              ? keys(connection, order + " OFFSET " + offset)
+              : keys(connection, " AND election > ?" + order, last);
+        });
   }
 
   List<ElectionName> run(Connection connection, String clauses) throws SQLException {
+    return keys(connection, clauses).stream()
+        .flatMap(it -> ListedNames.parse(it).stream())
+        .toList();
+  }
+
+  private List<String> keys(Connection connection, String clauses, String... more)
+      throws SQLException {
+    List<String> values = Stream.concat(parameters.stream(), Stream.of(more)).toList();
     String query =
         "SELECT election FROM incumbent_election WHERE "
             + String.join(" AND ", conditions)
             + clauses;
     try (PreparedStatement statement = connection.prepareStatement(dialect.list(query, timeouts))) {
-      for (int i = 0; i < parameters.size(); i++) {
-        statement.setString(i + 1, parameters.get(i));
+      for (int i = 0; i < values.size(); i++) {
+        statement.setString(i + 1, values.get(i));
       }
       statement.execute();
       if (dialect instanceof PostgresStoreDialect) {
         // The first result is that of the settings.
         statement.getMoreResults();
       }
-      List<ElectionName> names = new ArrayList<>();
+      List<String> names = new ArrayList<>();
       try (ResultSet rows = statement.getResultSet()) {
         while (rows.next()) {
-          names.add(new ElectionName(rows.getString(1)));
+          names.add(rows.getString(1));
         }
       }
       return names;

@@ -54,10 +54,15 @@ abstract class StoreContract extends LeaseStoreKit {
   protected final StoreUnderTest store() throws Exception {
     String url = emptyDatabase();
     StoreUnderFaults.Deletion deletion = election -> Stores.delete(url, election);
+    StoreUnderTest.Damage damage =
+        election ->
+            Stores.execute(
+                url, "UPDATE incumbent_election SET body = '' WHERE election = '" + election + "'");
     Matcher server = SERVER.matcher(url);
     if (!server.find()) {
       return StoreUnderTest.local((port, call) -> open(url, new StoreTimeouts(call)))
-          .deletedBy(deletion);
+          .deletedBy(deletion)
+          .damagedBy(damage);
     }
     String own = server.group();
     StoreUnderTest underTest =
@@ -65,7 +70,8 @@ abstract class StoreContract extends LeaseStoreKit {
                 Integer.parseInt(server.group(1)),
                 (port, call) ->
                     open(url.replace(own, "//127.0.0.1:" + port), new StoreTimeouts(call)))
-            .deletedBy(deletion);
+            .deletedBy(deletion)
+            .damagedBy(damage);
     String anonymous = url.replaceAll("user=\\w+&password=[\\w-]+", "user=rotated");
     return underTest.rotatedBy(
         this::rotate,
@@ -220,6 +226,21 @@ abstract class StoreContract extends LeaseStoreKit {
   final void listsByAnyPrefix() throws Exception {
     try (JdbcLeaseStore store = open(emptyDatabase(), Stores.PATIENT)) {
       Prefixes.check(store);
+    }
+  }
+
+  @Test
+  void fillsAPageDespiteRowsWithInvalidNames() throws Exception {
+    String url = emptyDatabase();
+    try (JdbcLeaseStore store = open(url, new StoreTimeouts(Duration.ofSeconds(30)))) {
+      var unused = store.clusterId();
+      for (String name : List.of("a", "b", "c", "d")) {
+        var stored = new StoredRecord(1, 0, "", Bytes.utf8(name));
+        assertThat(store.compareAndSet(new ElectionName(name), 0, stored)).isTrue();
+      }
+      Stores.execute(url, "UPDATE incumbent_election SET election = ' b' WHERE election = 'b'");
+
+      assertThat(store.list("", "", 2)).extracting(ElectionName::value).containsExactly("a", "c");
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.spi.ForeignHolder;
 import dev.incumbent.store.LeaseStore;
@@ -152,15 +153,22 @@ final class KubernetesLeaseStore implements LeaseStore {
     try {
       return seenLeases.see(election, lease.map(LeaseView::of).orElse(LeaseView.NONE));
     } catch (IllegalArgumentException e) {
-      throw ApiErrors.unreadable("the record of election '" + election + "'", e);
+      throw damaged(election, e);
     }
+  }
+
+  private static StoreDeniedException damaged(ElectionName election, IllegalArgumentException e) {
+    return new StoreDeniedException(
+        "cannot read the record of election '%s': %s. Repair or delete Lease %s"
+            .formatted(election, e.getMessage(), LeaseNames.of(election)),
+        e);
   }
 
   private static StoredRecord stored(ElectionName election, Lease lease, LeaseView view) {
     try {
       return LeaseFormat.stored(lease, view);
     } catch (IllegalArgumentException e) {
-      throw ApiErrors.unreadable("the record of election '" + election + "'", e);
+      throw damaged(election, e);
     }
   }
 

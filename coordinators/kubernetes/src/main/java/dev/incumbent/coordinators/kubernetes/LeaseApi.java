@@ -5,6 +5,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.store.internal.ListedNames;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodList;
@@ -201,10 +202,11 @@ final class LeaseApi {
       String last = "";
       for (Lease lease : page.getItems()) {
         last = lease.getMetadata().getName();
-        Optional<String> name =
+        Optional<ElectionName> name =
             LeaseFormat.annotation(lease, LeaseFormat.ELECTION)
-                .filter(it -> it.startsWith(prefix) && it.compareTo(after) > 0);
-        name.ifPresent(it -> found.add(new ElectionName(it)));
+                .filter(it -> it.startsWith(prefix) && it.compareTo(after) > 0)
+                .flatMap(ListedNames::parse);
+        name.ifPresent(found::add);
         inOrder += name.isPresent() && LeaseNames.isBeyondReserved(last) ? 1 : 0;
       }
       String rest = Optional.ofNullable(page.getMetadata().getContinue()).orElse("");

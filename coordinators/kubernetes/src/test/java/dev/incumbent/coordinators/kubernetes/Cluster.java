@@ -42,10 +42,19 @@ interface Cluster {
   default StoreUnderTest emptyStore() throws Exception {
     String namespace = newNamespace();
     return StoreUnderTest.at(
-        port(),
-        (at, callTimeout) ->
-            KubernetesLeaseStore.open(
-                KubernetesAddress.of(URI.create(url(at, namespace))), callTimeout));
+            port(),
+            (at, callTimeout) ->
+                KubernetesLeaseStore.open(
+                    KubernetesAddress.of(URI.create(url(at, namespace))), callTimeout))
+        .damagedBy(
+            election -> {
+              try (KubernetesClient client = client()) {
+                var lease =
+                    client.leases().inNamespace(namespace).withName(LeaseNames.of(election)).get();
+                lease.getMetadata().getAnnotations().put(LeaseFormat.VERSION, "foreign");
+                client.resource(lease).update();
+              }
+            });
   }
 
   /** A client of the library's own. */

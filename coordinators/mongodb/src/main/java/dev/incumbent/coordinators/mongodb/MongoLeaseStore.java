@@ -29,6 +29,7 @@ import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.store.internal.ListedNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,6 +234,10 @@ final class MongoLeaseStore implements LeaseStore {
 
   @Override
   public List<ElectionName> list(String prefix, String after, int limit) {
+    return ListedNames.page(after, limit, (last, wanted) -> keys(prefix, last, wanted));
+  }
+
+  private List<String> keys(String prefix, String after, int limit) {
     return reading(
         () ->
             records()
@@ -245,7 +250,6 @@ final class MongoLeaseStore implements LeaseStore {
                 .into(new ArrayList<>())
                 .stream()
                 .takeWhile(name -> name.startsWith(prefix))
-                .map(ElectionName::new)
                 .toList());
   }
 
@@ -283,9 +287,9 @@ final class MongoLeaseStore implements LeaseStore {
       requireNoDenial(e);
       throw unavailable(connection.describe(e), e);
     } catch (BsonInvalidOperationException e) {
-      throw unavailable(
-          "a document in %s is not an election record (%s): delete it"
-              .formatted(COLLECTION, e.getMessage()),
+      throw new StoreDeniedException(
+          "%s: a document in %s is not an election record (%s): delete it"
+              .formatted(connection.label(), COLLECTION, e.getMessage()),
           e);
     }
   }

@@ -4,6 +4,7 @@ import dev.incumbent.kit.store.LeaseStoreKit;
 import dev.incumbent.kit.store.StoreUnderTest;
 import dev.incumbent.spi.CoordinatorUri;
 import java.util.Map;
+import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 
 /** Records in a real MongoDB, with one database per store. */
@@ -16,6 +17,13 @@ final class MongoStoreTest extends LeaseStoreKit {
     return StoreUnderTest.at(
             server.port(), (port, timeout) -> MongoStores.open(server.url(port, database), timeout))
         .deletedBy(name -> MongoStores.delete(server.url(server.port(), database), name.value()))
+        .damagedBy(
+            name -> {
+              Document key = new Document("_id", name.value());
+              var unused =
+                  MongoStores.edit(
+                      server.url(server.port(), database), it -> it.replaceOne(key, key));
+            })
         .rotatedBy(
             () -> server.rotate(database),
             file ->

@@ -16,6 +16,7 @@ import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.store.internal.ListedNames;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
@@ -217,6 +218,10 @@ final class RedisLeaseStore implements LeaseStore {
 
   @Override
   public List<ElectionName> list(String namePrefix, String after, int limit) {
+    return ListedNames.page(after, limit, (last, wanted) -> keys(namePrefix, last, wanted));
+  }
+
+  private List<String> keys(String namePrefix, String after, int limit) {
     boolean afterPrefix =
         Arrays.compareUnsigned(after.getBytes(UTF_8), namePrefix.getBytes(UTF_8)) >= 0;
     String from = afterPrefix ? "(" + after : "[" + namePrefix;
@@ -225,7 +230,7 @@ final class RedisLeaseStore implements LeaseStore {
     to[to.length - 1] = (byte) 0xff;
     Object names =
         connections.read(timeout, "ZRANGE", namesKey(), from, to, "BYLEX", "LIMIT", 0, limit);
-    return texts(names).stream().map(ElectionName::new).toList();
+    return texts(names);
   }
 
   @Override

@@ -39,6 +39,7 @@ final class RedisStores {
             (port, timeout) ->
                 new RedisLeaseStore(address(server.url(port) + "/" + prefix, Map.of()), timeout))
         .deletedBy(election -> server.call("DEL", prefix + ":election:" + election.value()))
+        .damagedBy(election -> server.call("SET", prefix + ":election:" + election, "foreign"))
         .rotatedBy(
             () -> {
               String password = UUID.randomUUID().toString();

@@ -8,6 +8,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
@@ -194,7 +195,7 @@ final class S3LeaseStore implements LeaseStore {
     try {
       return object.map(parser);
     } catch (IllegalArgumentException e) {
-      throw unavailable(
+      throw new StoreDeniedException(
           "%s was not written by Incumbent (%s): delete it, or choose another prefix"
               .formatted(bucket.uriOf(key), e.getMessage()));
     }

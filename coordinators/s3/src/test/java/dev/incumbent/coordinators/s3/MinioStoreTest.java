@@ -41,6 +41,7 @@ final class MinioStoreTest extends LeaseStoreKit {
                 S3Server.url("candidate", port, prefix), port == server.port() ? PATIENT : timeout);
     return StoreUnderTest.at(server.port(), stores)
         .deletedBy(election -> server.delete(S3Stores.key(prefix, election)))
+        .damagedBy(election -> server.put(S3Stores.key(prefix, election), new byte[] {1}))
         .keepingIdleConnections();
   }
 

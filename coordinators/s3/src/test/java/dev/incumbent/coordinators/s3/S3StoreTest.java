@@ -24,6 +24,7 @@ final class S3StoreTest extends LeaseStoreKit {
                 port == server.port() ? PATIENT : timeout);
     return StoreUnderTest.at(server.port(), stores)
         .deletedBy(election -> server.delete(S3Stores.key(prefix, election)))
+        .damagedBy(election -> server.put(S3Stores.key(prefix, election), new byte[] {1}))
         .rotatedBy(
             server::rotate,
             file ->

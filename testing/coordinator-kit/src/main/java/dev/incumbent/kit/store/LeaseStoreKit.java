@@ -224,6 +224,24 @@ public abstract class LeaseStoreKit {
     }
   }
 
+  /** A damaged entry is listed. Reading it is denied, or returns the damage, but never nothing. */
+  @Test
+  public final void reportsADamagedEntryAsNeitherAbsentNorAnOutage() throws Exception {
+    StoreUnderTest described = store();
+    StoreUnderTest.Damage damage = described.damage();
+    ElectionName other = new ElectionName("other");
+    try (StoreClient store = described.open()) {
+      assertThat(store.set(ORDERS, 0, record(1, "orders"))).isTrue();
+      assertThat(store.set(other, 0, record(1, "other"))).isTrue();
+      damage.overwrite(ORDERS);
+    }
+    try (StoreClient store = described.open()) {
+      assertThat(store.names("", "", 10)).containsExactly("orders", "other");
+      assertThat(store.read(other)).isEqualTo(contents(1, "other"));
+      assertThat(store.isDeniedOrPresent(ORDERS)).as("the damaged entry is reported").isTrue();
+    }
+  }
+
   /** A store that declares {@code listsHeld} selects records by their current holder. */
   @Test
   public final void listsHeldElectionsIfItSaysSo() throws Exception {

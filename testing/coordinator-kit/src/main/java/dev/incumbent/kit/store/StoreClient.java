@@ -3,6 +3,7 @@ package dev.incumbent.kit.store;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.kit.coordinator.Patience;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
@@ -53,6 +54,14 @@ final class StoreClient implements AutoCloseable {
   }
 
   /** Returns the record's version, or 0 if there is no record. */
+  boolean isDeniedOrPresent(ElectionName election) {
+    try {
+      return read(election).isPresent();
+    } catch (IncumbentException e) {
+      return e instanceof StoreDeniedException;
+    }
+  }
+
   long version(ElectionName election) {
     return read(election).map(Contents::version).orElse(0L);
   }

@@ -1,5 +1,6 @@
 package dev.incumbent.kit.store;
 
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.store.StoreUnderFaults.Deletion;
 import dev.incumbent.store.LeaseStore;
 import java.io.IOException;
@@ -31,6 +32,12 @@ public final class StoreUnderTest {
     String next() throws Exception;
   }
 
+  /** Overwrites an election's existing entry with foreign data, bypassing all clients. */
+  @FunctionalInterface
+  public interface Damage {
+    void overwrite(ElectionName election) throws Exception;
+  }
+
   /** A call timeout that is long enough for a busy machine. */
   static final Duration LONG_CALL = Duration.ofSeconds(5);
 
@@ -41,6 +48,7 @@ public final class StoreUnderTest {
   private final OptionalInt port;
   private final Stores stores;
   private Optional<Deletion> deletion = Optional.empty();
+  private Optional<Damage> damage = Optional.empty();
   private Optional<RotatedLogin> login = Optional.empty();
   private Duration patience = PATIENCE;
   private boolean keepsConnections;
@@ -63,6 +71,12 @@ public final class StoreUnderTest {
   /** Sets how to delete a record directly in the store, bypassing all clients. */
   public StoreUnderTest deletedBy(Deletion value) {
     deletion = Optional.of(value);
+    return this;
+  }
+
+  /** Sets how to damage a record directly in the store. */
+  public StoreUnderTest damagedBy(Damage value) {
+    damage = Optional.of(value);
     return this;
   }
 
@@ -114,6 +128,11 @@ public final class StoreUnderTest {
   Deletion deletion() {
     return deletion.orElseThrow(
         () -> new TestAbortedException("skipped for a store whose records cannot be deleted"));
+  }
+
+  Damage damage() {
+    return damage.orElseThrow(
+        () -> new TestAbortedException("skipped for a store whose records cannot be damaged"));
   }
 
   RotatedLogin login() {

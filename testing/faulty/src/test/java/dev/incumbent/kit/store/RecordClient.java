@@ -7,6 +7,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.kit.store.RecordServer.Request;
 import dev.incumbent.spi.Secrets;
@@ -161,6 +162,14 @@ class RecordClient implements LeaseStore, LivenessLocks {
     long revision = in.readLong();
     Optional<StoredRecord> found =
         in.readBoolean() ? Optional.of(shown(RecordMessage.record(in))) : Optional.empty();
+    if (found.filter(it -> it.version() == 0).isPresent()) {
+      found =
+          switch (defect) {
+            case TREATS_DAMAGE_AS_ABSENCE -> Optional.empty();
+            case TREATS_DAMAGE_AS_AN_OUTAGE -> throw new IOException("the entry is not a record");
+            default -> throw new StoreDeniedException("the entry is not a record");
+          };
+    }
     if (defect == StoreDefect.REFUSES_OLDER_REVISIONS && written < newest) {
       throw new IOException("revision " + written + " is older than " + newest);
     }

@@ -1,5 +1,6 @@
 package dev.incumbent.kit.store;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
@@ -226,6 +227,11 @@ final class RecordServer implements StoreServer {
   String rotate() {
     password = UUID.randomUUID().toString();
     return password;
+  }
+
+  /** No client writes the version 0. */
+  synchronized void damage(ElectionName election) {
+    records.put(election, Optional.of(new StoredRecord(0, 0, "", Bytes.EMPTY)));
   }
 
   synchronized void delete(ElectionName election) {

@@ -20,6 +20,7 @@ class SeededStore extends LeaseStoreKit {
     RecordServer server = new RecordServer(defect);
     return StoreUnderTest.at(server.port(), (port, time) -> new WatchingClient(port, time, defect))
         .deletedBy(server::delete)
+        .damagedBy(server::damage)
         .rotatedBy(
             server::rotate,
             file ->

@@ -25,6 +25,8 @@ enum StoreDefect implements Defect {
   READS_FROM_A_CACHE(Kit.STORE, "readsWhatOthersHaveWritten"),
   IGNORES_THE_CASE(Kit.STORE, "keepsEveryNameApart", "listsNamesInPages", "tellsWhatOthersChanged"),
   IGNORES_THE_PAGE_CURSOR(Kit.STORE, "keepsEveryNameApart", "listsNamesInPages"),
+  TREATS_DAMAGE_AS_ABSENCE(Kit.STORE, "reportsADamagedEntryAsNeitherAbsentNorAnOutage"),
+  TREATS_DAMAGE_AS_AN_OUTAGE(Kit.STORE, "reportsADamagedEntryAsNeitherAbsentNorAnOutage"),
   LISTS_VACANT_AS_HELD(Kit.STORE, "listsHeldElectionsIfItSaysSo"),
   TREATS_A_PREFIX_AS_A_PATTERN(Kit.STORE, "listsNamesInPages"),
   CREATES_AN_ID_FOR_EACH_CLIENT(
