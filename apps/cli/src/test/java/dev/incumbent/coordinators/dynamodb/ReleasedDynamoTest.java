@@ -40,7 +40,7 @@ final class ReleasedDynamoTest {
 
     assertThat(cluster.get("pk").s()).isEqualTo(address.prefix());
     Duration second = Duration.ofSeconds(1);
-    try (DynamoLeaseStore store = new DynamoLeaseStore(address, second, second)) {
+    try (DynamoLeaseStore store = new DynamoLeaseStore(address, second, second, second)) {
       ReleasedRecords.assertOpensWhole(
           release,
           "dynamodb",

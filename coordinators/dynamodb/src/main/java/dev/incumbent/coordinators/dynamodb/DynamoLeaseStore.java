@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,12 +42,17 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
  * Stores elections in one partition of a DynamoDB table, under these sort keys:
  *
  * <pre>
- * coordinator     cluster                                  the id, from the first client
+ * coordinator     cluster, home_region                     the id, from the first client
  * election/NAME   cluster, version, token, holder, body    one record per election
  * </pre>
  *
  * <p>Every record repeats the cluster id, so that a read or a replacement verifies it without a
  * second request. The id's own item is read only if that check fails or there is no record.
+ *
+ * <p>Each region of a global table checks conditions on its own copy, so only clients in the home
+ * region may write. They reread it before their first write of each token, which includes every
+ * grant, and again once per TTL. An item without a region gets that of the first candidate that
+ * writes.
  *
  * <p>Threads: thread-safe. A request blocks for at most nine tenths of the call timeout.
  */
@@ -65,7 +72,22 @@ final class DynamoLeaseStore implements LeaseStore {
   private static final Duration SMALLEST_LEASE = Duration.ofSeconds(2);
   private static final String CLUSTER = "cluster";
   private static final String VERSION = "version";
+  private static final String HOME = "home_region";
 
+  private record Grant(ElectionName election, long token) {}
+
+  private final String region;
+  private final long ttlNanos;
+
+  /** What this client has written since {@link #clearedNanos}, after a check of the region. */
+  private final Set<Grant> checked = ConcurrentHashMap.newKeySet();
+
+  private volatile long clearedNanos = System.nanoTime();
+
+  /** The home region as last read or written. */
+  private volatile Optional<String> home = Optional.empty();
+
+  private volatile boolean mayAdopt = true;
   private final DynamoTable table;
   private final StoreCapabilities capabilities;
   private final StoredClusterId id =
@@ -75,7 +97,9 @@ final class DynamoLeaseStore implements LeaseStore {
           () -> replaced("the id was just deleted"));
 
   /** Does not contact a server. */
-  DynamoLeaseStore(DynamoAddress address, Duration callTimeout, Duration pollEvery) {
+  DynamoLeaseStore(DynamoAddress address, Duration callTimeout, Duration pollEvery, Duration ttl) {
+    this.region = address.region();
+    this.ttlNanos = ttl.toNanos();
     this.table = new DynamoTable(address, callTimeout.multipliedBy(9).dividedBy(10));
     // Writes are billed by size, so bodies are as small as the protocol allows.
     this.capabilities =
@@ -103,13 +127,13 @@ final class DynamoLeaseStore implements LeaseStore {
           ? new RejectedException(Failure.of(FailureCode.REJECTED, e.failure().message()), e)
           : e;
     }
-    return BackendReport.unknown(
-        "Make sure that all clients use the same region, also if this is a global table.");
+    return BackendReport.unknown("");
   }
 
   @Override
   public boolean disableSetup() {
     id.disableSetup();
+    mayAdopt = false;
     return true;
   }
 
@@ -122,12 +146,19 @@ final class DynamoLeaseStore implements LeaseStore {
     return id.verify(
         () -> findClusterId(CLUSTER_KEY),
         () -> table.keys(ELECTIONS, END, 1).stream().findFirst().flatMap(this::findClusterId),
-        this::createId);
+        cluster -> storeId(cluster, Map.of()));
   }
 
-  private boolean createId(String cluster) {
+  /** A deleted item is restored with the region that it had. */
+  private boolean storeId(String cluster, Map<String, AttributeValue> expected) {
+    String owner = home.orElse(region);
+    Map<String, AttributeValue> item = Map.of(CLUSTER, fromS(cluster), HOME, fromS(owner));
     try {
-      return table.put(CLUSTER_KEY, Map.of(CLUSTER, fromS(cluster)), Map.of());
+      boolean stored = table.put(CLUSTER_KEY, item, expected);
+      if (stored) {
+        home = Optional.of(owner);
+      }
+      return stored;
     } catch (OutcomeUnknownException e) {
       // No record was changed, and the next call reads the id.
       throw new UnavailableException(
@@ -136,14 +167,39 @@ final class DynamoLeaseStore implements LeaseStore {
   }
 
   private Optional<String> findClusterId(String key) {
-    return inKnownTable(() -> table.get(key)).map(it -> field(it, CLUSTER, AttributeValue::s));
+    Optional<Map<String, AttributeValue>> item = inKnownTable(() -> table.get(key));
+    if (item.isPresent() && key.equals(CLUSTER_KEY)) {
+      home = item.filter(it -> it.containsKey(HOME)).map(it -> field(it, HOME, AttributeValue::s));
+    }
+    return item.map(it -> field(it, CLUSTER, AttributeValue::s));
+  }
+
+  /** Reads the id's item, and rejects the write of a record unless this is the home region. */
+  private void requireHome(StoredRecord next) {
+    String cluster = verifyClusterId();
+    if (home.isEmpty()
+        && mayAdopt
+        && !next.holder().isEmpty()
+        && !storeId(cluster, Map.of(CLUSTER, fromS(cluster), HOME, DynamoTable.ABSENT))) {
+      var unused = verifyClusterId();
+    }
+    String owner = home.orElse(region);
+    if (!owner.equals(region)) {
+      checked.clear();
+      String message =
+          ("the elections belong to region %1$s, and this client's copy in %2$s would elect a"
+                  + " second leader. Set region=%1$s in the URI. If that region is lost, change"
+                  + " home_region as docs/coordinators/dynamodb.md describes")
+              .formatted(owner, region);
+      throw new StoreDeniedException(table.failure(FailureCode.UNAVAILABLE, message).message());
+    }
   }
 
   /** Reports a table that existed before as deleted, rather than as not yet created. */
   private <T> T inKnownTable(Supplier<T> call) {
     try {
       return call.get();
-    } catch (StoreDeniedException e) {
+    } catch (UnavailableException e) {
       if (id.known().isPresent() && e.getCause() instanceof ResourceNotFoundException) {
         throw replaced("the table was deleted");
       }
@@ -195,7 +251,16 @@ final class DynamoLeaseStore implements LeaseStore {
 
   @Override
   public boolean compareAndSet(ElectionName election, long ifVersion, StoredRecord next) {
-    AttributeValue cluster = fromS(ifVersion == 0 ? verifyClusterId() : clusterId());
+    if (System.nanoTime() - clearedNanos >= ttlNanos) {
+      checked.clear();
+      clearedNanos = System.nanoTime();
+    }
+    Grant grant = new Grant(election, next.token());
+    boolean checks = ifVersion == 0 || !checked.contains(grant);
+    if (checks) {
+      requireHome(next);
+    }
+    AttributeValue cluster = fromS(clusterId());
     Map<String, AttributeValue> item = new HashMap<>();
     item.put(CLUSTER, cluster);
     item.put(VERSION, number(next.version()));
@@ -212,6 +277,8 @@ final class DynamoLeaseStore implements LeaseStore {
     boolean written = inKnownTable(() -> table.put(ELECTIONS + election.value(), item, expected));
     if (!written && ifVersion != 0) {
       var unused = verifyClusterId();
+    } else if (written && checks) {
+      checked.add(grant);
     }
     return written;
   }

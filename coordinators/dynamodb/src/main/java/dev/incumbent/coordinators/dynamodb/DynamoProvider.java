@@ -35,7 +35,8 @@ public final class DynamoProvider implements CoordinatorProvider {
         new DynamoLeaseStore(
             address,
             StoreCoordinators.callTimeout(config),
-            config.timings().ttl().dividedBy(POLLS_PER_TTL));
+            config.timings().ttl().dividedBy(POLLS_PER_TTL),
+            config.timings().ttl());
     return StoreCoordinators.connect(store, config, address.label());
   }
 }

@@ -38,6 +38,7 @@ import software.amazon.awssdk.services.dynamodb.model.PutItemRequest;
 import software.amazon.awssdk.services.dynamodb.model.QueryRequest;
 import software.amazon.awssdk.services.dynamodb.model.QueryResponse;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
+import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
  * One partition of a table, with consistent reads and conditional writes. Each request is sent
@@ -48,6 +49,7 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
  */
 final class DynamoTable implements AutoCloseable {
   static final String SORT_KEY = "sk";
+  static final AttributeValue ABSENT = AttributeValue.fromNul(true);
 
   private static final String PARTITION_KEY = "pk";
   private static final String INVALID = "ValidationException";
@@ -119,7 +121,8 @@ final class DynamoTable implements AutoCloseable {
   /**
    * Writes an item if the current one has the expected attributes.
    *
-   * @param expected empty if no item may exist
+   * @param expected empty if no item may exist. An attribute that must be missing is {@link
+   *     #ABSENT}
    */
   boolean put(
       String key, Map<String, AttributeValue> attributes, Map<String, AttributeValue> expected) {
@@ -135,8 +138,12 @@ final class DynamoTable implements AutoCloseable {
       expected.forEach(
           (name, value) -> {
             names.put("#" + name, name);
-            values.put(":" + name, value);
-            terms.add("#" + name + " = :" + name);
+            if (value.equals(ABSENT)) {
+              terms.add("attribute_not_exists(#" + name + ")");
+            } else {
+              values.put(":" + name, value);
+              terms.add("#" + name + " = :" + name);
+            }
           });
       request
           .conditionExpression(String.join(" AND ", terms))
@@ -222,8 +229,7 @@ final class DynamoTable implements AutoCloseable {
           THROTTLE_PAUSE);
     }
     if (e instanceof ResourceNotFoundException) {
-      return denied(
-          "the table does not exist. Check the region, or run: " + address.createCommand(), e);
+      return missingTable(e);
     }
     if (LOGIN_ERRORS.contains(code)) {
       // Omit the server's message, which can contain the session token.
@@ -236,6 +242,26 @@ final class DynamoTable implements AutoCloseable {
           denied(why + ". The table needs the partition key pk and the sort key sk, as strings", e);
       default -> failed(false, why, e);
     };
+  }
+
+  /** DynamoDB reports a table that is being created as missing, except in its description. */
+  private UnavailableException missingTable(AwsServiceException cause) {
+    String state = "does not exist";
+    try {
+      TableStatus status =
+          client().describeTable(it -> it.tableName(address.table())).table().tableStatus();
+      // An active one has become so since the request.
+      if (status == TableStatus.CREATING || status == TableStatus.ACTIVE) {
+        return new UnavailableException(
+            failure(FailureCode.UNAVAILABLE, "the table is being created. Wait until it is active"),
+            cause);
+      }
+    } catch (SdkException e) {
+      // The privilege is optional.
+      state += e instanceof ResourceNotFoundException ? "" : ", or is still being created";
+    }
+    return denied(
+        "the table " + state + ". Check the region, or run: " + address.createCommand(), cause);
   }
 
   /** Returns whether the table is missing or has a different key schema. */

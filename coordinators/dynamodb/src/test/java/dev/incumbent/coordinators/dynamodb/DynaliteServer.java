@@ -72,7 +72,8 @@ final class DynaliteServer implements StoreServer {
   }
 
   static DynamoLeaseStore open(int port, String table, String prefix, Duration timeout) {
-    return new DynamoLeaseStore(address(port, table, prefix), timeout, Duration.ofSeconds(1));
+    return new DynamoLeaseStore(
+        address(port, table, prefix), timeout, Duration.ofSeconds(1), TIMEOUT);
   }
 
   static Map<String, AttributeValue> key(String prefix, String key) {

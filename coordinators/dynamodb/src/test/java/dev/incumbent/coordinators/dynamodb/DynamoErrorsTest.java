@@ -76,6 +76,37 @@ final class DynamoErrorsTest {
     assertThat(requests).hasValue(1);
   }
 
+  /** dynalite's own time for a creation is the same for all of its tables. */
+  @ParameterizedTest
+  @CsvSource({
+    "CREATING, UnavailableException, is being created. Wait",
+    "DELETING, StoreDeniedException, does not exist. Check",
+    "AccessDeniedException, StoreDeniedException, or is still being created"
+  })
+  void asksWhyATableIsMissing(String status, String type, String text) {
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.getRequestBody().readAllBytes();
+          String target = exchange.getRequestHeaders().getFirst("X-Amz-Target");
+          String reply = target.endsWith("DescribeTable") ? status : "ResourceNotFoundException";
+          boolean fails = reply.endsWith("Exception");
+          byte[] body =
+              (fails
+                      ? "{\"__type\":\"dynamodb#" + reply + "\"}"
+                      : "{\"Table\":{\"TableStatus\":\"" + reply + "\"}}")
+                  .getBytes(UTF_8);
+          exchange.sendResponseHeaders(fails ? 400 : 200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    try (DynamoTable table = new DynamoTable(address, TIMEOUT)) {
+      assertThatThrownBy(() -> table.get("key"))
+          .hasMessageContaining(text)
+          .satisfies(e -> assertThat(e.getClass().getSimpleName()).isEqualTo(type));
+    }
+  }
+
   @Test
   void reportsAFailedRefreshOfCredentialsAsAnOutage() {
     AtomicBoolean down = new AtomicBoolean();
