@@ -34,6 +34,10 @@ import java.util.function.Supplier;
  * <p>A write reads the record, compares its version, and replaces it with {@code If-Match}. Every
  * request is billed, so the id's object is read again only if a record is missing, or for a ping.
  *
+ * <p>Each copy of a replicated bucket checks conditions on its own. So no record is written where
+ * the id's object is marked as a replica, which is in every copy but the one that last wrote it. A
+ * write reads that object again while it is marked, or if the record is.
+ *
  * <p>Thread-safe. A call blocks for at most nine tenths of the call timeout.
  *
  * <p>The JDK keeps up to five idle HTTP connections to a host, which cannot be discarded. If they
@@ -50,7 +54,8 @@ final class S3LeaseStore implements LeaseStore {
   /** One name for all servers: a bucket keeps every acknowledged write. */
   private static final String SERVERS = "s3";
 
-  record Found(String etag, S3Document document, String cluster, StoredRecord stored) {}
+  record Found(
+      String etag, S3Document document, String cluster, StoredRecord stored, boolean isReplica) {}
 
   private final S3Address address;
   private final String prefix;
@@ -61,6 +66,9 @@ final class S3LeaseStore implements LeaseStore {
   private final S3Bucket bucket;
   private final S3Conditions conditions;
   private final StoredClusterId id;
+
+  /** Whether the id's object was a replica when it was last read. */
+  private volatile boolean isReplica;
 
   /** Does not contact the server. */
   S3LeaseStore(S3Address address, Duration callTimeout, Duration pollEvery) {
@@ -101,9 +109,8 @@ final class S3LeaseStore implements LeaseStore {
         ping();
       }
       return BackendReport.unknown(
-              "Make sure that the server syncs each write, and that all clients use the same copy"
-                  + " of a replicated bucket. If the bucket has versioning, every renewal adds a"
-                  + " version, so expire noncurrent versions.")
+              "Make sure that the server syncs each write. If the bucket has versioning, every"
+                  + " renewal adds a version, so expire noncurrent versions.")
           .with(atomicity);
     }
   }
@@ -125,9 +132,27 @@ final class S3LeaseStore implements LeaseStore {
 
   private String verifyId(Supplier<Duration> timeLeft) {
     return id.verify(
-        () -> get(idKey, timeLeft, object -> object.parse(ID).field("cluster")),
+        () -> get(idKey, timeLeft, this::parseId),
         () -> idOfRecords(timeLeft),
         cluster -> createId(cluster, timeLeft));
+  }
+
+  private String parseId(S3Bucket.Download object) {
+    isReplica = object.isReplica;
+    return object.parse(ID).field("cluster");
+  }
+
+  private void requireOriginal(Optional<Found> current, Supplier<Duration> timeLeft) {
+    if (isReplica || current.filter(Found::isReplica).isPresent()) {
+      var unused = verifyId(timeLeft);
+    }
+    if (isReplica) {
+      throw new StoreDeniedException(
+          bucket.uriOf(idKey)
+              + " is a replica from another bucket, so this one would elect a second leader. Use"
+              + " the source bucket. If no client uses that any more, download this object and"
+              + " upload it again");
+    }
   }
 
   private Optional<String> idOfRecords(Supplier<Duration> timeLeft) {
@@ -141,7 +166,11 @@ final class S3LeaseStore implements LeaseStore {
   private boolean createId(String cluster, Supplier<Duration> timeLeft) {
     S3Document document = S3Document.of(ID, Map.of("cluster", cluster), new byte[0]);
     try {
-      return conditions.put(idKey, Optional.empty(), document, timeLeft);
+      boolean created = conditions.put(idKey, Optional.empty(), document, timeLeft);
+      if (created) {
+        isReplica = false;
+      }
+      return created;
     } catch (OutcomeUnknownException e) {
       throw unavailable(e.failure().message());
     }
@@ -186,7 +215,7 @@ final class S3LeaseStore implements LeaseStore {
             Long.parseLong(document.field("token")),
             document.field("holder"),
             Bytes.copyOf(document.content()));
-    return new Found(object.etag(), document, document.field("cluster"), stored);
+    return new Found(object.etag(), document, document.field("cluster"), stored, object.isReplica);
   }
 
   private <T> Optional<T> get(
@@ -208,6 +237,7 @@ final class S3LeaseStore implements LeaseStore {
     if (current.map(it -> it.stored().version()).orElse(0L) != ifVersion) {
       return false;
     }
+    requireOriginal(current, timeLeft);
     Map<String, String> fields =
         Map.of(
             "cluster", clusterId(timeLeft),
