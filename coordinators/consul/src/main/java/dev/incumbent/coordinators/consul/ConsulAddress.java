@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -18,7 +19,8 @@ import javax.net.ssl.SSLContext;
  * @param label the address for messages, without settings
  * @param token sent with each request; never printed
  * @param tokenFile holds a token that takes precedence whenever the file is readable
- * @param trust the CAs for the agent's certificate; empty for the JVM's trust store
+ * @param trust the CAs and the client certificate; empty for the JVM's
+ * @param datacenter empty for that of the agent
  */
 record ConsulAddress(
     String agent,
@@ -26,9 +28,11 @@ record ConsulAddress(
     String label,
     Optional<String> token,
     Optional<Path> tokenFile,
-    Optional<SSLContext> trust) {
+    Optional<SSLContext> trust,
+    Optional<String> datacenter) {
   static final String FORM =
-      "expected consul://HOST[:PORT][/PREFIX][?token=TOKEN][&tls=true][&ca=FILE]";
+      "expected consul://HOST[:PORT][/PREFIX][?dc=NAME][&token=TOKEN][&tls=true][&ca=FILE]"
+          + "[&cert=FILE&key=FILE]";
 
   private static final String DEFAULT_PREFIX = "incumbent";
   private static final int PORT = 8_500;
@@ -62,7 +66,15 @@ record ConsulAddress(
       throw refused(place, "it contains '#' (in a token, write %23)");
     }
     Map<String, String> settings =
-        UriSettings.parse(uri.getRawQuery(), why -> refused(place, why), "token", "tls", "ca");
+        UriSettings.parse(
+            uri.getRawQuery(),
+            why -> refused(place, why),
+            "dc",
+            "token",
+            "tls",
+            "ca",
+            "cert",
+            "key");
     boolean secure = isSecure(settings, place);
     int port = uri.getPort() > 0 ? uri.getPort() : secure ? TLS_PORT : PORT;
     String at = uri.getHost() + ":" + port;
@@ -75,7 +87,20 @@ record ConsulAddress(
         variable(environment, ConsulProvider.TOKEN_FILE)
             .filter(it -> !settings.containsKey("token"))
             .map(Path::of),
-        trust(settings, place));
+        trust(settings, place),
+        datacenter(settings, place));
+  }
+
+  private static Optional<String> datacenter(Map<String, String> settings, String place) {
+    Optional<String> name = Optional.ofNullable(settings.get("dc"));
+    if (name.filter(it -> !it.matches("[\\w.-]+")).isPresent()) {
+      throw refused(place, "dc is invalid (use letters, digits, '-', '_' and '.')");
+    }
+    return name;
+  }
+
+  private static Optional<String> findTlsFile(Map<String, String> settings) {
+    return Stream.of("ca", "cert", "key").filter(settings::containsKey).findFirst();
   }
 
   private static Optional<String> variable(Map<String, String> environment, String name) {
@@ -101,19 +126,19 @@ record ConsulAddress(
 
   private static Optional<SSLContext> trust(Map<String, String> settings, String place) {
     try {
-      return Optional.ofNullable(settings.get("ca")).map(file -> TlsFiles.context(settings));
+      return findTlsFile(settings).map(file -> TlsFiles.context(settings));
     } catch (IllegalArgumentException e) {
       throw refused(place, String.valueOf(e.getMessage()));
     }
   }
 
   private static boolean isSecure(Map<String, String> settings, String place) {
-    boolean hasCa = settings.containsKey("ca");
-    return switch (settings.getOrDefault("tls", hasCa ? "true" : "false")) {
+    Optional<String> file = findTlsFile(settings);
+    return switch (settings.getOrDefault("tls", file.isPresent() ? "true" : "false")) {
       case "true" -> true;
       case "false" -> {
-        if (hasCa) {
-          throw refused(place, "ca=… requires tls=true");
+        if (file.isPresent()) {
+          throw refused(place, file.get() + "=… requires tls=true");
         }
         yield false;
       }

@@ -118,9 +118,40 @@ final class ConsulAgent {
     return send(request(key, settings).PUT(BodyPublishers.ofString(value)), limit.left());
   }
 
+  /**
+   * Rejects a URI without {@code dc} if the agent knows several datacenters, each of which has its
+   * own keys. The request needs no privilege, and a proxy that does not pass it on is accepted.
+   */
+  void requireDatacenter(CallDeadline limit) {
+    if (address.datacenter().isPresent()) {
+      return;
+    }
+    Reply reply;
+    try {
+      reply = send(request("catalog/datacenters").GET(), limit.left());
+    } catch (IOException e) {
+      throw unavailable("the datacenters cannot be listed: " + e.getMessage());
+    }
+    if (reply.status() >= 500 || reply.retryAfter().isPresent()) {
+      throw refused("the datacenters cannot be listed", reply);
+    }
+    String names = reply.body().replaceAll("[\\s\"]", "");
+    if (reply.isOk() && names.matches("\\[[\\w.-]+,[\\w.,-]+]")) {
+      throw new StoreDeniedException(
+          ("%s: this agent's datacenter has no elections yet, and each of the datacenters %s would"
+                  + " elect its own leader. Add dc=NAME to the URI, with the same name everywhere")
+              .formatted(label(), names.replace(",", ", ")));
+    }
+  }
+
   private HttpRequest.Builder request(String key, String settings) {
-    URI uri = URI.create(address.agent() + "/v1/kv/" + key + "?" + settings);
-    HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+    String datacenter = address.datacenter().map(it -> "&dc=" + it).orElse("");
+    return request("kv/" + key + "?" + settings + datacenter);
+  }
+
+  private HttpRequest.Builder request(String path) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(address.agent() + "/v1/" + path));
     token.current().ifPresent(it -> request.header(TOKEN_HEADER, it));
     return request;
   }
@@ -210,7 +241,7 @@ final class ConsulAgent {
         .orElse(
             "Use an ACL token with key_prefix \""
                 + address.prefix()
-                + "/\" { policy = \"write\" }");
+                + "/\" { policy = \"write\" }, or \"read\" for an observer");
   }
 
   /** Returns the exception for a call that definitely had no effect. */

@@ -124,6 +124,9 @@ final class ConsulClusterId {
 
   /** Returns false if another client created the key first. */
   private boolean create(String id, CallDeadline limit) {
+    if (ofRecords(limit).isEmpty()) {
+      agent.requireDatacenter(limit);
+    }
     try {
       Reply reply = agent.put(key, "cas=0", id, limit);
       if (!reply.isOk()) {

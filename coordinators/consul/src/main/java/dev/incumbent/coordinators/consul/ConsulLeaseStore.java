@@ -204,7 +204,13 @@ final class ConsulLeaseStore implements LeaseStore {
 
   @Override
   public List<ElectionName> list(String prefix, String after, int limit) {
-    return keys.list(agent, prefix, CallDeadline.in(call)).stream()
+    CallDeadline deadline = CallDeadline.in(call);
+    List<ElectionName> names = keys.list(agent, prefix, deadline);
+    if (names.isEmpty()) {
+      // A listing silently omits the keys that the token may not read, but a read is denied.
+      Reply unused = agent.read(keys.beginning(prefix) + "any", ConsulAgent.CONSISTENT, deadline);
+    }
+    return names.stream()
         .filter(it -> it.value().startsWith(prefix) && it.value().compareTo(after) > 0)
         .sorted()
         .limit(limit)

@@ -41,6 +41,7 @@ final class ConsulAccessTest {
       String reader = token(server, "reader", LEAST.replace("write", "read"));
       String uri = "consul://127.0.0.1:" + server.port() + "?token=";
       try (ConsulLeaseStore store = Stores.open(uri + least, Stores.PATIENT)) {
+        assertThat(store.list("", "", 10)).isEmpty();
         assertThat(store.compareAndSet(Stores.ORDERS, 0, Stores.record(1, "first"))).isTrue();
         assertThat(store.compareAndSet(Stores.ORDERS, 1, Stores.record(2, "second"))).isTrue();
         assertThat(store.list("", "", 10)).containsExactly(Stores.ORDERS);
@@ -53,6 +54,12 @@ final class ConsulAccessTest {
             .hasMessageContaining("key_prefix \"incumbent/\" { policy = \"write\" }")
             .hasMessageNotContaining(reader);
         assertThat(store.read(Stores.ORDERS)).contains(Stores.record(2, "second"));
+      }
+      String narrow = token(server, "narrow", LEAST.replace("key_prefix", "key"));
+      try (ConsulLeaseStore store = Stores.open(uri + narrow, Stores.PATIENT)) {
+        assertThatThrownBy(() -> store.list("", "", 10))
+            .isInstanceOf(StoreDeniedException.class)
+            .hasMessageContaining("key_prefix");
       }
       String wrong = "00000000-1111-2222-3333-444444444444";
       try (ConsulLeaseStore store = Stores.open(uri + wrong, Stores.PATIENT)) {
@@ -126,10 +133,11 @@ final class ConsulAccessTest {
   }
 
   @Test
-  void trustsOnlyTheCaInItsFile() throws Exception {
+  void trustsOnlyTheCaInItsFileAndSendsItsCertificate() throws Exception {
     ConsulServer helper = ConsulServer.begin();
     helper.run("tls", "ca", "create");
     helper.run("tls", "cert", "create", "-server");
+    helper.run("tls", "cert", "create", "-cli");
     helper.run("tls", "ca", "create", "-domain", "other");
     helper.stop();
     int port = Ports.free();
@@ -137,13 +145,20 @@ final class ConsulAccessTest {
     ConsulServer server =
         ConsulServer.begin(
             ", \"addresses\": {\"https\": \"127.0.0.1\"}, \"cert_file\": \"%s\", \"key_file\": \"%s\""
+                .concat(", \"verify_incoming_https\": true, \"ca_file\": \"%s\"")
                 .formatted(
                     files.resolve("dc1-server-consul-0.pem"),
-                    files.resolve("dc1-server-consul-0-key.pem")),
+                    files.resolve("dc1-server-consul-0-key.pem"),
+                    files.resolve("consul-agent-ca.pem")),
             port);
     try {
       String uri = "consul://localhost:" + port + "/place?ca=" + files;
-      try (ConsulLeaseStore store = Stores.open(uri + "/consul-agent-ca.pem", Stores.PATIENT)) {
+      String trusting = uri + "/consul-agent-ca.pem";
+      try (ConsulLeaseStore store = Stores.open(trusting, Stores.PATIENT)) {
+        assertThatThrownBy(store::clusterId).isInstanceOf(UnavailableException.class);
+      }
+      String client = "&cert=%1$s.pem&key=%1$s-key.pem".formatted(files + "/dc1-cli-consul-0");
+      try (ConsulLeaseStore store = Stores.open(trusting + client, Stores.PATIENT)) {
         assertThat(store.compareAndSet(Stores.ORDERS, 0, Stores.record(1, "first"))).isTrue();
         assertThat(store.read(Stores.ORDERS)).contains(Stores.record(1, "first"));
       }

@@ -53,6 +53,9 @@ final class ConsulAddressTest {
     "consul://h/a?token=geheim&token=geheim, 'token' must have exactly one value",
     "consul://h/a?tls=yes, must be true or false",
     "consul://h/a?tls=false&ca=/x, ca=… requires tls=true",
+    "consul://h/a?tls=false&cert=/x&key=/x, cert=… requires tls=true",
+    "consul://h/a?key=/x, requires both cert and key",
+    "consul://h/a?dc=a%26stale, dc is invalid",
     "consul://h/a?ca=/no-such-file, ca file cannot be read",
   })
   void refusesWhatNamesNoPlace(String uri, String why) {

@@ -38,6 +38,8 @@ final class ConsulServer implements StoreServer {
   private final int port;
   private final int rpc;
   private final int gossip;
+  private String datacenter = "dc1";
+  private int wan = -1;
   private Optional<Process> process = Optional.empty();
 
   private ConsulServer(String settings, int https) throws IOException {
@@ -76,6 +78,19 @@ final class ConsulServer implements StoreServer {
     ConsulServer server = new ConsulServer(", \"bootstrap\": true" + settings, https);
     server.start();
     return server;
+  }
+
+  /** The only server of a datacenter, which can join others. */
+  static ConsulServer inDatacenter(String name) throws Exception {
+    ConsulServer server = new ConsulServer(", \"bootstrap\": true", -1);
+    server.datacenter = name;
+    server.wan = Ports.free();
+    server.start();
+    return server;
+  }
+
+  void federateWith(ConsulServer other) throws Exception {
+    run("join", "-wan", "127.0.0.1:" + other.wan);
   }
 
   /** Three servers that know each other. */
@@ -120,17 +135,17 @@ final class ConsulServer implements StoreServer {
   /** Begins to start it; it may need others to find a leader. */
   void launch() throws IOException {
     String ports =
-        "\"http\": %d, \"https\": %d, \"server\": %d, \"serf_lan\": %d, \"serf_wan\": -1, \"dns\": -1, \"grpc\": -1"
-            .formatted(port, https, rpc, gossip);
+        "\"http\": %d, \"https\": %d, \"server\": %d, \"serf_lan\": %d, \"serf_wan\": %d, \"dns\": -1, \"grpc\": -1"
+            .formatted(port, https, rpc, gossip, wan);
     String config =
         """
-        {"server": true, "datacenter": "dc1", "node_name": "node-%d", "data_dir": "%s",
+        {"server": true, "datacenter": "%s", "node_name": "node-%d", "data_dir": "%s",
          "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "ports": {%s},
          "disable_update_check": true, "disable_remote_exec": true, "log_level": "warn",
          "limits": {"http_max_conns_per_client": 5000}, "connect": {"enabled": false},
          "performance": {"raft_multiplier": 1}%s}
         """
-            .formatted(port, directory.resolve("data"), ports, settings);
+            .formatted(datacenter, port, directory.resolve("data"), ports, settings);
     Path file = Files.writeString(directory.resolve("config.json"), config);
     Redirect log = Redirect.appendTo(directory.resolve("log").toFile());
     ProcessBuilder agent =
