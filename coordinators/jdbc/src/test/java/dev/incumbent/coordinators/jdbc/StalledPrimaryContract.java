@@ -3,9 +3,10 @@ package dev.incumbent.coordinators.jdbc;
 import static dev.incumbent.testing.MysqlReplication.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.incumbent.coordinators.jdbc.internal.MysqlHosts;
 import dev.incumbent.election.BackendReport;
-import dev.incumbent.election.BackendReport.Durability;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.UnavailableException;
@@ -14,9 +15,12 @@ import dev.incumbent.testing.MysqlReplication;
 import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.testing.ServerProgram;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +95,49 @@ abstract class StalledPrimaryContract {
     }
   }
 
+  /** Each list of hosts has its own findings, so a second name of the replica gives none. */
+  @ParameterizedTest
+  @CsvSource({"mysql, elector, localhost", "mariadb, clerk, LOCALHOST"})
+  final void s2_aProcessThatStartsDuringAStallSkipsTheReplicaToo(
+      String driver, String user, String name) throws Exception {
+    String port = ":" + pair.replica().port();
+    String url = pair.url(driver, database, user).replace("127.0.0.1" + port, name + port);
+    pair.awaitReplica();
+    pair.primary().stall();
+    // The second store starts when the primary is already known to be silent.
+    for (int i = 0; i < 2; i++) {
+      try (JdbcLeaseStore store = Stores.open(url, TIMEOUTS)) {
+        Await.until(
+            () ->
+                String.valueOf(catchThrowable(store::clusterId))
+                    .contains(port + " is a writable replica"));
+      }
+    }
+    execute(pair.replica(), "STOP REPLICA");
+    try (JdbcLeaseStore store = Stores.open(url, TIMEOUTS)) {
+      assertThat(awaitServer(store)).isPresent();
+    }
+  }
+
+  /** As after a failover, when the former primary has returned as a replica. */
+  @Test
+  final void reportsAWritableReplicaThatIsTheFirstHost() throws Exception {
+    pair.awaitReplica();
+    String url =
+        pair.url("mariadb", database, "clerk").replaceFirst("//([^,]+),([^/]+)", "//$2,$1");
+    String primary = url.replaceFirst("//[^,]+,", "//");
+    MysqlHosts hosts = new MysqlHosts(url, DriverManager::getConnection, Properties::new);
+    try (Connection connection = DriverManager.getConnection(primary)) {
+      assertThat(hosts.admit(primary, connection)).isTrue();
+      assertThat(hosts.check("20000"))
+          .singleElement()
+          .asString()
+          .contains(pair.replica().port() + " is a writable replica");
+    } finally {
+      hosts.close();
+    }
+  }
+
   @Test
   final void usesAReplicaThatStillReplicatesOnceThePrimaryIsReadOnly() throws Exception {
     try (JdbcLeaseStore store = openChecked("mysql", "clerk")) {
@@ -148,9 +195,7 @@ abstract class StalledPrimaryContract {
       pair.awaitReplica();
       JdbcLeaseStore store = Stores.open(url, TIMEOUTS);
       BackendReport report = patient.inspect();
-      assertThat(report.durability()).isEqualTo(Durability.AT_RISK);
-      assertThat(report.detail()).contains(pair.replica().port() + " is a writable replica");
-      assertThat(report.remedy()).contains("read_only = ON");
+      assertThat(report.detail()).doesNotContain("writable");
       var unused = awaitServer(store);
       return store;
     }

@@ -3,8 +3,6 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.coordinators.jdbc.internal.MysqlHosts;
-import dev.incumbent.testing.Await;
 import dev.incumbent.testing.MysqlReplication;
 import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.testing.ServerProgram;
@@ -14,11 +12,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,21 +27,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A fence whose URL names a real primary and its writable replica. */
 @Tag("mariadb")
 @EnabledOnOs(OS.LINUX)
-@Isolated("it reads the log")
+@Isolated("it counts threads")
 final class WritableReplicaTest {
   @Test
-  void findsTheReplicaInTheBackgroundAndSkipsItUntilItIsPromoted(@TempDir Path directory)
-      throws Exception {
-    List<String> logged = new CopyOnWriteArrayList<>();
-    Logger log = Logger.getLogger(MysqlHosts.class.getName());
-    log.setFilter(it -> logged.add(it.getLevel() + " " + it.getMessage()));
+  void skipsTheReplicaUntilItIsPromoted(@TempDir Path directory) throws Exception {
     try (MysqlReplication pair = MysqlReplication.start(ServerProgram.MARIADBD, directory)) {
       pair.resume();
       String url = pair.url("mariadb", "elections", MysqlServer.USER);
       DataSource database = DriverDataSource.of(url, Optional.empty(), Map.of());
       assertThat(port(database)).isEqualTo(pair.primary().port());
-      String warning = "WARNING.*" + pair.replica().port() + " is a writable replica.*read_only.*";
-      Await.until("the log warns", () -> logged.stream().anyMatch(it -> it.matches(warning)));
+      pair.awaitReplica();
 
       // An agent opens a fence for each campaign.
       long checkers = countCheckers();
@@ -62,8 +52,6 @@ final class WritableReplicaTest {
 
       MysqlReplication.execute(pair.replica(), "STOP REPLICA");
       assertThat(port(database)).isEqualTo(pair.replica().port());
-    } finally {
-      log.setFilter(null);
     }
   }
 

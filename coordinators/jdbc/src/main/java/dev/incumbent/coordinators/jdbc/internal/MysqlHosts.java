@@ -25,10 +25,14 @@ import org.jspecify.annotations.Nullable;
  * Connects to the hosts of a MySQL or MariaDB URL, and keeps elections and fences off a writable
  * replica while the primary stalls (S-2).
  *
- * <p>A replica is writable by default, and a stalled primary cannot be asked. So the other hosts
- * are compared with the one in use in advance: after the first connection, and then each minute. A
- * host is skipped if it was writable and replicating while ours was writable and not replicating.
- * That lasts until its replication stops or ours is read-only, as in every failover.
+ * <p>A replica is writable by default, and a stalled primary cannot be asked. So the URL's first
+ * host is presumed to be the primary until it answers that it is read-only, and a later host is
+ * skipped if it says that it is replicating.
+ *
+ * <p>After a failover, that presumption is wrong. So the other hosts are also compared with the one
+ * in use in advance: after the first connection, and then each minute. A host is skipped if it was
+ * writable and replicating while ours was writable and not replicating. That lasts until its
+ * replication stops or ours is read-only, as in every failover.
  *
  * <p>Threads: thread-safe. All URLs of a process with the same list of hosts share the findings and
  * the thread of the checks, which ends when all of them are closed or unreachable.
@@ -70,6 +74,9 @@ public final class MysqlHosts {
   private static final class Findings {
     /** For each skipped host, the host that was in use. */
     final Map<String, String> primaries = new ConcurrentHashMap<>();
+
+    /** As it last answered. */
+    volatile boolean isFirstReadOnly;
 
     final Set<String> warned = ConcurrentHashMap.newKeySet();
 
@@ -120,6 +127,10 @@ public final class MysqlHosts {
   }
 
   private final List<String> servers;
+
+  /** The first host as the URL has it. {@link #servers} has a silent one last. */
+  private final String firstHost;
+
   private final Login login;
   private final Supplier<Properties> checkProperties;
   private final Findings findings;
@@ -135,6 +146,7 @@ public final class MysqlHosts {
    */
   public MysqlHosts(String url, Login login, Supplier<Properties> properties) {
     this.servers = JdbcHosts.split(url);
+    this.firstHost = MysqlLogins.hosts(url).split(",", 2)[0];
     this.login = login;
     this.checkProperties = properties;
     this.findings = FINDINGS.computeIfAbsent(MysqlLogins.hosts(url), it -> new Findings());
@@ -162,16 +174,34 @@ public final class MysqlHosts {
     }
     String host = MysqlLogins.hosts(server);
     String primary = findings.primaries.get(host);
-    if (primary != null && replicates(connection)) {
+    if (primary != null
+        ? replicates(connection)
+        : isPresumedReplica(host) && saysItReplicates(connection)) {
       throw new SQLException(
           "%s is a writable replica, and is not used until its replication stops or %s is read-only"
-              .formatted(host, primary),
+              .formatted(host, primary != null ? primary : firstHost),
           "08001");
     }
     findings.primaries.remove(host);
     inUse = server;
     findings.add(this);
     return true;
+  }
+
+  private boolean isPresumedReplica(String host) {
+    return !host.equals(firstHost) && !findings.isFirstReadOnly;
+  }
+
+  /** False if the server is too old to say, or this user may not ask. */
+  private static boolean saysItReplicates(Connection connection) throws SQLException {
+    try {
+      return replicates(connection);
+    } catch (SQLException e) {
+      if (SqlErrorKind.ofMysql(e) == SqlErrorKind.TEMPORARY) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   /** Stops the checks for this URL, without waiting for one that has begun. */
@@ -190,8 +220,8 @@ public final class MysqlHosts {
   }
 
   /**
-   * Compares the other hosts with the one in use, and describes those that are writable too. A host
-   * that cannot be asked keeps its last finding.
+   * Compares the other hosts with the one in use, and describes those that a stall could select. A
+   * host that cannot be asked keeps its last finding.
    *
    * @param millis the timeout of each step
    */
@@ -232,10 +262,13 @@ public final class MysqlHosts {
                   .formatted(host, primary));
         }
         findings.primaries.put(host, primary);
+        if (isPresumedReplica(host)) {
+          return Optional.empty();
+        }
         return Optional.of(
-            ("%s is a writable replica. This process skips it, but one that starts while %s stalls"
-                    + " would write to it and break its replication")
-                .formatted(host, primary));
+            ("%s is a writable replica. This process skips it, but a new one could write to it"
+                    + " and break its replication")
+                .formatted(host));
       }
     }
   }
@@ -244,6 +277,9 @@ public final class MysqlHosts {
   private Optional<String> identifyWritable(String server, Connection connection)
       throws SQLException {
     Optional<String> identity = first(connection, IDENTITY);
+    if (MysqlLogins.hosts(server).equals(firstHost)) {
+      findings.isFirstReadOnly = identity.isEmpty();
+    }
     if (identity.isEmpty()) {
       findings.primaries.values().removeIf(MysqlLogins.hosts(server)::equals);
     }
