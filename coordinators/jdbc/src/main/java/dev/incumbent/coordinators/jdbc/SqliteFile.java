@@ -1,11 +1,15 @@
 package dev.incumbent.coordinators.jdbc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.incumbent.coordinators.jdbc.internal.JdbcUrls;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.regex.Pattern;
 
 /**
  * The file of {@code jdbc:sqlite:FILE}, inspected through its directory. Only SQLite may open it,
@@ -14,11 +18,67 @@ import java.nio.file.attribute.BasicFileAttributes;
 final class SqliteFile {
   private static final String PREFIX = "jdbc:sqlite:";
 
+  static final Path MOUNTS = Path.of("/proc/self/mounts");
+
+  /** As Linux and macOS name them. A VM's shared folder and other FUSE types can be local. */
+  private static final Pattern NETWORK =
+      Pattern.compile(
+          "nfs4?|cifs|smb3|smbfs|afpfs|webdav|ceph|afs|lustre|beegfs|gpfs|gfs2|ocfs2"
+              + "|fuse\\.(sshfs|ceph|ceph-fuse|glusterfs)");
+
   private SqliteFile() {}
 
-  /** Returns the JDBC URL, with percent escapes such as {@code %20} decoded. */
+  /** Returns the JDBC URL, without its setting, and with escapes such as {@code %20} decoded. */
   static String url(URI uri) {
-    return require("jdbc:" + uri.getSchemeSpecificPart());
+    String typed = "jdbc:" + uri.getSchemeSpecificPart();
+    String url = require(typed.replaceFirst("\\?" + JdbcUrls.SINGLE_HOST + "$", ""));
+    if (url.equals(typed)) {
+      requireLocal(url, MOUNTS);
+    }
+    return url;
+  }
+
+  /**
+   * Rejects a network file system. The write-ahead log's index is in each host's own memory, so the
+   * hosts would each elect a leader.
+   */
+  static void requireLocal(String url, Path mounts) {
+    String type = fileSystemOf(path(url), mounts);
+    if (NETWORK.matcher(type).matches()) {
+      throw new IllegalArgumentException(
+          ("coordinator '%1$s' is rejected: the file is on a network file system (%2$s), where each"
+                  + " host would elect its own leader. Use a local disk or a database server. If only"
+                  + " one host uses the file, set the coordinator's own URL, not a pool's, to"
+                  + " %1$s?%3$s")
+              .formatted(url, type, JdbcUrls.SINGLE_HOST));
+    }
+  }
+
+  /**
+   * Empty if it is unknown. Of two mounts on one directory, the JDK reports the hidden one, such as
+   * {@code autofs}, so Linux's table is read directly.
+   */
+  private static String fileSystemOf(Path file, Path mounts) {
+    try {
+      if (!Files.exists(mounts)) {
+        return Files.getFileStore(file.resolveSibling("")).type();
+      }
+      String type = "";
+      int longest = 0;
+      for (String line : new String(Files.readAllBytes(mounts), UTF_8).split("\n", -1)) {
+        String[] fields = line.split(" ", -1);
+        if (fields.length > 2) {
+          String point = fields[1].replace("\\040", " ").replaceFirst("/?$", "/");
+          if ((file + "/").startsWith(point) && point.length() >= longest) {
+            longest = point.length();
+            type = fields[2];
+          }
+        }
+      }
+      return type;
+    } catch (IOException e) {
+      return "";
+    }
   }
 
   /**
@@ -33,7 +93,9 @@ final class SqliteFile {
           place, "it must be a plain file, because processes cannot share an in-memory database");
     }
     if (file.contains("?")) {
-      throw JdbcAddress.refused(place.split("\\?", 2)[0], "a SQLite URL cannot have settings");
+      throw JdbcAddress.refused(
+          place.split("\\?", 2)[0],
+          "a SQLite URL cannot have settings other than " + JdbcUrls.SINGLE_HOST);
     }
     requireFile(place, file);
     return place;

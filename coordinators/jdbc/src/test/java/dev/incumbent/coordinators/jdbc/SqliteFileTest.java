@@ -2,14 +2,17 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.coordinators.jdbc.internal.JdbcUrls;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.testing.Leading;
 import java.io.File;
@@ -33,8 +36,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** S-1, S-2: what people do to a file that holds elections, while somebody leads by it. */
 @Tag("sqlite")
@@ -205,5 +212,50 @@ final class SqliteFileTest {
         System.setProperty("org.sqlite.tmpdir", before);
       }
     }
+  }
+
+  @ParameterizedTest
+  @EnabledOnOs(OS.LINUX)
+  @CsvSource({
+    "nfs4, true",
+    "cifs, true",
+    "ceph, true",
+    "fuse.sshfs, true",
+    "ext4, false",
+    "virtiofs, false",
+    "9p, false",
+    "vboxsf, false",
+    "fuse.mergerfs, false"
+  })
+  void s2_rejectsANetworkMountAlsoBehindALinkAndAnAutomount(String type, boolean isRejected)
+      throws Exception {
+    Path share = Files.createDirectory(directory.toRealPath().resolve("a share"));
+    Path link = Files.createSymbolicLink(directory.resolve("link"), share);
+    String table =
+        "disk / ext4 rw 0 0\nsystemd-1 # autofs rw 0 0\nnas:/x # %s rw 0 0\nnas:/y #/elect nfs rw 0 0\n"
+            .formatted(type)
+            .replace("#", share.toString().replace(" ", "\\040"));
+    Path mounts = Files.writeString(directory.resolve("mounts"), table);
+
+    SqliteFile.requireLocal(url(), mounts);
+    Throwable thrown =
+        catchThrowable(
+            () -> SqliteFile.requireLocal("jdbc:sqlite:" + link + "/elections.db", mounts));
+    if (isRejected) {
+      assertThat(thrown).hasMessageContainingAll(type, "elections.db?singleHost=true");
+    } else {
+      assertThat(thrown).isNull();
+    }
+  }
+
+  @Test
+  void theDeclarationOfASingleHostSelectsTheSameFile() {
+    String declared = url() + "?singleHost=true";
+    try (JdbcLeaseStore plain = Stores.open(url());
+        JdbcLeaseStore store = Stores.open(declared)) {
+      assertThat(store.clusterId()).isEqualTo(plain.clusterId());
+    }
+    assertThat(JdbcUrls.forDriver(CoordinatorUri.of(declared + "&open_mode=2")))
+        .isEqualTo(url() + "?open_mode=2");
   }
 }

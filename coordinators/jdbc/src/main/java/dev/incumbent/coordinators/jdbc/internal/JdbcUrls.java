@@ -9,6 +9,9 @@ import java.io.File;
  * elections.
  */
 public final class JdbcUrls {
+  /** Allows a SQLite coordinator on a network mount. The driver would add it to the file's name. */
+  public static final String SINGLE_HOST = "singleHost=true";
+
   private static final String SQLITE = "jdbc:sqlite:";
 
   private JdbcUrls() {}
@@ -21,6 +24,9 @@ public final class JdbcUrls {
     String url = uri.withoutUserInfo();
     if (uri.userInfo().filter(it -> !it.user().isEmpty()).isPresent()) {
       url = url.replaceAll("(?<=[?&])user=[^&]*&|[?&]user=[^&]*$", "");
+    }
+    if (url.startsWith(SQLITE)) {
+      url = url.replaceAll("(?<=[?&])" + SINGLE_HOST + "&|[?&]" + SINGLE_HOST + "$", "");
     }
     String place = url.split(url.startsWith(SQLITE) ? "\\?" : ";", 2)[0];
     if (place.matches("jdbc:h2.*[:/][A-Za-z]:[/\\\\].*")) {
