@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.coordinators.jdbc.internal.OtherSchemas;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.internal.SqlFence;
@@ -214,6 +215,15 @@ final class JobTable {
     // MySQL's default collation would take "a" and "A" for one job.
     return sql(DDL)
         + (isMysql() ? " ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "");
+  }
+
+  void requireNoOther(Connection connection) throws SQLException {
+    if (dialect == SqlDialect.POSTGRESQL && schema.isEmpty()) {
+      OtherSchemas.requireNone(
+          connection,
+          NAME,
+          "set incumbent.schema, or schema(NAME) on the FencedDataSource's builder");
+    }
   }
 
   void create(Connection connection) throws SQLException {

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 class JobCampaignsTest {
   private static PostgresServer server;
 
-  private final String schema = "jobs_" + UUID.randomUUID().toString().replace("-", "");
+  private final String schema = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
   private final String url = server.url() + "&currentSchema=" + schema;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 

@@ -40,7 +40,7 @@ class JobStepWriterTest {
   private static final String COMMIT_CHECK = "COALESCE(pg_current_xact_id_if_assigned()";
   private static PostgresServer server;
 
-  private final String schema = "jobs_" + UUID.randomUUID().toString().replace("-", "");
+  private final String schema = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
   private final String url = server.url() + "&currentSchema=" + schema;
   private final TestCoordinator coordinator = TestCoordinator.start();
   private final HikariDataSource pool = new HikariDataSource();

@@ -38,7 +38,7 @@ class PostgresJobsTest extends JobControlContract {
 
   private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch resumes = new CountDownLatch(1);
-  private final String schema = "jobs_" + UUID.randomUUID().toString().replace("-", "");
+  private final String schema = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
 
   @BeforeAll
   static void startServer() throws Exception {
@@ -564,8 +564,21 @@ class PostgresJobsTest extends JobControlContract {
   }
 
   @Test
+  void createsNoSecondTableUnlessItsSchemaIsNamed() throws Exception {
+    execute("CREATE DATABASE " + schema + "_moved");
+    url = server.url().replace("/postgres?", "/" + schema + "_moved?");
+    execute("CREATE SCHEMA shop; " + JobStore.ddl(SqlDialect.POSTGRESQL));
+    HikariDataSource moved = pool(url + "&currentSchema=shop");
+    Jobs jobs = replica("a", FencedDataSource.of(moved), it -> it);
+
+    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
+        .hasMessageContainingAll("incumbent_job is in schema \"public\"", "incumbent.schema");
+    execute("CREATE TABLE shop.incumbent_job (never_created int)");
+  }
+
+  @Test
   void usesTheSchemaOfTheFenceWhenTheJobSwitchesToAnother() throws Exception {
-    String own = "Own-" + schema;
+    String own = schema + "-Own";
     Jobs jobs = replica("a", FencedDataSource.builder(pool(url)).schema(own).build(), it -> it);
     jobs.scheduleTransactional(
         DAILY,

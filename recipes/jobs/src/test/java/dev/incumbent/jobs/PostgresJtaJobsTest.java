@@ -23,7 +23,7 @@ final class PostgresJtaJobsTest extends JtaJobsContract {
 
   @Override
   String newDatabase() throws SQLException {
-    String name = "jobs_" + UUID.randomUUID().toString().replace("-", "");
+    String name = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
     execute(server.url(), "CREATE SCHEMA " + name);
     return server.url() + "&currentSchema=" + name;
   }

@@ -66,7 +66,7 @@ class KafkaLifecycleTest {
   private static KafkaProducer<String, String> producer;
 
   private final TestCoordinator coordinator = TestCoordinator.start();
-  private final String topic = "test_" + UUID.randomUUID().toString().replace("-", "");
+  private final String topic = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
   private final String url = server.url(server.port()) + "&currentSchema=" + topic;
   private final SingleConnectionDataSource connection = new SingleConnectionDataSource(url, true);
   private final JdbcTemplate outside = new JdbcTemplate(connection);

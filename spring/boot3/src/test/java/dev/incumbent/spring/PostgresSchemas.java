@@ -24,7 +24,7 @@ final class PostgresSchemas implements BeforeAllCallback, AfterAllCallback {
 
   /** Returns the URL of a new schema. */
   String create() {
-    String schema = "test_" + UUID.randomUUID().toString().replace("-", "");
+    String schema = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
     String url = server.url(server.port()) + "&currentSchema=" + schema;
     new JdbcTemplate(new DriverManagerDataSource(url)).execute("CREATE SCHEMA " + schema);
     return url;

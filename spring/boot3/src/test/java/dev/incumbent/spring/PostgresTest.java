@@ -83,7 +83,7 @@ class PostgresTest {
   @RegisterExtension final ConsoleLog log = new ConsoleLog();
 
   private final TestCoordinator coordinator = TestCoordinator.start();
-  private final String schema = "test_" + UUID.randomUUID().toString().replace("-", "");
+  private final String schema = "incumbent_test_" + UUID.randomUUID().toString().replace("-", "");
   private final String url = server.url(server.port()) + "&currentSchema=" + schema;
   private final JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url));
 

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.OtherSchemas;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -84,7 +85,18 @@ record PostgresSchema(Optional<String> name, boolean explicit) {
     return '"' + name + '"';
   }
 
-  /** Only warns, because separate applications can legitimately share a database. */
+  /** The driver's {@code currentSchema} is no choice of these tables: a rollout can change it. */
+  void requireNoOtherTables(Connection connection) throws SQLException {
+    if (name.isEmpty()) {
+      OtherSchemas.requireNone(
+          connection,
+          "incumbent_election",
+          "add incumbentSchema=NAME to the coordinator's URL. If the elections are in the"
+              + " application's pool, set incumbent.schema or pass it to Incumbent.connect");
+    }
+  }
+
+  /** Only warns, because tables that are in use can belong to separate applications. */
   void warnOfOtherTables(Connection connection, String label) throws SQLException {
     if (explicit) {
       return;

@@ -28,6 +28,9 @@ interface StoreDialect {
     return Optional.empty();
   }
 
+  /** Throws if new tables, or a new cluster id, would duplicate existing ones. */
+  default void requireNoOtherTables(Connection connection) throws SQLException {}
+
   /** Logs what is suspicious about the tables; called once, after they were found. */
   default void inspectTables(Connection connection, String label) throws SQLException {}
 

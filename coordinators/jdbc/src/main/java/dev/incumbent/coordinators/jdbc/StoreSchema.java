@@ -24,10 +24,12 @@ final class StoreSchema {
         if (found.isPresent()) {
           return found.get();
         }
+        dialect.requireNoOtherTables(connection);
       } catch (SQLException e) {
         if (!dialect.isNoTable(e)) {
           throw e;
         }
+        dialect.requireNoOtherTables(connection);
         make(connection, dialect);
       }
       name(connection, dialect);

@@ -91,6 +91,7 @@ final class PostgresBatchTest extends BatchContract {
     Stores.execute(url, "DROP TABLE incumbent_election, incumbent_coordinator");
     connect(url + "&incumbentSchema=own&preferQueryMode=simple", PATIENT);
     renewInOneTransaction("own.incumbent_election");
+    Stores.execute(url, "DROP SCHEMA own CASCADE");
   }
 
   @Test

@@ -42,6 +42,10 @@ final class PostgresDataSourceTest extends DataSourceContract {
   @BeforeAll
   static void begin() throws Exception {
     server = PostgresServer.begin();
+    // Before any test creates tables in another schema.
+    try (JdbcLeaseStore store = Stores.open(server.url())) {
+      var unused = store.clusterId();
+    }
   }
 
   @AfterAll

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.PostgresServer;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Where the election tables are, and what is logged when they are in two schemas. */
+/** Where the election tables are, and what happens if another schema has them. */
 @Tag("postgresql")
 @Timeout(120)
 final class PostgresSchemaTest {
@@ -110,14 +111,52 @@ final class PostgresSchemaTest {
   }
 
   @Test
+  void s2_startsNoSecondTablesUnlessTheirSchemaIsNamed() throws Exception {
+    String url = emptyDatabase();
+    String first = clusterId(url);
+    Stores.execute(url, "CREATE SCHEMA shop");
+    String moved = url + "&currentSchema=shop";
+
+    assertThatThrownBy(() -> clusterId(moved))
+        .isInstanceOf(StoreDeniedException.class)
+        .hasMessageContainingAll(
+            "\"public\" to share", "\"shop\" for a separate", "incumbentSchema");
+    assertThat(Stores.query(url, TABLES)).allMatch(it -> it.startsWith("public |"));
+    assertThat(clusterId(moved + ",public")).isEqualTo(first);
+
+    // As a migration does.
+    Stores.execute(moved, new JdbcProvider().schema(URI.create(url)).toArray(String[]::new));
+    assertThatThrownBy(() -> clusterId(moved)).isInstanceOf(StoreDeniedException.class);
+    assertThat(Stores.query(url, "TABLE shop.incumbent_coordinator")).isEmpty();
+
+    assertThat(clusterId(moved + "&incumbentSchema=public")).isEqualTo(first);
+    assertThat(clusterId(moved + "&incumbentSchema=shop")).isNotEqualTo(first);
+  }
+
+  @Test
+  void startsBesideTemporaryTablesAndThoseThatItsRoleCanOnlyRead() throws Exception {
+    String url = emptyDatabase();
+    var unused = clusterId(url + "&incumbentSchema=incumbent_bench_1");
+    String first = clusterId(url);
+    Stores.execute(
+        url,
+        "CREATE ROLE # LOGIN; CREATE SCHEMA own AUTHORIZATION #; GRANT SELECT ON incumbent_election TO #"
+            .replace("#", database));
+
+    String other = url.replace("user=postgres", "user=" + database) + "&currentSchema=own";
+    assertThat(clusterId(other)).isNotEqualTo(first);
+  }
+
+  @Test
   void warnsOfTablesInASecondSchemaUnlessOneWasNamed() throws Exception {
     String url = emptyDatabase();
     String first = clusterId(url);
     Stores.execute(
         url, "CREATE SCHEMA shop", "ALTER DATABASE " + database + " SET search_path = shop");
+    String second = clusterId(url + "&incumbentSchema=shop");
     assertThat(warnings()).isEmpty();
 
-    assertThat(clusterId(url)).isNotEqualTo(first);
+    assertThat(clusterId(url)).isEqualTo(second).isNotEqualTo(first);
     assertThat(clusterId(url + "&incumbentSchema=public")).isEqualTo(first);
     assertThat(clusterId(url + "&currentSchema=public")).isEqualTo(first);
 

@@ -68,6 +68,26 @@ final class PostgresConnectionUseTest extends ConnectionUseContract {
     }
   }
 
+  @Test
+  void s3_createsNoSecondTableUnlessItsSchemaIsNamed() throws Exception {
+    database().run("CREATE DATABASE moved");
+    String url = database().address().url().replaceFirst("/postgres$", "/moved");
+    builder(url).build().create();
+    try (Connection connection = builder(url).build().getConnection()) {
+      UnnamedStatements.execute(connection, "CREATE SCHEMA shop");
+      String schemas = "SELECT schemaname FROM pg_tables WHERE tablename = 'incumbent_fence'";
+
+      assertThatThrownBy(builder(url + "?currentSchema=shop").build()::create)
+          .hasMessageContainingAll("\"public\" to share", "incumbent.schema");
+      builder(url + "?currentSchema=shop,public").build().create();
+      assertThat(UnnamedStatements.column(connection, schemas)).containsExactly("public");
+
+      builder(url).schema("shop").build().create();
+      builder(url + "?currentSchema=shop").build().create();
+      assertThat(UnnamedStatements.column(connection, schemas)).hasSize(2);
+    }
+  }
+
   private static FencedDataSource.Builder builder(String url) {
     return FencedDataSource.builder(new Database.Address(url, "postgres", "postgres").dataSource());
   }

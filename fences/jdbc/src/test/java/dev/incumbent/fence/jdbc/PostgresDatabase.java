@@ -22,7 +22,14 @@ final class PostgresDatabase implements Database {
 
   static synchronized PostgresDatabase require() {
     if (started.isEmpty()) {
-      started = Optional.of(new PostgresDatabase(start()));
+      PostgresDatabase database = new PostgresDatabase(start());
+      try {
+        // Before any test creates one in another schema.
+        JdbcFence.of(database.dataSource(), "any", "any").create();
+      } catch (SQLException e) {
+        throw new IllegalStateException(e);
+      }
+      started = Optional.of(database);
     }
     return started.orElseThrow();
   }

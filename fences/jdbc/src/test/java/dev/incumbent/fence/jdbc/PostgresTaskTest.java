@@ -27,7 +27,7 @@ final class PostgresTaskTest extends TaskContract.WithSessions {
   @Override
   DataSource otherDatabase() throws SQLException {
     String schema = "other" + UUID.randomUUID().toString().replace("-", "");
-    database().run("CREATE SCHEMA " + schema);
+    FencedDataSource.builder(database().dataSource()).schema(schema).build().create();
     Database.Address own = database().address();
     return new Database.Address(own.url() + "?currentSchema=" + schema, own.user(), "")
         .dataSource();

@@ -20,7 +20,7 @@ record ProtectedSchema(String name, String url) {
     server.run("CREATE SCHEMA " + name);
     ProtectedSchema schema =
         new ProtectedSchema(name, server.address().url() + "?currentSchema=" + name);
-    FencedDataSource.of(schema.dataSource()).create();
+    FencedDataSource.builder(schema.dataSource()).schema(name).build().create();
     return schema;
   }
 

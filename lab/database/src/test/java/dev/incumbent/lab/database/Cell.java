@@ -84,7 +84,9 @@ record Cell(Pool pool, Wrapper wrapper, Driver driver, boolean tls) {
             wrapper.prefix,
             driver.name().toLowerCase(Locale.ROOT),
             port,
-            driver == Driver.POSTGRESQL ? "postgres?currentSchema=" + name() + "&" : name() + "?",
+            driver == Driver.POSTGRESQL
+                ? "postgres?currentSchema=" + Postgres.TEMPORARY + name() + "&"
+                : name() + "?",
             tls ? driver.withTls : driver.withoutTls,
             USER,
             Database.PASSWORD,

@@ -9,6 +9,9 @@ import java.util.List;
 
 /** A PostgreSQL primary with a streaming standby, which is synchronous between faults. */
 final class Postgres extends Database {
+  /** The prefix of the cells' schemas, whose tables Incumbent then ignores in the other cells. */
+  static final String TEMPORARY = "incumbent_test_";
+
   private PostgresServer primary;
   private PostgresServer standby;
   private PostgresServer former;
@@ -59,7 +62,7 @@ final class Postgres extends Database {
 
   @Override
   void createSchema(String name, String user) throws SQLException {
-    execute("CREATE SCHEMA " + name + " AUTHORIZATION " + user);
+    execute("CREATE SCHEMA " + TEMPORARY + name + " AUTHORIZATION " + user);
   }
 
   @Override
