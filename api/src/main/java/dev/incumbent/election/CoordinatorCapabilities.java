@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param seesClosings whether a client's {@code ON_SUSPICION} leaderships end immediately when all
  *     its connections close. Otherwise they last until the lease expires, as with {@code
  *     AFTER_LEASE}
- * @param suspects whether a silent client's {@code ON_SUSPICION} leaderships end before the lease
- *     expires
+ * @param suspects whether a silent client's {@code ON_SUSPICION} leaderships, except those of jobs,
+ *     end before the lease expires
  * @param backsUp whether it supports {@link Elections#backup}
  * @param pushes whether it pushes changes to clients; otherwise clients poll for them
  * @param smallestLease the minimum time to live of a session

@@ -50,7 +50,9 @@ public interface Elections {
   CompletableFuture<FencingToken> requestHandover(ElectionName election, CandidateName to);
 
   /**
-   * Revokes the leadership with the given token. Its holder is asked to stop.
+   * Revokes the leadership with the given token. Its holder is asked to stop. The leadership ends
+   * when the holder releases it, or after one TTL if it does not answer. An {@link
+   * Revocation#ON_SUSPICION} leadership ends immediately.
    *
    * @return a future that completes when the revocation is recorded. The revocation is complete
    *     when that leadership has ended

@@ -6,15 +6,17 @@ package dev.incumbent.election;
  */
 public enum Revocation {
   /**
-   * The leader keeps the leadership until its lease expires. This is the only safe choice for
-   * unfenced effects.
+   * The leader keeps the leadership until its lease expires. This is the default, and the only safe
+   * choice for unfenced effects.
    */
   AFTER_LEASE(1),
   /**
    * The leadership ends as soon as the coordinator sees that the leader's connections were closed
-   * from its side. Use it only for a candidate that registers fences and sends every write, and
-   * every read that must be current, through them. The old and the new leadership can overlap until
-   * the old leader is notified, and only the fence separates them (S-3).
+   * from its side. The built-in cluster also ends it after a suspicious silence, unless the
+   * election is a job's, {@code job/NAME}. Use it only for a candidate that registers fences and
+   * sends every write, and every read that must be current, through them. The old and the new
+   * leadership can overlap until the old leader is notified, and only the fence separates them
+   * (S-3).
    */
   ON_SUSPICION(2);
 

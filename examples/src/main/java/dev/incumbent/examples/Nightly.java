@@ -46,7 +46,8 @@ public final class Nightly {
       FencedStore store = coordinator.store();
       CampaignConfig campaign =
           CampaignConfig.of(new ElectionName("nightly"), new CandidateName(args[0]))
-              .fencedBy(store.asFence()) // all writes are fenced: fail over immediately
+              .fencedBy(store.asFence())
+              .fastFailover() // all writes are fenced: fail over immediately
               .build();
       Candidacy candidacy =
           coordinator.campaign(

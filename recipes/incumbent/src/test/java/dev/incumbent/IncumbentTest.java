@@ -13,6 +13,7 @@ import dev.incumbent.election.Elections;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -63,6 +64,10 @@ final class IncumbentTest {
 
     assertThat(LeadOptions.defaults().fencedBy(fence).campaign("mail").fastFailover()).isFalse();
     assertThat(fast.fencedBy(fence).campaign("mail").fastFailover()).isTrue();
+    assertThat(LeadOptions.defaults().fencedBy(fence).campaign("mail").revocation())
+        .isEqualTo(Revocation.AFTER_LEASE);
+    assertThat(fast.fencedBy(fence).campaign("mail").revocation())
+        .isEqualTo(Revocation.ON_SUSPICION);
     assertThatThrownBy(() -> fast.campaign("mail"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("Fast failover of 'mail' needs a fence");

@@ -451,6 +451,7 @@ class OperatorCommandsTest {
     CampaignConfig config =
         CampaignConfig.of(new ElectionName(election), new CandidateName("anna"))
             .fencedBy(fence)
+            .fastFailover() // so that a revocation leaves a predecessor
             .finishAfterLoss()
             .build();
     Candidacy unused =

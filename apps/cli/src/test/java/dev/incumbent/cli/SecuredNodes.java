@@ -9,6 +9,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.spi.ClientConfig;
@@ -70,10 +71,14 @@ final class SecuredNodes implements AutoCloseable {
     return client;
   }
 
-  /** Campaigns with work that lasts until it is stopped; fails if the candidacy does. */
+  /**
+   * Campaigns with work that lasts until it is stopped; fails if the candidacy does. With a fence,
+   * the failure detector watches it.
+   */
   static CompletableFuture<Leadership> lead(
       Coordinator client, String election, String candidate, Fence... fences) {
     var config = CampaignConfig.of(new ElectionName(election), new CandidateName(candidate));
+    config.revocation(fences.length > 0 ? Revocation.ON_SUSPICION : Revocation.AFTER_LEASE);
     CompletableFuture<Leadership> leading = new CompletableFuture<>();
     client
         .campaign(

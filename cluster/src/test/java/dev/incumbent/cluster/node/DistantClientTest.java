@@ -98,6 +98,7 @@ class DistantClientTest {
     client.campaign(
         CampaignConfig.of(new ElectionName("orders"), new CandidateName(name))
             .fencedBy(client.store().asFence())
+            .fastFailover()
             .build(),
         it -> it.stopSignal().await());
     return client;

@@ -77,6 +77,7 @@ class LostWithRaftLeaderTest {
     client.campaign(
         CampaignConfig.of(election, new CandidateName(name))
             .fencedBy(client.store().asFence())
+            .fastFailover()
             .finishAfterLoss()
             .build(),
         leadership -> {

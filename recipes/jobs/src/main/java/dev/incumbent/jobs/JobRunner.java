@@ -3,7 +3,6 @@ package dev.incumbent.jobs;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.Revocation;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.IncumbentException;
@@ -122,9 +121,7 @@ final class JobRunner {
         CampaignConfig.of(new ElectionName("job/" + job.name()), settings.candidate())
             .fencedBy(fences.distinct().toArray(Fence[]::new))
             .finishAfterLoss();
-    return transactional && job.fastFailover()
-        ? config.fastFailover()
-        : config.revocation(Revocation.AFTER_LEASE);
+    return transactional && job.fastFailover() ? config.fastFailover() : config;
   }
 
   CampaignConfig campaign() {

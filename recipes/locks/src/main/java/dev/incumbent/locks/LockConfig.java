@@ -8,7 +8,6 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
-import dev.incumbent.election.Revocation;
 import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.FencedLeadership;
 import dev.incumbent.election.internal.LeadershipFrame;
@@ -51,8 +50,6 @@ record LockConfig(
     CampaignConfig.Builder campaign =
         CampaignConfig.of(target.election(), holder)
             .fencedBy(fences.toArray(Fence[]::new))
-            // A lock often guards effects that no fence sees.
-            .revocation(Revocation.AFTER_LEASE)
             .metadata(target.metadata())
             .finishAfterLoss();
     maxHold.ifPresent(campaign::maxTenure);

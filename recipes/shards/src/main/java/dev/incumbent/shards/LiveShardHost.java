@@ -63,10 +63,9 @@ final class LiveShardHost implements ShardHost {
     return campaign.withoutHealth().drainBound(config.drainTimeout()).finishAfterLoss();
   }
 
-  /** A slot has the revocation of the shards, so that a crash ends it together with them. */
+  /** A slot keeps the shards' revocation policy, so that a crash ends it together with them. */
   private static CampaignConfig.Builder forSlot(CampaignConfig.Builder shard) {
     return shard
-        .revocation(shard.build().revocation())
         .fencedBy(new NoEffects())
         .fencePredecessors()
         .lockDelay(Duration.ZERO)

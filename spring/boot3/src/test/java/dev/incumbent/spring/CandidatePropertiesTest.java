@@ -114,15 +114,35 @@ class CandidatePropertiesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"unused=, ON_SUSPICION", "incumbent.revocation=after-lease, AFTER_LEASE"})
-  void theRevocationAppliesToMethodsShardsAndJobs(String setting, Revocation expected) {
-    try (Replica only = start(List.of(Ready.class, Booking.class), "a", setting)) {
-      Await.until(() -> only.bean(Shards.class).owned().size() == 4);
-      assertThat(holder(only.bean(Incumbent.class), "job").revocation()).isEqualTo(expected);
-      assertThat(holder(only.bean(Incumbent.class), "tenants/shard/0").revocation())
-          .isEqualTo(expected);
-      JobTester.run(only.bean(Jobs.class), "book", Instant.EPOCH);
-      assertThat(only.bean(Booking.class).revocation()).isEqualTo(expected);
+  @CsvSource({
+    "unused=, AFTER_LEASE, ON_SUSPICION",
+    "incumbent.revocation=after-lease, AFTER_LEASE, AFTER_LEASE",
+    "incumbent.revocation=on-suspicion, ON_SUSPICION, ON_SUSPICION",
+    "incumbent.fast-failover=true, ON_SUSPICION, ON_SUSPICION"
+  })
+  void theRevocationAppliesToMethodsShardsAndJobs(
+      String setting, Revocation expected, Revocation ofJobs) {
+    for (Class<?> options : List.of(Object.class, OwnOptions.class)) {
+      try (Replica only = start(List.of(Ready.class, Booking.class, options), "a", setting)) {
+        Await.until(() -> only.bean(Shards.class).owned().size() == 4);
+        for (String election : List.of("job", "tenants/shard/0", "tenants/member/0")) {
+          assertThat(holder(only.bean(Incumbent.class), election).revocation())
+              .as("%s with %s", election, options)
+              .isEqualTo(expected);
+        }
+        JobTester.run(only.bean(Jobs.class), "book", Instant.now());
+        assertThat(only.bean(Booking.class).revocation()).isEqualTo(ofJobs);
+      }
+    }
+  }
+
+  @Test
+  void unfencedWorkWaitsForTheLeaseEvenWithOnSuspicion() {
+    String[] settings = {"incumbent.revocation=on-suspicion", "incumbent.fenced=false"};
+    try (Replica only = start(List.of(Ready.class), "a", settings)) {
+      only.awaitLeading();
+      assertThat(holder(only.bean(Incumbent.class), "job").revocation())
+          .isEqualTo(Revocation.AFTER_LEASE);
     }
   }
 

@@ -74,6 +74,51 @@ class DetectCrashesPropertyTest {
     }
   }
 
+  private static ApplicationContextRunner withFastFailover(Path directory, String url, int size) {
+    HikariDataSource pool = (HikariDataSource) pool(url);
+    pool.setMaximumPoolSize(size);
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
+        .withPropertyValues(
+            "incumbent.coordinator=jdbc:h2:" + directory.resolve("elections"),
+            "incumbent.fast-failover=true")
+        .withBean(DataSource.class, () -> pool);
+  }
+
+  private static void assertDetects(boolean expected, ApplicationContextRunner application) {
+    application.run(
+        context ->
+            assertThat(context.getBean(DatabaseSetup.class).findCrashDetector().isPresent())
+                .isEqualTo(expected));
+  }
+
+  @Test
+  void fastFailoverDoesNotImplyItForADatabaseWithoutLocks(@TempDir Path directory) {
+    assertDetects(false, withFastFailover(directory, "jdbc:h2:mem:" + UUID.randomUUID(), 20));
+  }
+
+  @Test
+  @Tag("spring")
+  void fastFailoverImpliesItUnlessItIsOffOrThePoolIsTooSmall(@TempDir Path directory)
+      throws Exception {
+    PostgresServer database = PostgresServer.begin();
+    try {
+      String url = database.url();
+      assertDetects(true, withFastFailover(directory, url, 8));
+      assertDetects(false, withFastFailover(directory, url, 2));
+      for (String off : List.of("detect-crashes=false", "fast-failover=false")) {
+        assertDetects(
+            false, withFastFailover(directory, url, 8).withPropertyValues("incumbent." + off));
+      }
+      database.stop();
+      assertDetects(
+          true,
+          withFastFailover(directory, url, 8).withPropertyValues("incumbent.create-tables=false"));
+    } finally {
+      database.destroy();
+    }
+  }
+
   @Test
   void itRequiresADataSource(@TempDir Path directory) {
     application("jdbc:sqlite:" + directory.resolve("elections"))

@@ -20,7 +20,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param preferAfter how long this replica campaigns before it takes over from a lower priority; by
  *     default it never does
  * @param preferInterval how long it must also have seen that leader; by default 5 min
- * @param revocation when a silent leader of fenced work is replaced
+ * @param revocation when a failed leader of fenced work is replaced; by default the other options
+ *     decide
  * @param surviveOutages for how long the leader of {@link LeaderOnly} methods and bound components
  *     keeps working without the coordinator, while its fence confirms it; up to 1 h
  */
@@ -29,7 +30,7 @@ record CandidateProperties(
     @DefaultValue("0") int priority,
     @Nullable Duration preferAfter,
     @Nullable Duration preferInterval,
-    @DefaultValue("on-suspicion") Revocation revocation,
+    @Nullable Revocation revocation,
     @Nullable Duration surviveOutages) {
 
   CandidateProperties {
@@ -56,14 +57,17 @@ record CandidateProperties(
     return revocation == Revocation.AFTER_LEASE;
   }
 
-  LeadOptions toOptions(IncumbentProperties properties) {
+  /** Returns the options of a bean, with these properties as their defaults. */
+  LeadOptions asDefaultsOf(LeadOptions bean, IncumbentProperties properties) {
     if (isAfterLease() && properties.fastFailover()) {
       throw new IllegalStateException(
           "incumbent.fast-failover replaces a leader before its lease expires, which"
               + " incumbent.revocation=after-lease forbids. Remove one of them.");
     }
-    LeadOptions options = LeadOptions.defaults().campaign(this::applyTo);
-    return Optional.ofNullable(properties.candidate()).map(options::candidate).orElse(options);
+    boolean suspects = revocation == Revocation.ON_SUSPICION && !bean.fences().isEmpty();
+    LeadOptions base = LeadOptions.defaults().campaign(it -> applyTo(it, suspects));
+    return bean.withDefaults(
+        Optional.ofNullable(properties.candidate()).map(base::candidate).orElse(base));
   }
 
   /** Adds {@link #surviveOutages} to the options of one election, and checks the result. */
@@ -81,11 +85,13 @@ record CandidateProperties(
     return chosen;
   }
 
-  /** {@code ON_SUSPICION} is left to the builder, which chooses it only for fenced work. */
-  private CampaignConfig.Builder applyTo(CampaignConfig.Builder campaign) {
+  /** The builder rejects {@code ON_SUSPICION} without a fence, so only fenced work gets it. */
+  private CampaignConfig.Builder applyTo(CampaignConfig.Builder campaign, boolean suspects) {
     campaign.priority(priority);
     preference(preferAfter, preferInterval)
         .ifPresent(it -> campaign.preferred(it.after(), it.interval()));
-    return isAfterLease() ? campaign.revocation(revocation) : campaign;
+    return revocation != null && (suspects || isAfterLease())
+        ? campaign.revocation(revocation)
+        : campaign;
   }
 }

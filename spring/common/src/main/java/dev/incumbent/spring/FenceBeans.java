@@ -1,7 +1,6 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.LeadOptions;
-import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.fencing.Fence;
 import java.util.List;
 import java.util.Objects;
@@ -47,19 +46,15 @@ final class FenceBeans {
             + (known.isEmpty() ? "; the application has none." : ": " + known + "."));
   }
 
-  /**
-   * Adds fences to those of the options. It keeps the revocation policy, because naming one fence
-   * does not declare that all of a method's writes are fenced.
-   */
+  /** Adds fences to those of the options. */
   static LeadOptions addTo(LeadOptions options, List<Fence> fences) {
     if (fences.isEmpty()) {
       return options;
     }
     return options.campaign(
         builder -> {
-          CampaignConfig before = builder.build();
-          Stream<Fence> all = Stream.concat(before.fences().stream(), fences.stream()).distinct();
-          return builder.fencedBy(all.toArray(Fence[]::new)).revocation(before.revocation());
+          Stream<Fence> all = Stream.concat(builder.build().fences().stream(), fences.stream());
+          return builder.fencedBy(all.distinct().toArray(Fence[]::new));
         });
   }
 }

@@ -37,8 +37,8 @@ import org.springframework.core.env.Environment;
  * @param keepIdleTimeout whether PostgreSQL terminates a fenced transaction that is idle for the
  *     length of a lease
  * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
- * @param fastFailover whether a crashed leader is replaced before its lease expires, on PostgreSQL,
- *     MySQL and MariaDB, or with {@code incumbent.detect-crashes}
+ * @param fastFailover whether a crashed leader is replaced before its lease expires. It implies
+ *     {@code incumbent.detect-crashes}
  * @param sharedRenewals see {@link ClientConfig#withSharedRenewals}
  */
 @ConfigurationProperties("incumbent")
@@ -156,10 +156,21 @@ public record IncumbentProperties(
     return DATA_SOURCE.equals(coordinator);
   }
 
-  /** Whether the data source must detect crashes: it is asked to, and the coordinator cannot. */
-  boolean detectsCrashes(Environment environment) {
-    return environment.getProperty("incumbent.detect-crashes", Boolean.class, false)
-        && !String.valueOf(coordinator).matches(NEEDS_NO_LOCKS);
+  /** Whether the data source detects crashes, for a coordinator that cannot. */
+  enum CrashDetection {
+    OFF,
+    /** By {@code fast-failover}: only if the data source can. */
+    IMPLIED,
+    REQUIRED
+  }
+
+  CrashDetection crashDetection(Environment environment) {
+    Boolean set = environment.getProperty("incumbent.detect-crashes", Boolean.class);
+    if (!(set == null ? fastFailover : set)
+        || String.valueOf(coordinator).matches(NEEDS_NO_LOCKS)) {
+      return CrashDetection.OFF;
+    }
+    return set == null ? CrashDetection.IMPLIED : CrashDetection.REQUIRED;
   }
 
   /** Jobs get a longer lease unless the TTL was set, which {@link #ttl} does not show. */

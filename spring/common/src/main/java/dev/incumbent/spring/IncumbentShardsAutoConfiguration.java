@@ -186,8 +186,13 @@ public class IncumbentShardsAutoConfiguration {
               .surviveOutages(Duration.ZERO)
               .campaign(it -> elections.hasUnfenced() ? it.revocation(Revocation.AFTER_LEASE) : it);
       try {
-        Shards.Builder builder = Shards.of(beans.getBean(Incumbent.class), name).options(options);
         IncumbentProperties properties = beans.getBean(IncumbentProperties.class);
+        // The application's own bean lacks the property, as it does for @LeaderOnly.
+        boolean isFast =
+            properties.fastFailover() && !elections.hasUnfenced() && !options.fences().isEmpty();
+        Shards.Builder builder =
+            Shards.of(beans.getBean(Incumbent.class), name)
+                .options(isFast ? options.fastFailover() : options);
         Optional.ofNullable(properties.candidate()).ifPresent(builder::member);
         // A @Transactional test has one transaction for all shards.
         if (ClusterLocks.HAS_TRANSACTIONS && !properties.isUnfencedTest()) {

@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.spring.IncumbentProperties.CrashDetection;
 import dev.incumbent.spring.internal.Misuses;
 import java.sql.SQLException;
 import java.util.List;
@@ -22,7 +23,8 @@ final class OwnIncumbentSetup {
     if (fenced.isPresent() && database.properties().createTables()) {
       IncumbentAutoConfiguration.createTable(fenced.get());
     }
-    if (database.hasIncumbent() && database.properties().detectsCrashes(environment)) {
+    if (database.hasIncumbent()
+        && database.properties().crashDetection(environment) == CrashDetection.REQUIRED) {
       String cause =
           "incumbent.detect-crashes is ignored, because the application declares its own Incumbent bean. Call detectCrashesIn(dataSource) on that bean, and remove the property.";
       database.beans().getBean(Misuses.class).warnOnce(cause);

@@ -26,6 +26,10 @@ record PoolBudget(int size, int elections, int claims) {
   /** One for this replica's liveness lock, and one to probe the leaders' locks. */
   static final int CRASH_DETECTION = 2;
 
+  /** Implied crash detection takes nothing from a smaller pool. */
+  static final int MIN_SIZE_FOR_DETECTION =
+      CRASH_DETECTION + FencedDataSource.CLAIM_CONNECTIONS + APPLICATION;
+
   /** HikariCP's. */
   static final int DEFAULT_SIZE = 10;
 
@@ -47,6 +51,11 @@ record PoolBudget(int size, int elections, int claims) {
       }
       return url.startsWith("jdbc:postgresql:") && Postgres.canListen(connection) ? 3 : 2;
     }
+  }
+
+  /** Whether a pool of that size can hold a liveness lock, which is the third connection. */
+  static boolean holdsLock(DataSource pool, int size) throws SQLException {
+    return keptByElections(pool, size) == 3;
   }
 
   static int keptByClaims(boolean throughThisPool) {

@@ -6,7 +6,6 @@ import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.fence.FenceLocation;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionName;
-import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -113,10 +112,9 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
     return fences.get(index).opened;
   }
 
-  /** Registers the fences. A command can bypass them, so its successor waits for the lease. */
   @Override
   public void applyTo(CampaignConfig.Builder campaign) {
-    campaign.fencedBy(fences.toArray(new Fence[0])).revocation(Revocation.AFTER_LEASE);
+    campaign.fencedBy(fences.toArray(new Fence[0]));
   }
 
   /** Implements {@code --pgoptions}. The last value of a setting wins, so ours are appended. */

@@ -83,6 +83,7 @@ final class Story {
     CampaignConfig deaf =
         config(LEDGER, "anna")
             .fencedBy(ledger)
+            .revocation(Revocation.ON_SUSPICION)
             .drainBound(Duration.ofMillis(100))
             .lockDelay(Duration.ofHours(1))
             .finishAfterLoss()

@@ -536,8 +536,10 @@ class DashboardAdviceTest {
     client.campaign(config, it -> it.annotateEnd(note)).finished().toCompletableFuture().join();
   }
 
+  /** Only a leadership that ends immediately leaves a predecessor. */
   private void revoke(String election, UnaryOperator<CampaignConfig.Builder> options) {
-    Candidacy candidacy = campaign(election, it -> options.apply(it).finishAfterLoss());
+    Candidacy candidacy =
+        campaign(election, it -> options.apply(it).fastFailover().finishAfterLoss());
     run("revoke " + election + " --token " + leadership(candidacy).token());
     candidacy.finished().toCompletableFuture().join();
   }

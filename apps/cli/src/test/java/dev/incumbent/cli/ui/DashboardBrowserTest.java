@@ -15,6 +15,7 @@ import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.hosts.Ports;
@@ -361,6 +362,7 @@ class DashboardBrowserTest {
     coordinator.campaign(
         CampaignConfig.of(new ElectionName("fenced"), new CandidateName("anna"))
             .fencedBy(fence)
+            .revocation(Revocation.ON_SUSPICION)
             .build(),
         leadership -> {
           leads.set(true);

@@ -1,6 +1,7 @@
 package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.lab.bench.agent.AgentHandoverBenchmark;
 import dev.incumbent.lab.bench.agent.AgentMemoryBenchmark;
 import dev.incumbent.lab.bench.driver.Benchmark;
@@ -47,10 +48,10 @@ public final class Benchmarks {
   public static final Benchmark CRASH =
       new Benchmark(
           "crash",
-          "kill -9 of the leader's process, to another's elected",
+          "kill -9 of the leader's process, to another's elected; with fast failover",
           MeasuredUnit.MILLIS,
           new Runs(15, 200, 1),
-          new CrashBenchmark(),
+          new CrashBenchmark(Revocation.ON_SUSPICION),
           PeerSettings.DEFAULT_AND_BEST);
 
   public static final Benchmark WRITES =
@@ -119,17 +120,17 @@ public final class Benchmarks {
   public static final Benchmark PAUSE =
       new Benchmark(
           "pause",
-          "SIGSTOP of the leader's process, to another's elected",
+          "SIGSTOP of the leader's process, to another's elected; with fast failover",
           MeasuredUnit.MILLIS,
           new Runs(15, 200, 1),
-          new PauseBenchmark(),
+          new PauseBenchmark(Revocation.ON_SUSPICION),
           PeerSettings.DEFAULT_AND_BEST);
 
   public static final Benchmark CRASH_EMBEDDED =
       new Benchmark(
           "crash-embedded",
           "kill -9 of the process that is the leader and the coordinator's leader, to another's"
-              + " elected",
+              + " elected; with fast failover",
           MeasuredUnit.MILLIS,
           new Runs(15, 200, 1),
           new CrashEmbeddedBenchmark(),
@@ -142,6 +143,24 @@ public final class Benchmarks {
           MeasuredUnit.MILLIS,
           new Runs(15, 200, 1),
           new CrashAfterLeaseBenchmark(),
+          PeerSettings.NONE);
+
+  public static final Benchmark CRASH_DEFAULT =
+      new Benchmark(
+          "crash-default",
+          "kill -9 of the leader's process, to another's elected; by default, after the lease",
+          MeasuredUnit.MILLIS,
+          new Runs(5, 200, 0),
+          new CrashBenchmark(Revocation.AFTER_LEASE),
+          PeerSettings.NONE);
+
+  public static final Benchmark PAUSE_DEFAULT =
+      new Benchmark(
+          "pause-default",
+          "SIGSTOP of the leader's process, to another's elected; by default, after the lease",
+          MeasuredUnit.MILLIS,
+          new Runs(5, 200, 0),
+          new PauseBenchmark(Revocation.AFTER_LEASE),
           PeerSettings.NONE);
 
   public static final Benchmark STARTUP =
@@ -230,6 +249,8 @@ public final class Benchmarks {
           PAUSE,
           CRASH_EMBEDDED,
           CRASH_AFTER_LEASE,
+          CRASH_DEFAULT,
+          PAUSE_DEFAULT,
           STARTUP,
           RESTART,
           FENCE_COST,

@@ -16,7 +16,7 @@ final class CrashPhase implements Phase {
 
   @Override
   public String summary() {
-    return "kill -9 the leader " + TIMES + " times";
+    return "kill -9 the leader " + TIMES + " times, with fast failover";
   }
 
   @Override

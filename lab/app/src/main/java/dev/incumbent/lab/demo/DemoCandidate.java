@@ -85,12 +85,13 @@ final class DemoCandidate implements LeaderTask {
     this.reports = reports;
   }
 
-  /** The campaign's configuration: both stores are fences, and each claim is recorded. */
+  /** Both stores are fences, and each claim is recorded. The demo asks for fast failover. */
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(election, candidate)
         .fencedBy(
             new RecordedFence(store.asFence(), KEY_VALUE, process, reports),
             new RecordedFence(ledger.fence(), LedgerTable.STORAGE, process, reports))
+        .fastFailover()
         .build();
   }
 

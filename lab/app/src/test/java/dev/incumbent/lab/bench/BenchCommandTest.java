@@ -36,7 +36,8 @@ class BenchCommandTest {
         .contains(
             "benchmark 'start-up' is rejected; expected handover, crash, writes, writes-64, cycles, cycles-64,"
                 + " coordinator-crash, coordinator-pause, coordinator-slow-disk,"
-                + " pause, crash-embedded, crash-after-lease, startup, restart,"
+                + " pause, crash-embedded, crash-after-lease, crash-default, pause-default,"
+                + " startup, restart,"
                 + " fence-cost");
   }
 

@@ -181,6 +181,28 @@ final class QuarkusDatabase {
     require(isOurs(winner), "Data source '" + name + "' is not fenced, because " + why);
   }
 
+  boolean detectsCrashes() {
+    return settings.detectsCrashes(this::canDetectCrashes);
+  }
+
+  /** On MySQL and MariaDB, Agroal lends no connection for the lock. */
+  private boolean canDetectCrashes() {
+    int runs = settings.find("jobs.max-concurrent-runs", Integer.class).orElse(3);
+    if (fenced.isEmpty() || maxSize() - runs <= 2 + FencedDataSource.CLAIM_CONNECTIONS) {
+      return false;
+    }
+    try (Connection connection = pool().getConnection()) {
+      return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "Preparing the fence will report this failure", e);
+      return false;
+    }
+  }
+
+  private int maxSize() {
+    return QuarkusSettings.isPresent(AGROAL) ? FencedPool.maxSize(pool()) : Integer.MAX_VALUE;
+  }
+
   /**
    * Returns how many jobs may run at a time by default. That is half of what the application has,
    * so that requests and inner transactions get connections too.
@@ -190,10 +212,9 @@ final class QuarkusDatabase {
   int budget() {
     String claims = settings.text("claims-data-source").orElse(settings.dataSource());
     boolean reserves = fenced.isPresent() && claims.equals(settings.dataSource());
-    int elections = (settings.isInDataSource() ? 3 : 0) + (settings.detectsCrashes() ? 2 : 0);
+    int elections = (settings.isInDataSource() ? 3 : 0) + (detectsCrashes() ? 2 : 0);
     int kept = elections + (reserves ? FencedDataSource.CLAIM_CONNECTIONS : 0);
-    boolean isAgroal = (kept > 0 || fenced.isPresent()) && QuarkusSettings.isPresent(AGROAL);
-    int size = isAgroal ? FencedPool.maxSize(pool()) : Integer.MAX_VALUE;
+    int size = kept > 0 || fenced.isPresent() ? maxSize() : Integer.MAX_VALUE;
     int half = Math.max(1, Math.min(10, (size - kept) / 2));
     int runs = settings.find("jobs.max-concurrent-runs", Integer.class).orElse(half);
     String name = (settings.dataSource() + ".").replace("<default>.", "");

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -97,9 +98,15 @@ final class QuarkusSettings {
     return coordinator().equals(IN_DATA_SOURCE);
   }
 
-  /** Whether the data source must detect crashes: it is asked to, and the coordinator cannot. */
-  boolean detectsCrashes() {
-    return flag("detect-crashes", false) && !coordinator().matches(DETECT_CRASHES_THEMSELVES);
+  /**
+   * Whether the data source must detect crashes: the coordinator cannot, and it is asked to, or
+   * fast failover is on and it {@code can}.
+   */
+  boolean detectsCrashes(BooleanSupplier can) {
+    boolean isOn = flag("detect-crashes", flag("fast-failover", false));
+    return isOn
+        && !coordinator().matches(DETECT_CRASHES_THEMSELVES)
+        && (text("detect-crashes").isPresent() || can.getAsBoolean());
   }
 
   boolean isAfterLease() {
@@ -145,8 +152,10 @@ final class QuarkusSettings {
             .priority(find("priority", Integer.class).orElse(0))
             .campaign(it -> after.isPresent() ? it.preferred(after.get(), interval) : it);
     options = fences.isEmpty() ? options : options.fencedBy(fences.toArray(Fence[]::new));
-    options =
-        isAfterLease() ? options.campaign(it -> it.revocation(Revocation.AFTER_LEASE)) : options;
+    // The builder rejects ON_SUSPICION without a fence, so only fenced work gets it.
+    Optional<Revocation> revocation =
+        find("revocation", Revocation.class).filter(it -> isAfterLease() || !fences.isEmpty());
+    options = options.campaign(it -> revocation.map(it::revocation).orElse(it));
     return isFast ? options.fastFailover() : options;
   }
 

@@ -49,7 +49,7 @@ final class ReplicaLifecycle {
     LeadershipContext.setEnabled(settings.flag("propagate-leadership", false));
     Incumbent connected = incumbents.get();
     incumbent = Optional.of(connected);
-    if (settings.detectsCrashes()) {
+    if (database.detectsCrashes()) {
       connected.detectCrashesIn(database.pool());
     }
     if (database.findFenced().isPresent()) {

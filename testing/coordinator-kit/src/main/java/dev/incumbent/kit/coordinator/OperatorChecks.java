@@ -9,7 +9,6 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
-import dev.incumbent.election.Revocation;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.fencing.FencingToken;
@@ -195,8 +194,7 @@ abstract class OperatorChecks extends ReadChecks {
     RecordingFence fence = fence("crashed leader's fence");
     Coordinator crashing = shortLeaseClient("crashing");
     Contender crashed = contender("crashed");
-    campaign(
-        crashing, crashed, config -> config.fencedBy(fence).revocation(Revocation.AFTER_LEASE));
+    campaign(crashing, crashed, config -> config.fencedBy(fence));
     Leadership old = awaitLead(crashed, 1);
     until("the promotion is recorded", () -> isPromoted(other, old));
     enqueue(other, unfenced);

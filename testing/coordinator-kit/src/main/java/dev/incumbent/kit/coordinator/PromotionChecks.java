@@ -6,7 +6,6 @@ import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -102,8 +101,7 @@ abstract class PromotionChecks extends LeaseChecks {
     RecordingFence fence = fence("crashed leader's fence");
     Coordinator crashing = shortLeaseClient("crashing");
     Contender crashed = contender("crashed");
-    campaign(
-        crashing, crashed, config -> config.fencedBy(fence).revocation(Revocation.AFTER_LEASE));
+    campaign(crashing, crashed, config -> config.fencedBy(fence));
     Leadership old = awaitLead(crashed, 1);
     Coordinator other = client("other");
     until("the promotion is recorded", () -> isPromoted(other, old));

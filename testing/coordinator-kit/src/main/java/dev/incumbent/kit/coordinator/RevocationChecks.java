@@ -12,47 +12,57 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
-/** L-1 with fast failover: a fenced leadership may end before its lease, unless it opts out. */
+/** L-1 with fast failover: a fenced leadership may end before its lease, but only if it opts in. */
 abstract class RevocationChecks extends DegradedChecks {
   /** The time that a failure detector needs to learn a healthy client's heartbeat intervals. */
   private static final Duration DETECTOR_WARM_UP = Duration.ofSeconds(5);
 
-  /** A read shows the leader's revocation policy, which is {@code ON_SUSPICION} if it is fenced. */
+  /** Much longer than a failure detector's threshold, and shorter than the lease. */
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /**
+   * A read shows the leader's revocation policy, which is {@code ON_SUSPICION} if it asked for
+   * that.
+   */
   @Test
   public final void reads_showTheRevocation() throws Exception {
-    campaign(client("one"), contender("fenced"), fenced());
+    campaign(client("one"), contender("fenced"), onSuspicion());
     Coordinator watching = client("two");
     until("the candidate leads", () -> isHolder(watching, "fenced"));
     assertThat(holder(watching).revocation()).isEqualTo(Revocation.ON_SUSPICION);
   }
 
-  /** A fenced leadership ends without waiting for its lease when its connections close. */
+  /**
+   * An {@code ON_SUSPICION} leadership ends without waiting for its lease when its connections
+   * close.
+   */
   @Test
   @BackendUse.Alone
   public final void l1_closingEndsAFencedLeadershipAtOnce() throws Exception {
     Coordinator killed = client("killed");
     assumeThat(killed.capabilities().seesClosings(), "that does not detect closed connections");
     Coordinator watching = client("watching");
-    leadWithSuccessorQueued(killed, fenced(), watching);
+    leadWithSuccessorQueued(killed, onSuspicion(), watching);
     kill(killed);
     until("the successor holds the election", () -> isHolder(watching, "next"));
     assertLastEnd(watching, EndReason.CRASHED);
   }
 
-  /** An {@code AFTER_LEASE} leadership does not end early when its connections close. */
+  /** A fence alone does not let a leadership end early when its connections close. */
   @Test
   public final void l1_closingEndsNoLeadershipThatKeepsItsLease() throws Exception {
     Coordinator killed = client("killed");
     Coordinator watching = client("watching");
-    leadWithSuccessorQueued(
-        killed, fenced().andThen(c -> c.revocation(Revocation.AFTER_LEASE)), watching);
+    leadWithSuccessorQueued(killed, fenced(), watching);
+    assertThat(holder(watching).revocation()).isEqualTo(Revocation.AFTER_LEASE);
     kill(killed);
     watchFor(() -> isHolder(watching, "next"));
     assertThat(holder(watching).candidate()).hasToString("fenced");
   }
 
   /**
-   * The failure detector ends a fenced leadership whose heartbeats stop, before its lease expires.
+   * The failure detector ends an {@code ON_SUSPICION} leadership whose heartbeats stop, before its
+   * lease expires.
    */
   @Test
   @BackendUse.Alone
@@ -60,14 +70,37 @@ abstract class RevocationChecks extends DegradedChecks {
     Coordinator silent = client("silent");
     assumeThat(silent.capabilities().suspects(), "that has no failure detector");
     Coordinator watching = client("watching");
+    leadWithSuccessorQueued(silent, onSuspicion(), watching);
+    awaitDetector();
+    cut(silent);
+    until("the successor holds the election", () -> isHolder(watching, "next"));
+    assertLastEnd(watching, EndReason.SILENT);
+  }
+
+  /** A fence alone does not expose a leadership to the failure detector. */
+  @Test
+  @BackendUse.Alone
+  public final void s2_silenceEndsNoLeadershipThatKeepsItsLease() throws Exception {
+    Coordinator silent = client("silent");
+    assumeThat(silent.capabilities().suspects(), "that has no failure detector");
+    Coordinator watching = client("watching");
     leadWithSuccessorQueued(silent, fenced(), watching);
+    awaitDetector();
+    cut(silent);
+    long from = now();
+    until("the pause is over", () -> since(from).compareTo(PAUSE) > 0);
+    assertThat(holder(watching).candidate()).hasToString("fenced");
+  }
+
+  private void awaitDetector() throws Exception {
     long from = now();
     until(
         "both clients have sent heartbeats for long enough",
         () -> since(from).compareTo(DETECTOR_WARM_UP) > 0);
-    cut(silent);
-    until("the successor holds the election", () -> isHolder(watching, "next"));
-    assertLastEnd(watching, EndReason.SILENT);
+  }
+
+  private Consumer<CampaignConfig.Builder> onSuspicion() {
+    return fenced().andThen(config -> config.revocation(Revocation.ON_SUSPICION));
   }
 
   private Consumer<CampaignConfig.Builder> fenced() {

@@ -202,7 +202,8 @@ enum CoordinatorDefect implements Defect {
   OMITS_THE_CLOSED_STATE("health_isToldClosedLast"),
   HIDES_THE_REVOCATION("reads_showTheRevocation"),
   IGNORES_CLOSED_CONNECTIONS("l1_closingEndsAFencedLeadershipAtOnce"),
-  IGNORES_THE_REVOCATION_POLICY("l1_closingEndsNoLeadershipThatKeepsItsLease"),
+  IGNORES_THE_REVOCATION_POLICY(
+      "l1_closingEndsNoLeadershipThatKeepsItsLease", "s2_silenceEndsNoLeadershipThatKeepsItsLease"),
   HAS_NO_FAILURE_DETECTOR("l1_silenceEndsAFencedLeadershipBeforeItsLease"),
   PRESENTS_STALE_AS_LINEARIZABLE("s10_readsWithoutAQuorumSayThatTheyAreStale"),
   IGNORES_EXPECTED_VERSIONS("values_changeOnlyAtTheExpectedVersion"),

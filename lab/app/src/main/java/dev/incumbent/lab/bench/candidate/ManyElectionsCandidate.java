@@ -4,6 +4,7 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.lab.harness.StdinCommands;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
@@ -64,6 +65,7 @@ public final class ManyElectionsCandidate {
       CampaignConfig campaign =
           CampaignConfig.of(new ElectionName(prefix + i), name)
               .fencedBy(coordinator.store().asFence())
+              .revocation(Revocation.ON_SUSPICION)
               .build();
       started.add(coordinator.campaign(campaign, started.task()));
     }

@@ -38,8 +38,11 @@ enum DatabaseSystem {
         settings.put("session", function + " every " + DatabaseCandidate.LOCK_POLL_MILLIS + " ms");
         settings.put("fence", "none, and no token");
       } else {
-        String fast = system == FAST_FAILOVER ? ", fast failover" : "";
-        settings.put("session", IncumbentSystem.session(Revocation.ON_SUSPICION) + fast);
+        settings.put(
+            "session",
+            system == FAST_FAILOVER
+                ? IncumbentSystem.session(Revocation.ON_SUSPICION) + ", fast failover"
+                : IncumbentSystem.session(Revocation.AFTER_LEASE));
         settings.put("fence", "the JDBC fence, claimed before the work starts");
       }
       return settings;

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Three {@code server} processes and three fenced candidates, at default settings.
+ * Three {@code server} processes and three fenced candidates. Only the revocation policy is set.
  *
  * @param revocation how an unresponsive candidate loses the election
  * @param jvmOptions the servers' JVM options, without those that the launcher adds on this machine
@@ -18,7 +18,7 @@ public record IncumbentSystem(Revocation revocation, List<String> jvmOptions)
     implements ComparedSystem {
   static final String FENCE = "the coordinator's own storage, claimed before elected is said";
 
-  /** Uses the default revocation of fenced candidates. */
+  /** Asks for fast failover, which on the built-in cluster is {@code ON_SUSPICION}. */
   public IncumbentSystem() {
     this(Revocation.ON_SUSPICION);
   }

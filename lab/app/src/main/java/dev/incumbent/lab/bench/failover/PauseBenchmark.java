@@ -1,11 +1,13 @@
 package dev.incumbent.lab.bench.failover;
 
+import dev.incumbent.election.Revocation;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.candidate.PausedLeaderWrite;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Workload;
 import java.time.Duration;
 
@@ -34,6 +36,17 @@ public final class PauseBenchmark implements Workload {
    * renewals.
    */
   private static final long SETTLE_MILLIS = 5_000;
+
+  private final Revocation revocation;
+
+  public PauseBenchmark(Revocation revocation) {
+    this.revocation = revocation;
+  }
+
+  @Override
+  public ComparedSystem incumbent() {
+    return new IncumbentSystem(revocation);
+  }
 
   @Override
   public long estimateMillis(ComparedSystem system, int runs) {

@@ -58,7 +58,7 @@ public final class RegionsBenchmark {
       new Benchmark(
           NAME,
           "a write in the primary region; round trips of 70, 110 and 150 ms, up to 10 ms of jitter,"
-              + " 1 % loss each way; our Raft election timeout is 500 ms to 1 s",
+              + " 1 % loss each way; we use fast failover, and a Raft election timeout of 500 ms to 1 s",
           MeasuredUnit.MILLIS,
           new Benchmark.Runs(3, 20, 0),
           new Losses(),

@@ -8,6 +8,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.FencedStore;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.error.IncumbentException;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
@@ -39,6 +40,7 @@ final class CounterTask implements LeaderTask {
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
         .fencedBy(new ReportingFence(store.asFence(), STORAGE, channel))
+        .revocation(Revocation.ON_SUSPICION) // so that leaders overlap, which tests the fence
         .build();
   }
 

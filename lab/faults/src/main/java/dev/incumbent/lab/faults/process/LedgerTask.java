@@ -6,6 +6,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.lab.harness.LedgerTable;
@@ -40,6 +41,7 @@ final class LedgerTask implements LeaderTask {
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
         .fencedBy(new ReportingFence(ledger.fence(), LedgerTable.STORAGE, channel))
+        .revocation(Revocation.ON_SUSPICION) // so that leaders overlap, which tests the fence
         .build();
   }
 

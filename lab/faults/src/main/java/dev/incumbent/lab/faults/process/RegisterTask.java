@@ -7,6 +7,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.FencedStore;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Revocation;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -46,6 +47,7 @@ final class RegisterTask implements LeaderTask {
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
         .fencedBy(new ReportingFence(store.asFence(), STORAGE, channel))
+        .revocation(Revocation.ON_SUSPICION) // so that leaders overlap, which tests the fence
         .build();
   }
 
