@@ -43,7 +43,7 @@ public enum EndReason {
    * indicates a pause.
    */
   SILENT(10, false),
-  /** The leader's health check failed, and its work has returned. */
+  /** The leader's health check failed or its etcd is almost full, and its work has returned. */
   UNHEALTHY(11, true),
   /** The coordinator was restored from a backup that was taken during this leadership. */
   RESTORED(12, false),

@@ -26,7 +26,10 @@ public interface StopSignal {
     HANDOVER,
     /** The application is closing the candidacy. */
     CLOSING,
-    /** The candidate's health check failed, so another candidate should lead. */
+    /**
+     * The candidate's health check failed, so another candidate should lead, or its etcd is almost
+     * full.
+     */
     UNHEALTHY
   }
 

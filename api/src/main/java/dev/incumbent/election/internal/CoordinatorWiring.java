@@ -55,6 +55,15 @@ public interface CoordinatorWiring {
     return Duration.ZERO;
   }
 
+  /**
+   * Returns the {@link System#nanoTime} until which campaigns with this TTL wait, or have waited,
+   * because the store's server had just started (S-2). A timeout should count only from then. Never
+   * blocks.
+   */
+  default Optional<Long> findStartupEndNanos(Duration longerTtl) {
+    return Optional.empty();
+  }
+
   /** Returns whether it supports wide lock groups, as SQL stores do. Never blocks. */
   default boolean supportsWideLocks() {
     return false;

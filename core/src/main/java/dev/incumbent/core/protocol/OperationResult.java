@@ -34,8 +34,8 @@ public sealed interface OperationResult {
                 "other clients change the election faster than this one can write; try again"));
 
     /**
-     * The request must wait while a store's node watches a dead holder. It was not applied, and
-     * never will be under this number.
+     * The request must wait while a store's node watches a dead holder, or after its server has
+     * started. It was not applied, and never will be under this number.
      */
     public static final Failed WATCHING =
         new Failed(

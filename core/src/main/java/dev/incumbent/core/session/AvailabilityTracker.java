@@ -66,6 +66,11 @@ final class AvailabilityTracker {
     denial = cause;
   }
 
+  /** To its users, a suspension is like a store that rejects writes. */
+  private Optional<String> storeDenial() {
+    return denial.or(() -> step.suspension);
+  }
+
   void assess() {
     State state = state();
     Optional<String> cause = denial();
@@ -91,7 +96,7 @@ final class AvailabilityTracker {
   }
 
   private Optional<String> denial() {
-    return denial.or(() -> links.denial().map(Failure::message));
+    return storeDenial().or(() -> links.denial().map(Failure::message));
   }
 
   private boolean canExplain() {
@@ -105,7 +110,7 @@ final class AvailabilityTracker {
     if (!links.anyUp()) {
       return State.UNREACHABLE;
     }
-    return links.main().isPresent() && !isSilent() && denial.isEmpty()
+    return links.main().isPresent() && !isSilent() && storeDenial().isEmpty()
         ? State.AVAILABLE
         : State.DEGRADED;
   }
@@ -120,11 +125,12 @@ final class AvailabilityTracker {
       case AVAILABLE -> "";
       case CLOSED -> "the client is closed";
       case DEGRADED ->
-          denial.orElseGet(
-              () ->
-                  links.main().isPresent()
-                      ? "recent renewals have not been acknowledged"
-                      : links.unreachable().message());
+          storeDenial()
+              .orElseGet(
+                  () ->
+                      links.main().isPresent()
+                          ? "recent renewals have not been acknowledged"
+                          : links.unreachable().message());
       case UNREACHABLE -> denial().orElseGet(() -> links.unreachable().message());
     };
   }

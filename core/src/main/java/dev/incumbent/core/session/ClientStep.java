@@ -4,6 +4,7 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.time.RandomSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The context that all roles share during one event: the time, the timers, and the actions so far.
@@ -21,6 +22,9 @@ final class ClientStep {
 
   /** What the current step has decided so far, in the order for the host. Empty between steps. */
   private List<ClientAction> actions = new ArrayList<>();
+
+  /** Why no candidate may campaign; empty if they may. See {@link ClientEvent.Suspended}. */
+  Optional<String> suspension = Optional.empty();
 
   ClientStep(ClientSettings settings, RandomSource random, ClockReading now) {
     this.settings = settings;

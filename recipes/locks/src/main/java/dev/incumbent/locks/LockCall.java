@@ -3,6 +3,7 @@ package dev.incumbent.locks;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.LockNames;
@@ -154,20 +155,8 @@ final class LockCall {
 
   private void acquire() throws InterruptedException {
     long waitNanos = wait.isZero() ? ONE_ATTEMPT_NANOS : TimeUnit.NANOSECONDS.convert(wait);
-    long deadlineNanos = startNanos + Math.min(waitNanos, Long.MAX_VALUE / 2);
     try {
-      if (!isNamed()) {
-        config.width().requireUnambiguous(config, deadlineNanos);
-      }
-      while (holds.size() < targets.size()) {
-        LockTarget target = targets.get(holds.size());
-        boolean holdsKey = outer != null || !holds.isEmpty();
-        holds.add(LockQueue.acquire(config, target, wait.isZero(), holdsKey, deadlineNanos));
-        // A signal keeps its first cause, so a maximum hold hides a later loss.
-        if (isExpired() || holds.stream().anyMatch(LockCall::isEnding)) {
-          release();
-        }
-      }
+      acquireWithin(Math.min(waitNanos, Long.MAX_VALUE / 2));
     } catch (LockTimeoutException e) {
       Duration waited = since(startNanos);
       config.timeouts().incrementAndGet();
@@ -176,6 +165,38 @@ final class LockCall {
           e.reason(),
           "Could not acquire %s in %s ms, so its body did not run. %s"
               .formatted(this, waited.toMillis(), e.getMessage()));
+    }
+  }
+
+  /**
+   * Does not count the wait after a start of the store's server (S-2). It makes that allowance only
+   * once, so that a server that keeps restarting cannot block the caller indefinitely.
+   */
+  private void acquireWithin(long waitNanos) throws InterruptedException {
+    try {
+      acquireBy(startNanos + waitNanos);
+    } catch (LockTimeoutException e) {
+      // A single attempt that ends early has found a holder, or another caller ahead of it.
+      if (System.nanoTime() - startNanos < waitNanos || config.isClosed()) {
+        throw e;
+      }
+      var end = CoordinatorWiring.of(config.coordinator()).findStartupEndNanos(config.lease());
+      acquireBy(end.filter(it -> it - startNanos > 0).orElseThrow(() -> e) + waitNanos);
+    }
+  }
+
+  private void acquireBy(long deadlineNanos) throws InterruptedException {
+    if (!isNamed()) {
+      config.width().requireUnambiguous(config, deadlineNanos);
+    }
+    while (holds.size() < targets.size()) {
+      LockTarget target = targets.get(holds.size());
+      boolean holdsKey = outer != null || !holds.isEmpty();
+      holds.add(LockQueue.acquire(config, target, wait.isZero(), holdsKey, deadlineNanos));
+      // A signal keeps its first cause, so a maximum hold hides a later loss.
+      if (isExpired() || holds.stream().anyMatch(LockCall::isEnding)) {
+        release();
+      }
     }
   }
 

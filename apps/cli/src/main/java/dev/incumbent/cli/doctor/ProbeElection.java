@@ -11,6 +11,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
@@ -38,6 +39,9 @@ final class ProbeElection {
 
   /** Object stores allow one write of a key per second. */
   private static final long RETRY_MILLIS = 1_100;
+
+  /** Bounds the wait for a server that keeps restarting. */
+  private static final Duration MAX_STARTUP = Duration.ofMinutes(2);
 
   private final Coordinator coordinator;
   private final Duration timeout;
@@ -91,7 +95,12 @@ final class ProbeElection {
   private void awaitGrant(Duration patience) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (!granted.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      if (isDenied() || System.nanoTime() - startNanos > patience.toNanos()) {
+      long fromNanos =
+          CoordinatorWiring.of(coordinator)
+              .findStartupEndNanos(Duration.ZERO)
+              .filter(end -> end - startNanos > 0 && end - startNanos < MAX_STARTUP.toNanos())
+              .orElse(startNanos);
+      if (isDenied() || System.nanoTime() - fromNanos > patience.toNanos()) {
         throw stopped("it was not granted within " + patience.toMillis() + " ms");
       }
     }

@@ -71,7 +71,7 @@ final class StopMessages {
       case WITHDRAWN -> "stopped because an operator revoked its leadership";
       case HANDOVER -> "stopped because the leadership is being handed over";
       case CLOSING -> "stopped because 'run' is exiting";
-      case UNHEALTHY -> "stopped because its health check failed";
+      case UNHEALTHY -> "stopped because its health check failed, or etcd is almost full";
     };
   }
 

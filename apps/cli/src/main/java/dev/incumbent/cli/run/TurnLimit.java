@@ -6,6 +6,7 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.fencing.Incarnation;
 import dev.incumbent.monitor.format.ConditionsText;
 import dev.incumbent.output.Output;
@@ -18,7 +19,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Decides when {@code --wait} is over. The limit bounds the wait for another holder, so connecting
- * and being granted a free election get extra time.
+ * and being granted a free election get extra time, and the wait after a start of the server (S-2)
+ * does not count.
  *
  * <p>So does an election that dead processes block. Over a store, only a candidate that watches a
  * full lease can end it, so callers that all give up sooner would never run the command again
@@ -64,13 +66,21 @@ final class TurnLimit {
       return now.compareTo(limit) >= 0 && (refused || now.compareTo(EXTRA) >= 0);
     }
     connected = connected.or(() -> Optional.of(now.compareTo(EXTRA) < 0 ? now : EXTRA));
-    Duration beyond = now.minus(connected.orElseThrow()).minus(limit);
-    if (beyond.isNegative() || now.compareTo(nextRead) < 0) {
+    if (beyond(now, limit).isNegative()) {
+      free = Optional.empty();
+      return false;
+    }
+    if (now.compareTo(nextRead) < 0) {
       return false;
     }
     nextRead = now.plus(READ_EVERY);
     Optional<Elections.Listed> listed = find();
     seen = listed.map(Elections.Listed::view);
+    // That may have been the first read, which shows when the server started.
+    Duration beyond = beyond(now, limit);
+    if (beyond.isNegative()) {
+      return false;
+    }
     if (listed.filter(Elections.Listed::stalled).isPresent()) {
       free = Optional.empty();
       return !keepsWaiting(listed.get().view(), beyond);
@@ -80,6 +90,20 @@ final class TurnLimit {
     }
     free = free.or(() -> Optional.of(now));
     return now.minus(free.orElseThrow()).compareTo(EXTRA) >= 0;
+  }
+
+  /**
+   * By how much the counted time exceeds the limit. A server in a crash loop gets a bounded time.
+   */
+  private Duration beyond(Duration now, Duration limit) {
+    Duration counted =
+        CoordinatorWiring.of(coordinator)
+            .findStartupEndNanos(Duration.ZERO)
+            .map(end -> Duration.ofNanos(end - startNanos))
+            .filter(end -> end.compareTo(connected.orElseThrow()) > 0)
+            .filter(end -> end.compareTo(limit.plus(STALLED)) < 0)
+            .orElse(connected.orElseThrow());
+    return now.minus(counted).minus(limit);
   }
 
   /** What blocked the election at the limit, as the end of a sentence; empty if unknown. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ import javax.net.ssl.SSLContext;
  *
  * @param endpoints the {@code HOST:PORT} of each member
  * @param prefix the prefix of every key, without a trailing slash
+ * @param quotaBytes etcd's space quota, if the URI gives it
  * @param label the address for messages, without user, password and settings
  */
 record EtcdAddress(
@@ -27,6 +29,7 @@ record EtcdAddress(
     String prefix,
     Optional<Login> login,
     Optional<SSLContext> tls,
+    OptionalLong quotaBytes,
     String label) {
   static final String SCHEME = "etcd";
 
@@ -35,7 +38,7 @@ record EtcdAddress(
 
   static final String FORM =
       "expected"
-          + " etcd://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]…][/PREFIX][?tls=true&ca=FILE&cert=FILE&key=FILE]";
+          + " etcd://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]…][/PREFIX][?tls=true&ca=FILE&cert=FILE&key=FILE&quota=BYTES]";
 
   private static final int DEFAULT_PORT = 2379;
   private static final int MAX_PORT = 65_535;
@@ -74,16 +77,21 @@ record EtcdAddress(
     if (uri.getRawFragment() != null) {
       throw refused(label, "it contains '#' (in a password, write %23)");
     }
+    Map<String, String> settings =
+        UriSettings.parse(
+            uri.getRawQuery(), why -> refused(label, why), "tls", "ca", "cert", "key", "quota");
+    String quota = settings.remove("quota");
+    if (quota != null && !quota.matches("[1-9][0-9]{5,17}")) {
+      throw refused(label, "quota must be the members' --quota-backend-bytes, such as 2147483648");
+    }
     return new EtcdAddress(
         endpoints,
         prefix(path, label),
         at < 0
             ? Optional.empty()
             : Optional.of(login(authority.substring(0, at), environment, label)),
-        tls(
-            UriSettings.parse(
-                uri.getRawQuery(), why -> refused(label, why), "tls", "ca", "cert", "key"),
-            label),
+        tls(settings, label),
+        quota == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(quota)),
         label);
   }
 

@@ -7,6 +7,7 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.maintenance.StatusResponse;
 import io.grpc.NameResolver.ResolutionResult;
 import io.grpc.StatusOr;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
@@ -132,6 +133,13 @@ final class EtcdConnection implements AutoCloseable {
   /** Returns the current client. */
   Client client() {
     return link().client();
+  }
+
+  /** Asks the member in use, or the next that accepts a connection, for its status. */
+  synchronized CompletableFuture<StatusResponse> status() {
+    return client()
+        .getMaintenanceClient()
+        .statusMember(MemberResolver.target(address.endpoints(), begin - 1));
   }
 
   private synchronized Link link() {

@@ -6,7 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.testing.Leading;
@@ -23,6 +30,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -43,13 +52,17 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The warning about uncompacted revisions, for a user who may access only the prefix. */
+/**
+ * The warning about uncompacted revisions and the suspension, for a user who may access only the
+ * prefix.
+ */
 @Tag("etcd")
 @Timeout(240)
 @Isolated
 final class CompactionCheckTest {
   private static final ByteSequence KEY = ByteSequence.from("/shop/other", UTF_8);
   private static final long SMALL_BUDGET = 50;
+  private static final long QUOTA = 64 << 20;
   private static final Pattern RETENTION = Pattern.compile("(\\d+[hm]) for up to (\\d+)");
 
   private final Logger log = Logger.getLogger(CompactionCheck.class.getName());
@@ -83,7 +96,11 @@ final class CompactionCheckTest {
   }
 
   private void startEtcd(String retention) throws Exception {
-    List<String> flags = List.of("--bcrypt-cost=4", "--auto-compaction-retention=" + retention);
+    List<String> flags =
+        List.of(
+            "--bcrypt-cost=4",
+            "--auto-compaction-retention=" + retention,
+            "--quota-backend-bytes=" + QUOTA);
     server = EtcdServer.begin(new EtcdServer.Setup("http", flags, List.of("--user=root:all")));
     server.ctl("user", "add", "root:all");
     server.ctl("role", "add", "root");
@@ -117,10 +134,115 @@ final class CompactionCheckTest {
         .singleElement()
         .asString()
         .contains("100000 uncompacted revisions", "--auto-compaction-retention=")
-        .contains("withSharedRenewals()", "incumbent.shared-renewals=true", "--shared-renewals")
         .doesNotContain("not-to-be-shown");
     GetOption first = GetOption.builder().withRevision(2).build();
     assertThat(Await.answer(connection.client().getKVClient().get(KEY, first)).getKvs()).hasSize(1);
+  }
+
+  @Test
+  void l6_candidatesReleaseBeforeEtcdIsFullAndResumeAfterACompaction() throws Exception {
+    // The leader's first check is within the budget, and other clients then fill etcd.
+    try (Coordinator running = Leading.connect(uri, Duration.ofSeconds(30))) {
+      BlockingQueue<Leadership> leaderships = Leading.leaderships(running, "a");
+      Leadership first = Leading.next(leaderships);
+      write(CompactionCheck.BUDGET);
+      fillThreeQuarters();
+      write(CompactionCheck.BUDGET / 10);
+      assertThat(Await.answer(first.stopSignal().asStage())).isEqualTo(StopSignal.Cause.UNHEALTHY);
+      Await.until(() -> view(running).holder().isEmpty());
+      assertThat(view(running).history().get(0).reason()).isEqualTo(EndReason.UNHEALTHY);
+      assertThat(running.health().problem()).isEqualTo(CoordinatorHealth.Problem.DENIED);
+      assertThat(running.health().why())
+          .contains("quota of " + QUOTA, "etcdctl compact")
+          .doesNotContain("not-to-be-shown");
+
+      try (Coordinator started = Leading.connect(uri, Duration.ofSeconds(30))) {
+        CompletableFuture<Leadership> attempt = new CompletableFuture<>();
+        var unused =
+            started.campaign(
+                CampaignConfig.of(new ElectionName("other"), new CandidateName("b"))
+                    .onlyIfVacant()
+                    .build(),
+                attempt::complete);
+        Await.until(() -> started.health().problem() == CoordinatorHealth.Problem.DENIED);
+        Await.until(() -> isVacantAfterAGrant(started, "other"));
+        long revision = revision();
+        long checks = transactions("OK");
+        Await.until("both have checked again", () -> transactions("OK") >= checks + 12);
+        assertThat(revision()).isEqualTo(revision);
+        assertThat(attempt).isNotDone();
+        assertThat(leaderships).isEmpty();
+        assertThat(isCompacted(2)).isFalse();
+
+        server.ctl("compact", Long.toString(revision));
+        assertThat(Leading.next(leaderships).token()).isGreaterThan(first.token());
+        assertThat(Await.answer(attempt)).isNotNull();
+        Await.until(() -> running.health().canLead());
+      }
+    }
+  }
+
+  private static ElectionView view(Coordinator coordinator) throws Exception {
+    return Await.answer(coordinator.elections().find(Leading.ORDERS, Freshness.LINEARIZABLE))
+        .value()
+        .orElseThrow()
+        .view();
+  }
+
+  private static boolean isVacantAfterAGrant(Coordinator coordinator, String election)
+      throws Exception {
+    return Await.answer(
+            coordinator.elections().find(new ElectionName(election), Freshness.LINEARIZABLE))
+        .value()
+        .filter(it -> it.view().holder().isEmpty())
+        .isPresent();
+  }
+
+  @Test
+  void doesNotSuspendForOtherClientsDataWithinTheBudget() throws Exception {
+    fillThreeQuarters();
+    long revision = write(SMALL_BUDGET);
+    server.ctl("compact", Long.toString(revision - SMALL_BUDGET + 1));
+    assertThat(suspensions(address, revision)).isEmpty();
+    assertThat(warnings).isEmpty();
+    assertThat(suspensions(address, write(1))).hasSize(1);
+  }
+
+  @Test
+  void withoutMetricsOnlyWarnsUnlessTheUriHasTheQuota() throws Exception {
+    fillThreeQuarters();
+    long revision = write(SMALL_BUDGET);
+    // Only the metrics are read from the given address, which has no server.
+    String silent = "etcd://127.0.0.1:" + Ports.free() + "/shop";
+    assertThat(suspensions(EtcdAddress.of(URI.create(silent), Map.of()), revision)).isEmpty();
+    assertThat(warnings).singleElement().asString().contains("If they fill its quota");
+    assertThat(
+            suspensions(
+                EtcdAddress.of(URI.create(silent + "?quota=" + 2 * QUOTA), Map.of()), revision))
+        .isEmpty();
+    assertThat(
+            suspensions(EtcdAddress.of(URI.create(silent + "?quota=" + QUOTA), Map.of()), revision))
+        .hasSize(1);
+  }
+
+  /** Returns what the first check of a new client reports. */
+  private List<Optional<String>> suspensions(EtcdAddress of, long revision) throws Exception {
+    List<Optional<String>> reported = new CopyOnWriteArrayList<>();
+    CompactionCheck started = new CompactionCheck(connection, of, SMALL_BUDGET, nanos::get);
+    started.onSuspension(reported::add);
+    assertThat(Await.answer(started.beforeWrite(revision))).isTrue();
+    return reported;
+  }
+
+  /** Adds live keys, which no compaction frees, up to just above the limit. */
+  private void fillThreeQuarters() throws Exception {
+    ByteSequence value = ByteSequence.from(new byte[1 << 19]);
+    for (int i = 0;
+        EtcdSpace.read(connection, address).orElseThrow().usedBytes() < QUOTA * 0.8;
+        i++) {
+      Op put = Op.put(ByteSequence.from("/shop/large" + i, UTF_8), value, PutOption.DEFAULT);
+      Await.answer(connection.commit(txn -> txn.Then(put)));
+    }
   }
 
   @Test

@@ -12,11 +12,13 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.testing.Leading;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -91,6 +93,17 @@ final class EtcdAccessTest {
             LeaseTimings.ofTtl(Duration.ofSeconds(20)), "t", Optional.of(Duration.ofSeconds(9)));
     try (Coordinator one = Coordinators.connect(uri("anna:geheim@", "/shop"), config)) {
       assertThat(Leading.within(Leading.lead(one, "a")).token().value()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void readsTheDefaultQuotaOverTls() {
+    EtcdAddress address = EtcdAddress.of(URI.create(uri("anna:geheim@", "/shop")), Map.of());
+    try (EtcdConnection connection = new EtcdConnection(address, EtcdStores.PATIENT)) {
+      EtcdSpace space = EtcdSpace.read(connection, address).orElseThrow();
+      assertThat(space.quotaBytes()).isEqualTo(2L << 30);
+      assertThat(space.isAlmostFull()).isFalse();
+      assertThat(connection.status().join().getDbSizeInUse()).isPositive();
     }
   }
 

@@ -51,6 +51,8 @@ final class EtcdAddressTest {
           etcd://h/x#geheim                        | write %23
           etcd://h/x?password=geheim               | an unknown setting
           etcd://h/x?tls                           | must have exactly one value
+          etcd://h/x?quota=2GB                     | quota must be
+          etcd://h/x?quota=0                       | quota must be
           etcd://h/x?tls=maybe                     | tls must be true or false
           etcd://h/x?tls=true&tls=true             | 'tls' must have exactly one value
           etcd://h/x?tls=false&ca=/no/such/ca.pem  | tls=false cannot be combined with [ca]

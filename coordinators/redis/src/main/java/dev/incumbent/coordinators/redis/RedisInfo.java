@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.redis;
 
 import dev.incumbent.election.BackendReport;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -53,6 +54,21 @@ final class RedisInfo {
                   .formatted(get("maxmemory_policy"))
               + " volatile-* policy");
     }
+  }
+
+  /**
+   * A lower bound of the uptime, which the server computes from whole seconds of its wall clock. It
+   * is zero if that clock was set back. A server that hides its uptime counts as an old one.
+   */
+  Duration minUptime() {
+    String seconds = get("uptime_in_seconds");
+    if (!seconds.matches("-?\\d{1,9}")) {
+      return Duration.ofDays(1);
+    }
+    String now = get("server_time_usec");
+    long micros = now.matches("\\d{1,18}") ? Long.parseLong(now) % 1_000_000 : 0;
+    Duration uptime = Duration.ofSeconds(Long.parseLong(seconds) - 1, micros * 1_000);
+    return uptime.isNegative() ? Duration.ZERO : uptime;
   }
 
   /**

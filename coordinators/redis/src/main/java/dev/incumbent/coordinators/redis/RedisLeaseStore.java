@@ -4,6 +4,7 @@ import static dev.incumbent.coordinators.redis.RedisConnections.text;
 import static dev.incumbent.coordinators.redis.RedisConnections.texts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.incumbent.client.store.ForgetfulStore;
 import dev.incumbent.client.store.StoredClusterId;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.BackendReport;
@@ -22,13 +23,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * Keeps each election in a hash, and their names in a sorted set. The server is identified by its
- * replication id, so the protocol waits a full lease after a restart or a failover.
+ * replication id, so the protocol waits a full lease after a restart or a failover. A client that
+ * connects later sees no change, and waits until the server's uptime has reached its TTL.
  *
  * <p>Losing all data is routine for Redis, so it is treated as a rollback, not as a replaced store.
  * The next write restores the cluster id, and a new client derives the same id from the URI. With a
@@ -44,7 +47,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * <p>Each read or write is one script, and each write is announced on {@code PREFIX:changes}.
  * {@code INFO} counts the commands within scripts too: about five per script.
  */
-final class RedisLeaseStore implements LeaseStore {
+final class RedisLeaseStore implements LeaseStore, ForgetfulStore {
   /** A subscription that is silent for this long is replaced, in case its connection is dead. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
 
@@ -55,11 +58,14 @@ final class RedisLeaseStore implements LeaseStore {
           return {call('GET', KEYS[1])}
           """);
 
+  /** Also returns the uptime, unless the caller already knows this server. */
   private static final LuaScript READ =
       LuaScript.reading(
           """
           local record = call('HMGET', KEYS[2], 'version', 'token', 'holder', 'body')
-          return {call('GET', KEYS[1]), primary(), unpack(record)}
+          local server = primary()
+          local info = server ~= ARGV[1] and call('INFO', 'server')
+          return {call('GET', KEYS[1]), server, record[1], record[2], record[3], record[4], info}
           """);
 
   /** Versions are compared as text, because Lua's numbers cannot hold 64 bits. */
@@ -87,6 +93,11 @@ final class RedisLeaseStore implements LeaseStore {
   private Optional<RedisLoop> subscription = Optional.empty();
   private boolean warnedOfSubscription;
   private volatile boolean createsId = true;
+
+  /** The server that answered the last read. {@link #startedNanos} includes its start. */
+  private volatile String knownServer = "";
+
+  private volatile OptionalLong startedNanos = OptionalLong.empty();
 
   RedisLeaseStore(RedisAddress address, Duration callTimeout) {
     this.address = address;
@@ -154,9 +165,12 @@ final class RedisLeaseStore implements LeaseStore {
   @Override
   public Sighting sight(ElectionName election) {
     var unused = clusterId();
-    List<?> reply = run(READ, List.of(idKey(), recordKey(election)));
+    List<?> reply = run(READ, List.of(idKey(), recordKey(election)), knownServer);
     requireSameId(text(reply.get(0)));
     Optional<String> server = Optional.of(text(reply.get(1)));
+    if (reply.get(6) != null) {
+      sawServer(server.get(), new RedisInfo(address, reply.get(6)).minUptime());
+    }
     if (reply.get(2) == null) {
       return new Sighting(Optional.empty(), server);
     }
@@ -170,6 +184,20 @@ final class RedisLeaseStore implements LeaseStore {
         new StoredRecord(
             Long.parseLong(version), Long.parseLong(token), text(reply.get(4)), Bytes.copyOf(body));
     return new Sighting(Optional.of(stored), server);
+  }
+
+  /** Keeps the first estimate for a server, so that only the monotonic clock ends the wait. */
+  private synchronized void sawServer(String server, Duration uptime) {
+    long nanos = System.nanoTime() - uptime.toNanos();
+    if (!server.equals(knownServer) && nanos - startedNanos.orElse(nanos) >= 0) {
+      startedNanos = OptionalLong.of(nanos);
+    }
+    knownServer = server;
+  }
+
+  @Override
+  public OptionalLong startedNanos() {
+    return startedNanos;
   }
 
   @Override

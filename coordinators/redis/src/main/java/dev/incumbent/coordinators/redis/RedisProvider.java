@@ -14,8 +14,9 @@ import org.jetbrains.annotations.ApiStatus;
  * redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE][/PREFIX]}. With {@code ?sentinel=PRIMARY}, the
  * hosts are Sentinels. The password can also be in {@code INCUMBENT_REDIS_PASSWORD}.
  *
- * <p>Not guaranteed: S-1 and S-2 for a process that starts after the server has lost writes, or
- * while two primaries accept writes. Only a fence protects against that.
+ * <p>Not guaranteed: S-1 for a process that starts after the server has lost writes, and S-2 unless
+ * a restart lost them. Neither holds while two primaries accept writes. Only a fence protects
+ * against that.
  *
  * <p>Thread-safe.
  */

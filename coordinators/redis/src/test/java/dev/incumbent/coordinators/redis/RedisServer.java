@@ -143,6 +143,12 @@ public final class RedisServer
     process.waitFor();
   }
 
+  /** Kills the server and starts it again, with whatever it has saved. */
+  public void crashAndRestart() throws IOException {
+    close();
+    start();
+  }
+
   /** Kills the server. */
   @Override
   public void close() {

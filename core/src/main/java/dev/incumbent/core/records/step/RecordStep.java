@@ -44,6 +44,12 @@ public final class RecordStep {
   /** Whether heartbeats may renew the session's idle leaderships. Set before the first event. */
   public boolean sharesRenewals;
 
+  /** The last start of the server; empty if the store does not forget writes when it restarts. */
+  public Optional<ServerStart> serverStart = Optional.empty();
+
+  /** The last start for which a postponed campaign has been logged. */
+  public Optional<ServerStart> loggedStart = Optional.empty();
+
   public RecordStep(RandomSource random, StoreCapabilities capabilities, ClockReading now) {
     this.random = random;
     this.capabilities = capabilities;

@@ -9,6 +9,7 @@ import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.records.call.KnownRecord;
 import dev.incumbent.core.records.call.PendingWrite.Asked;
 import dev.incumbent.core.records.step.RecordStep;
+import dev.incumbent.core.records.step.ServerStart;
 import dev.incumbent.error.Failure;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -129,6 +130,38 @@ final class ElectionRequests {
     Asked first = asked.getFirst();
     if (unconfirmed.contain(first) || !dead.postpones(first, known.state(), deadlines)) {
       return false;
+    }
+    settle(first, OperationResult.Failed.WATCHING);
+    return true;
+  }
+
+  /**
+   * Postpones the oldest request if it is a campaign, and the server has just started ({@link
+   * ServerStart}). Returns whether it did. It does not even join the queue, so that a leader can
+   * still restore its lost record and continue.
+   *
+   * <p>Only a campaign leads to a grant. One that was already sent followed a read from an earlier
+   * server, so the {@link RollbackGuard} delays its grant. But it would reject a single attempt, which is therefore postponed too.
+   */
+  boolean postponeAfterStart(KnownRecord known) {
+    long ttlNanos = session.ttlMillis() * 1_000_000;
+    long leftNanos =
+        step.serverStart.map(it -> it.waitEndNanos(ttlNanos) - step.nanos()).orElse(0L);
+    Asked first = asked.peekFirst();
+    if (leftNanos <= 0
+        || first == null
+        || !first.is(Operation.Campaign.class)
+        || (unconfirmed.contain(first) && !first.isOnlyIfVacant())
+        || known.state().hasAnswer(session.id(), first.sequence())) {
+      return false;
+    }
+    if (!step.loggedStart.equals(step.serverStart)) {
+      step.loggedStart = step.serverStart;
+      step.warn(
+          "the store's server has just started, and may have lost a lease that is still valid."
+              + " Campaigns wait for "
+              + leftNanos / 1_000_000
+              + " ms, until such a lease has ended");
     }
     settle(first, OperationResult.Failed.WATCHING);
     return true;

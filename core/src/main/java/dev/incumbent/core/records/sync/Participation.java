@@ -1,5 +1,6 @@
 package dev.incumbent.core.records.sync;
 
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.core.machine.QuiescentHint;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.Command;
@@ -286,9 +287,15 @@ public final class Participation {
   /**
    * Replies to a request that was written. An {@code onlyIfVacant} campaign whose grant will not be
    * reported must be sent again: that grant ends as an orphan, and such a candidate cannot rejoin.
+   * So must one whose outcome a restart has erased, or it would report an occupied election.
    */
   private void conclude(Asked it, OperationResult written, boolean grants) {
-    boolean isInVain = it.isOnlyIfVacant() && written instanceof OperationResult.Done && !grants;
+    boolean isForgotten =
+        step.serverStart.isPresent()
+            && written instanceof OperationResult.Failed failed
+            && failed.failure().code() == FailureCode.OUTCOME_UNKNOWN;
+    boolean isInVain =
+        it.isOnlyIfVacant() && (written instanceof OperationResult.Done || isForgotten) && !grants;
     OperationResult result = isInVain ? OperationResult.Failed.CONTENDED : written;
     it.operation().ifPresent(operation -> reported.applied(operation, result));
     requests.settle(it, result);

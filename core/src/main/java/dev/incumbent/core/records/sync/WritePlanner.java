@@ -70,6 +70,9 @@ final class WritePlanner {
    */
   Optional<PendingWrite> next(WriteContext now) {
     while (true) {
+      if (requests.postponeAfterStart(known)) {
+        continue;
+      }
       TakeoverOrder takeoverOrder = order(now.guardNanos());
       boolean isYielding = requests.yieldsUntil(known.state()).isPresent();
       if (isYielding) {

@@ -85,6 +85,20 @@ class HistoryMutationsTest {
         ") {\n      unused");
   }
 
+  /** Fixed after 0.12.0. */
+  @Test
+  void s2_detectsAGrantOnAServerThatHasJustStarted() throws Exception {
+    assertFound(
+        "early-grant", "records/sync/WritePlanner", "requests.postponeAfterStart(known)", "false");
+  }
+
+  /** Fixed after 0.12.0. */
+  @Test
+  void detectsACandidateThatIgnoresASuspension() throws Exception {
+    assertFound(
+        "suspended", "session/CandidacyProtocol", " && context.step().suspension.isEmpty();", ";");
+  }
+
   /** Fixed in 0.10.0. */
   @Test
   void s11_detectsAClientThatStaysInAStrayCluster() throws Exception {
