@@ -15,7 +15,12 @@ class ClientConfigTest {
     assertThat(ClientConfig.of("test").withSharedRenewals().withTimeout(limit))
         .isEqualTo(
             new ClientConfig(
-                LeaseTimings.defaults(), "test", Optional.of(limit), false, true, true));
+                LeaseTimings.defaults(),
+                "test",
+                Optional.of(limit),
+                false,
+                true,
+                Optional.of(true)));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ClientConfig.of("test").withTimeout(Duration.ZERO));
   }

@@ -257,7 +257,8 @@ public final class GlobalOptions {
     Optional<Duration> callTimeout = Optional.of(timeout());
     return connect(
         mayCreate ? uri.strip() + ";IFEXISTS=TRUE" : uri,
-        new ClientConfig(timings(), ProcessLabel.ofThisProcess(), callTimeout, true, false, false));
+        new ClientConfig(
+            timings(), ProcessLabel.ofThisProcess(), callTimeout, true, false, Optional.empty()));
   }
 
   /** Connects with these timings. */

@@ -63,7 +63,8 @@ final class OutOfMemoryTest {
     OptionalLong none = OptionalLong.empty();
     SecureRandom random = new SecureRandom();
     var setup =
-        new StoreNode.Setup(new SharedStore(store, false), "memory", clocks, random::nextLong, TTL);
+        new StoreNode.Setup(
+            new SharedStore(store, Optional.empty()), "memory", clocks, random::nextLong, TTL);
     return new SessionCoordinator(
         new CoordinatorCapabilities(false, false, false, false, true, LeaseTimings.MIN_TTL),
         addresses,

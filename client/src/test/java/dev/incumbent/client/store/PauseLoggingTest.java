@@ -18,6 +18,7 @@ import dev.incumbent.testing.Await;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -95,7 +96,8 @@ final class PauseLoggingTest {
   }
 
   private SessionClient connect() {
-    var store = new SharedStore(new InMemoryLeaseStore(new MemoryRecords(), true), false);
+    var store =
+        new SharedStore(new InMemoryLeaseStore(new MemoryRecords(), true), Optional.empty());
     SecureRandom random = new SecureRandom();
     var setup = new StoreNode.Setup(store, "memory", clocks, random::nextLong, TTL);
     var timings = ClientConfig.of("a").withTtl(TTL).timings();

@@ -35,20 +35,25 @@ final class SharedRenewalsSettingTest {
   }
 
   @Test
-  void isOffByDefaultAndSurvivesOtherSettings() {
-    assertThat(ClientConfig.of("test").sharedRenewals()).isFalse();
-    assertThat(SHARING.withTtl(Duration.ofSeconds(9)).sharedRenewals()).isTrue();
-    assertThat(SHARING.withDefaultTtl(Duration.ofSeconds(9)).sharedRenewals()).isTrue();
+  void isUnsetByDefaultAndSurvivesOtherSettings() {
+    assertThat(ClientConfig.of("test").sharedRenewals()).isEmpty();
+    assertThat(SHARING.withTtl(Duration.ofSeconds(9)).sharedRenewals()).contains(true);
+    assertThat(
+            SHARING
+                .withSharedRenewals(false)
+                .withDefaultTtl(Duration.ofSeconds(9))
+                .sharedRenewals())
+        .contains(false);
   }
 
   /** Kubernetes is such a store, although it sends notifications. */
   @Test
   void isIgnoredWithOneWarningIfTheStoreDoesNotReportResubscriptions() {
-    assertThat(new SharedStore(store(), true).sharesRenewals()).isFalse();
     assertThat(logOfConnecting(SHARING))
         .singleElement()
         .asString()
         .startsWith("shared renewals are ignored for memory");
     assertThat(logOfConnecting(ClientConfig.of("test"))).isEmpty();
+    assertThat(logOfConnecting(SHARING.withSharedRenewals(false))).isEmpty();
   }
 }

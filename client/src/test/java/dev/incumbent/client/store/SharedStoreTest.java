@@ -22,7 +22,7 @@ final class SharedStoreTest {
   private static final ElectionName ELECTION = new ElectionName("orders");
 
   private final RecordingStore store = new RecordingStore();
-  private final SharedStore shared = new SharedStore(store, false);
+  private final SharedStore shared = new SharedStore(store, Optional.empty());
   private final RecordingNode first = new RecordingNode();
   private final RecordingNode second = new RecordingNode();
 

@@ -351,6 +351,60 @@ final class QuiescentHolderTest extends QuiescentWorld {
     assertThat(holder.denials).containsExactly(Optional.of("no access to " + SLOT));
   }
 
+  /** The holder of two elections has not asked for shared renewals. */
+  private StoreClient holderByDefault(int minIdleLeaderships) {
+    holder.close();
+    world.run(RENEWAL_MILLIS);
+    StoreClient client = world.client("default");
+    client.host().shareRenewalsByDefault(minIdleLeaderships);
+    client.open();
+    client.asksAgain();
+    join(client, ELECTION, OTHER);
+    return client;
+  }
+
+  @Test
+  void byDefaultSharesOnlyWhileEnoughLeadershipsAreIdle() {
+    StoreClient client = holderByDefault(3);
+    idle();
+    assertThat(world.stored(SLOT)).isEmpty();
+
+    join(client, new ElectionName("third"));
+
+    quiesce();
+  }
+
+  @Test
+  void byDefaultReportsNothingAndRarelyRetriesIfItCannotWriteItsHeartbeat() {
+    StoreClient client = holderByDefault(1);
+    for (boolean reads : List.of(false, true)) {
+      deny(client, reads);
+      world.run(150_000);
+
+      assertThat(client.hasLease()).isTrue();
+      assertThat(record(ELECTION).quiescentHint()).isEmpty();
+      assertThat(client.denials).isEmpty();
+      assertThat(client.logged).isEmpty();
+    }
+
+    client.wire().rejects(call -> Optional.empty());
+    idle();
+    assertThat(world.stored(SLOT)).as("a heartbeat during the pause").isEmpty();
+    world.run(60_000);
+    quiesce();
+  }
+
+  @Test
+  void byDefaultDoesNotWarnOfMissingNotifications() {
+    StoreClient client = holderByDefault(1);
+    client.misses(name -> true);
+
+    world.run(150_000);
+
+    assertThat(record(ELECTION).quiescentHint()).isEmpty();
+    assertThat(client.logged).isEmpty();
+  }
+
   @Test
   void closesWithoutEndingItsOwnChainAndStopsItsHeartbeats() {
     quiesce();

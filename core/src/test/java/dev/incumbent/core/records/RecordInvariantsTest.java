@@ -42,6 +42,7 @@ class RecordInvariantsTest extends QuiescentWorld {
     damageFor(2, 1);
     quiesce();
     damageFor(RENEWAL_MILLIS, 100);
+    renewByPolling();
     queryAndSweep();
     crashALeader();
     campaign();
@@ -55,6 +56,15 @@ class RecordInvariantsTest extends QuiescentWorld {
     assertThat(neverBroken).containsAll(corruption.broken());
     neverBroken.removeAll(corruption.broken());
     assertThat(neverBroken).isEmpty();
+  }
+
+  private void renewByPolling() {
+    StoreClient pooled = sharing("pooled");
+    pooled.host().pollQuiescentRecords();
+    join(pooled, new ElectionName("polled"));
+    idle();
+    pooled.renew();
+    damageFor(4, 2);
   }
 
   private void queryAndSweep() {

@@ -88,12 +88,12 @@ final class StoreManyStandbysTest {
   }
 
   private void assertTakesOverBesideQuiescentRecords(boolean isQuiescent) {
+    world.notifies(false);
     for (StoreClient client : isQuiescent ? List.of(others, leader) : List.of(others)) {
       client.sharesRenewals();
+      client.host().pollQuiescentRecords();
     }
     StoreClient standby = overloadedStandby();
-    world.run(3 * TTL);
-    standby.misses(name -> true);
     world.run(3 * TTL);
     assertThat(world.record().quiescentHint().isPresent()).isEqualTo(isQuiescent);
     leader.stop();

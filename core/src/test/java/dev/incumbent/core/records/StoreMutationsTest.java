@@ -391,8 +391,8 @@ class StoreMutationsTest {
             mutation(
                 holder,
                 "RenewalRounds",
-                "if (sync.isCovered()) {\n        covered.add(sync);",
-                "if (sync.isIdleLeadership()) {\n        continue;"),
+                "if (sync.cover().isPossible()) {\n        cover(sync, eventNumber);",
+                "if (sync.cover().isIdleLeadership()) {\n        continue;"),
             "aHeartbeatDoesNotRenewARecordWhoseNotificationCannotBeRead"));
   }
 

@@ -62,8 +62,8 @@ class CandidateMutationsTest {
         mutation(
             "stays in the queue",
             "CandidacyProtocol",
-            "case WAITING -> leaveQueue();\n      case LEADING ->\n          leadership.filter",
-            "case WAITING -> {}\n      case LEADING ->\n          leadership.filter",
+            "state == CandidacyState.WAITING && !isFit()",
+            "false",
             "anUnhealthyCandidateLeavesTheQueueAndComesBack"));
   }
 

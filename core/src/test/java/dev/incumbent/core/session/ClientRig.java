@@ -175,13 +175,9 @@ final class ClientRig {
   }
 
   static Operation.Campaign operation(Revocation revocation) {
-    return operation(ELECTION, revocation);
-  }
-
-  static Operation.Campaign operation(ElectionName election, Revocation revocation) {
     List<String> fences = revocation == Revocation.ON_SUSPICION ? List.of("db") : List.of();
     return new Operation.Campaign(
-        election, CANDIDATE, 0, revocation, fences, "i", Bytes.EMPTY, false, 0);
+        ELECTION, CANDIDATE, 0, revocation, fences, "i", Bytes.EMPTY, false, 0);
   }
 
   List<ClientAction> grant(long token) {

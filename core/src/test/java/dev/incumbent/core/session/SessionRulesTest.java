@@ -10,7 +10,6 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.election.StopSignal.Cause;
 import dev.incumbent.error.Failure;
@@ -90,15 +89,6 @@ class SessionRulesTest {
     ClientRig rig = ClientRig.waiting(Revocation.ON_SUSPICION);
 
     assertThat(renewalsWithin(rig, 5_000)).isEqualTo(50);
-  }
-
-  @Test
-  void renewsAtTheNormalRateForAJob() {
-    ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
-    var job = ClientRig.operation(new ElectionName("job/report"), Revocation.ON_SUSPICION);
-    rig.tell(new ClientEvent.Campaign(2, job, OptionalLong.empty(), true));
-
-    assertThat(renewalsWithin(rig, 5_000)).isEqualTo(5);
   }
 
   @Test

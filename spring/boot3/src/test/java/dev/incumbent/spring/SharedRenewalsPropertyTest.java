@@ -18,11 +18,15 @@ final class SharedRenewalsPropertyTest {
 
   @Test
   void reachesTheClientAndLeavesTheTtlUnchosen() {
-    assertThat(client().sharedRenewals()).isFalse();
+    assertThat(client().sharedRenewals()).isEmpty();
+
+    environment.setProperty("incumbent.shared-renewals", "false");
+
+    assertThat(client().sharedRenewals()).contains(false);
 
     environment.setProperty("incumbent.shared-renewals", "true");
 
-    assertThat(client().sharedRenewals()).isTrue();
+    assertThat(client().sharedRenewals()).contains(true);
     assertThat(client().ttlChosen()).isFalse();
   }
 }

@@ -39,7 +39,7 @@ import org.springframework.core.env.Environment;
  * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
  * @param fastFailover whether a crashed leader is replaced before its lease expires. It implies
  *     {@code incumbent.detect-crashes}
- * @param sharedRenewals see {@link ClientConfig#withSharedRenewals}
+ * @param sharedRenewals see {@link ClientConfig#withSharedRenewals(boolean)}
  */
 @ConfigurationProperties("incumbent")
 @ApiStatus.Internal
@@ -58,7 +58,7 @@ public record IncumbentProperties(
     @DefaultValue("false") boolean keepIdleTimeout,
     @DefaultValue("false") boolean downOnOutage,
     @DefaultValue("false") boolean fastFailover,
-    @DefaultValue("false") boolean sharedRenewals) {
+    @Nullable Boolean sharedRenewals) {
   /** The value of {@code incumbent.coordinator} that selects the application's own database. */
   public static final String DATA_SOURCE = "datasource";
 
@@ -181,6 +181,6 @@ public record IncumbentProperties(
         !ttl.equals(defaultTtl(coordinator))
             || Binder.get(environment).bind("incumbent.ttl", String.class).isBound();
     ClientConfig timed = isChosen ? defaults.withTtl(ttl) : defaults.withDefaultTtl(ttl);
-    return sharedRenewals ? timed.withSharedRenewals() : timed;
+    return sharedRenewals == null ? timed : timed.withSharedRenewals(sharedRenewals);
   }
 }

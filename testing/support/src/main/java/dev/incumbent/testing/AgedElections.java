@@ -136,8 +136,8 @@ public final class AgedElections {
 
   private void join(String name) {
     Optional<Duration> timeout = Optional.of(Duration.ofMinutes(1));
-    Coordinator replica =
-        Coordinators.connect(uri, new ClientConfig(LeaseTimings.ofTtl(TTL), name, timeout));
+    ClientConfig config = new ClientConfig(LeaseTimings.ofTtl(TTL), name, timeout);
+    Coordinator replica = Coordinators.connect(uri, config.withSharedRenewals(false));
     replicas.addLast(replica);
     for (ElectionName election : ELECTIONS) {
       var unused =

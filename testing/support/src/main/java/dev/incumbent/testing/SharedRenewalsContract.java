@@ -7,6 +7,7 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.kit.coordinator.QuiescenceProbe;
 import dev.incumbent.kit.store.StoreServer;
@@ -22,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,12 @@ public abstract class SharedRenewalsContract {
   /** Starts a server, which the test stops. */
   protected abstract StoreServer begin() throws Exception;
 
+  /** Deletes the record directly in the store. */
+  protected abstract void delete(ElectionName election) throws Exception;
+
+  /** From how many idle leaderships the store shares renewals by default. */
+  protected abstract int defaultThreshold();
+
   @BeforeEach
   public final void startServer() throws Exception {
     server = begin();
@@ -54,6 +62,10 @@ public abstract class SharedRenewalsContract {
     for (AutoCloseable resource : resources) {
       resource.close();
     }
+  }
+
+  protected final StoreServer server() {
+    return server;
   }
 
   protected final QuiescenceProbe probe() {
@@ -70,11 +82,13 @@ public abstract class SharedRenewalsContract {
   }
 
   protected final Coordinator connect(int port, boolean sharesRenewals) {
+    return connect(server.url(port), it -> it.withSharedRenewals(sharesRenewals));
+  }
+
+  protected final Coordinator connect(String url, UnaryOperator<ClientConfig> setting) {
     LeaseTimings timings = LeaseTimings.ofTtl(TTL).withRenewal(RENEWAL);
     var config = new ClientConfig(timings, "test", Optional.of(Duration.ofSeconds(20)));
-    return closedLater(
-        Coordinators.connect(
-            server.url(port), sharesRenewals ? config.withSharedRenewals() : config));
+    return closedLater(Coordinators.connect(url, setting.apply(config)));
   }
 
   private static CompletableFuture<Leadership> lead(
@@ -120,7 +134,7 @@ public abstract class SharedRenewalsContract {
         });
   }
 
-  /** The standby lacks the setting, and does not wait for the stored TTL of ten minutes. */
+  /** The standby does not share, and does not wait for the stored TTL of ten minutes. */
   @Test
   public final void s2_standbyTakesOverQuiescentRecordsOnlyAfterTheHeartbeatsStop()
       throws Exception {
@@ -160,8 +174,55 @@ public abstract class SharedRenewalsContract {
   }
 
   @Test
-  public final void rewritesEveryRecordWithoutTheSetting() throws Exception {
-    assertIsAlwaysRewritten(Leading.within(Leading.lead(connect(server.port(), false), "holder")));
+  public final void rewritesEveryRecordIfTheSettingIsFalse() throws Exception {
+    assertIsAlwaysRewritten(leadMany(connect(server.port(), false), defaultThreshold()));
+  }
+
+  @Test
+  public final void sharesByDefaultFromTheStoresThreshold() throws Exception {
+    Coordinator holder = connect(server.url(), it -> it);
+    if (defaultThreshold() > 1) {
+      assertIsAlwaysRewritten(leadMany(holder, defaultThreshold() - 1));
+    }
+
+    Leading.within(Leading.lead(holder, "holder"));
+
+    probe.await(ORDERS);
+  }
+
+  @Test
+  public final void s2_holderNoticesThatItsQuiescentRecordIsDeleted() throws Exception {
+    assertNoticesADeletion(leadMany(connect(server.url(), it -> it), defaultThreshold()));
+  }
+
+  /** Leads that many elections, and returns the last leadership. */
+  protected static Leadership leadMany(Coordinator holder, int count) throws Exception {
+    for (int i = 1; i < count; i++) {
+      Leading.within(lead(holder, new ElectionName("idle-" + i), "holder"));
+    }
+    return Leading.within(lead(holder, new ElectionName("idle-0"), "holder"));
+  }
+
+  /**
+   * Deletes the record once it is quiescent. A holder that missed this would keep its lease for
+   * minutes, and a new client would lead beside it.
+   */
+  protected final void assertNoticesADeletion(Leadership leader) throws Exception {
+    awaitQuiescentTtl(leader);
+
+    delete(leader.election());
+
+    // The first two may have been sent before the deletion was reported.
+    for (int i = 0; i < 3; i++) {
+      Leading.awaitRenewal(leader);
+    }
+    var found =
+        Await.answer(
+            connect(server.port(), false)
+                .elections()
+                .find(leader.election(), Freshness.LINEARIZABLE));
+    assertThat(found.value().flatMap(it -> it.view().holder()))
+        .hasValueSatisfying(it -> assertThat(it.token()).isEqualTo(leader.token()));
   }
 
   /** Asserts that a write accompanies each renewal, well after the record could be quiescent. */

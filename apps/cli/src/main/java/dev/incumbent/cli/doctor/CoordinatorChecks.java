@@ -3,7 +3,6 @@ package dev.incumbent.cli.doctor;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.cli.doctor.Finding.Check;
 import dev.incumbent.cli.doctor.Finding.Grade;
-import dev.incumbent.client.SessionCoordinator;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionView;
@@ -37,9 +36,6 @@ final class CoordinatorChecks {
   private final Duration timeout;
   private final Consumer<Finding> findings;
   private Optional<Duration> clockAhead = Optional.empty();
-
-  /** Whether the coordinator is a store, and the probe has won its election there. */
-  private boolean isWorkingStore;
 
   CoordinatorChecks(
       Coordinator coordinator, TimingChecks timing, Duration timeout, Consumer<Finding> findings) {
@@ -139,18 +135,7 @@ final class CoordinatorChecks {
     report.atomicity().map(CoordinatorChecks::atomicity).ifPresent(findings);
     String remedy = "End it, or raise the TTL: renewals get slower while it lasts.";
     report.oldSnapshot().map(it -> Finding.warn(Check.SNAPSHOT, it, remedy)).ifPresent(findings);
-    isWorkingStore = checkElection().isPresent();
-  }
-
-  /** Lists the elections, which can be slow, so call it last. */
-  void adviseRenewals() {
-    try {
-      if (isWorkingStore && coordinator instanceof SessionCoordinator it) {
-        it.renewalAdvice().map(text -> Finding.ok(Check.RENEWALS, text)).ifPresent(findings);
-      }
-    } catch (CompletionException | IncumbentException e) {
-      findings.accept(new Finding(Check.RENEWALS, Grade.SKIP, "not checked: " + cause(e), ""));
-    }
+    checkElection();
   }
 
   private static Finding atomicity(BackendReport.Atomicity tested) {

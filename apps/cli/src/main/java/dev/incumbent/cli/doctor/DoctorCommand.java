@@ -144,7 +144,6 @@ public final class DoctorCommand implements Callable<Integer> {
       HostSampler.Measured host = sampler.stop();
       findings.accept(timing.pauses(host.longestPause(), host.watched()));
       findings.accept(timing.clock(host.clockJump(), checks.clockAhead()));
-      checks.adviseRenewals();
     }
   }
 

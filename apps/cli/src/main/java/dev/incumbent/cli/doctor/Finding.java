@@ -24,15 +24,13 @@ record Finding(Check check, Grade grade, String detail, String remedy) {
     ROUND_TRIP,
     PAUSES,
     CLOCK,
-    /** Printed only if shared renewals would save many writes, or that cannot be checked. */
-    RENEWALS,
     /** Printed only with {@code --fence}, or if the coordinator's database has protected tables. */
     PROTECTION,
     /** Printed only if the fence's database is behind Pgpool-II. */
     PGPOOL;
 
     boolean isOptional() {
-      return Set.of(ATOMICITY, SNAPSHOT, RENEWALS, PROTECTION, PGPOOL).contains(this);
+      return Set.of(ATOMICITY, SNAPSHOT, PROTECTION, PGPOOL).contains(this);
     }
   }
 

@@ -5,15 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
-import dev.incumbent.election.CampaignConfig;
-import dev.incumbent.election.CandidateName;
-import dev.incumbent.election.Coordinator;
-import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.store.TcpProxy;
-import dev.incumbent.spi.ClientConfig;
-import dev.incumbent.spi.Coordinators;
-import dev.incumbent.testing.Await;
-import dev.incumbent.testing.PgBouncer;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -80,32 +72,6 @@ final class PostgresDoctorTest {
     assertThat(CommandLineRun.at(server.url(), "status").out())
         .contains("available")
         .doesNotContain("term", "quorum");
-  }
-
-  @Test
-  void advisesSharedRenewalsToAHolderOfManyElectionsExceptBehindAPooler() throws Exception {
-    assertThat(CommandLineRun.at(server.url(), "doctor").out()).doesNotContain("shared-renewals");
-    try (Coordinator holder = Coordinators.connect(server.url(), ClientConfig.of("holder"))) {
-      for (int i = 0; i < 32; i++) {
-        var config = CampaignConfig.of(new ElectionName("e" + i), new CandidateName("a")).build();
-        holder.campaign(config, leadership -> leadership.stopSignal().await());
-      }
-      Thread.sleep(15_000); // Younger leaderships do not count.
-
-      Await.until(
-          () -> CommandLineRun.at(server.url(), "doctor").out().contains("shared-renewals"));
-      CommandLineRun run = CommandLineRun.at(server.url(), "doctor");
-
-      assertThat(run.out())
-          .containsPattern("ok +renewals +32 elections .* 2,764,800 record writes");
-      assertThat(run.exitCode()).isZero();
-      try (PgBouncer pooler = PgBouncer.before(server.port())) {
-        String url = server.url().replace(":" + server.port(), ":" + pooler.port());
-        CommandLineRun pooled = CommandLineRun.at(url, "doctor");
-
-        assertThat(pooled.out()).containsPattern("ok +write").doesNotContain("shared-renewals");
-      }
-    }
   }
 
   @Test

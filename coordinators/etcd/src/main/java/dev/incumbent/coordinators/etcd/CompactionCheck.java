@@ -47,7 +47,7 @@ final class CompactionCheck {
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(10);
 
   private static final int CHECKS_A_BUDGET = 20;
-  private static final Duration MAX_FIRST_CHECK = Duration.ofSeconds(5);
+  private static final Duration MAX_FIRST_CHECK = Duration.ofSeconds(1);
   private static final Logger LOG = System.getLogger(CompactionCheck.class.getName());
 
   private final EtcdConnection connection;

@@ -25,7 +25,8 @@ record EtcdSpace(long usedBytes, long quotaBytes) {
    */
   static Optional<EtcdSpace> read(EtcdConnection connection, EtcdAddress address) {
     String metrics = metrics(address);
-    long quota = address.quotaBytes().orElse(gauge(metrics, "etcd_server_quota_backend_bytes"));
+    long served = gauge(metrics, "etcd_server_quota_backend_bytes");
+    long quota = served > 0 ? served : address.quotaBytes().orElse(0);
     long used = gauge(metrics, "etcd_mvcc_db_total_size_in_use_in_bytes");
     if (used <= 0 && quota > 0) {
       try {

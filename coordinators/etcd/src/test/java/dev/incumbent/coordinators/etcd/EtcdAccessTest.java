@@ -7,6 +7,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.kit.coordinator.QuiescenceProbe;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
@@ -93,6 +94,22 @@ final class EtcdAccessTest {
             LeaseTimings.ofTtl(Duration.ofSeconds(20)), "t", Optional.of(Duration.ofSeconds(9)));
     try (Coordinator one = Coordinators.connect(uri("anna:geheim@", "/shop"), config)) {
       assertThat(Leading.within(Leading.lead(one, "a")).token().value()).isEqualTo(1);
+    }
+  }
+
+  /** A chain of heartbeats runs only while both watches do. */
+  @Test
+  void sharesRenewalsWithARoleForThePrefixAlone() throws Exception {
+    Duration renewal = Duration.ofMillis(400);
+    LeaseTimings timings = LeaseTimings.ofTtl(Duration.ofSeconds(20)).withRenewal(renewal);
+    ClientConfig config = new ClientConfig(timings, "t", Optional.of(Duration.ofSeconds(9)));
+    try (Coordinator one = Coordinators.connect(uri("anna:geheim@", "/shop/idle"), config)) {
+      var leader = Leading.within(Leading.lead(one, "a"));
+      QuiescenceProbe probe = new QuiescenceProbe(one, renewal, Duration.ofMinutes(1));
+
+      probe.await(leader.election());
+
+      assertThat(leader.remaining()).isPositive();
     }
   }
 

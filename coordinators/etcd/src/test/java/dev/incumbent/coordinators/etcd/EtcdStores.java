@@ -32,7 +32,8 @@ final class EtcdStores {
     String prefix = "/" + UUID.randomUUID();
     return StoreUnderTest.at(
             server.port(), (port, call) -> open("etcd://127.0.0.1:" + port + prefix, call))
-        .damagedBy(election -> server.ctl("put", prefix + "/election:" + election, "foreign"));
+        .damagedBy(election -> server.ctl("put", prefix + "/election:" + election, "foreign"))
+        .deletedBy(election -> server.ctl("del", prefix + "/election:" + election));
   }
 
   static EtcdLeaseStore open(String uri) {

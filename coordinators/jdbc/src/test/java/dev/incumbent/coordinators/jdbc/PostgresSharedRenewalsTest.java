@@ -11,7 +11,6 @@ import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.PgBouncer;
 import dev.incumbent.testing.PostgresServer;
-import dev.incumbent.testing.SharedRenewalsContract;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -19,13 +18,37 @@ import org.junit.jupiter.api.Test;
 
 /** Shared renewals on PostgreSQL, also through a failover and behind PgBouncer. */
 @Tag("postgresql")
-final class PostgresSharedRenewalsTest extends SharedRenewalsContract {
+final class PostgresSharedRenewalsTest extends SqlSharedRenewalsContract {
   private PostgresServer primary;
 
   @Override
   protected StoreServer begin() throws Exception {
     primary = PostgresServer.begin();
     return primary;
+  }
+
+  @Override
+  String url(int port, String user) {
+    return primary.url(port).replace("user=postgres", "user=" + user);
+  }
+
+  @Override
+  String userStatement(String user) {
+    return "CREATE USER " + user;
+  }
+
+  @Test
+  void holderThatMayNotWriteHeartbeatsRenewsEachRecord() throws Exception {
+    createUser("app", "SELECT, INSERT, UPDATE");
+    Stores.execute(
+        primary.url(),
+        "ALTER TABLE incumbent_election ENABLE ROW LEVEL SECURITY",
+        "CREATE POLICY idle ON incumbent_election USING (election LIKE 'idle-%')");
+    Coordinator holder = connect(url(primary.port(), "app"), it -> it);
+
+    assertIsAlwaysRewritten(leadMany(holder, defaultThreshold()));
+
+    assertThat(holder.health().why()).isEmpty();
   }
 
   private PostgresServer laggingReplica() throws Exception {
@@ -75,12 +98,29 @@ final class PostgresSharedRenewalsTest extends SharedRenewalsContract {
     assertThat(overlap).isNotDone();
   }
 
-  /** It receives no notifications there, so it could miss a revocation. */
   @Test
-  void holderBehindPgBouncerRewritesEveryRecord() throws Exception {
+  void s2_holderBehindPgBouncerNoticesThatItsQuiescentRowIsDeleted() throws Exception {
     PgBouncer pooler = closedLater(PgBouncer.before(primary.port()));
 
-    assertIsAlwaysRewritten(Leading.within(Leading.lead(connect(pooler.port(), true), "holder")));
+    assertNoticesADeletion(
+        leadMany(connect(primary.url(pooler.port()), it -> it), defaultThreshold()));
+  }
+
+  @Test
+  void s2_notifiedStandbyTakesOverFromAHolderBehindPgBouncer() throws Exception {
+    PgBouncer pooler = closedLater(PgBouncer.before(primary.port()));
+    TcpProxy holders = closedLater(new TcpProxy(pooler.port()));
+    Leadership leader = Leading.within(Leading.lead(connect(holders.port(), true), "holder"));
+    Coordinator standby = connect(primary.port(), false);
+    CompletableFuture<Duration> overlap = overlapWith(leader, standby);
+    Leading.awaitQueue(standby);
+    awaitQuiescentTtl(leader);
+    assertThat(overlap).isNotDone();
+
+    holders.fallSilent();
+
+    assertThat(Await.answer(overlap)).isZero();
+    holders.mend();
   }
 
   @Test

@@ -30,6 +30,11 @@ public final class StoreCallTable {
   /** Receives the result of a call. */
   interface Sink {
     void failed(Failure failure);
+
+    /** Whether the client can do without the call, so that its failure is no denial. */
+    default boolean isOptional() {
+      return false;
+    }
   }
 
   /** Receives the result of a read. */
@@ -227,6 +232,11 @@ public final class StoreCallTable {
           public void failed(Failure failure) {
             sink.failed(failure);
           }
+
+          @Override
+          public boolean isOptional() {
+            return sink.isOptional();
+          }
         };
     readings.put(++lastCall, new Open<>(eventNumber, what, reading));
     start(new StoreAction.Read(lastCall, election), renews);
@@ -318,7 +328,8 @@ public final class StoreCallTable {
     open = open.isPresent() ? open : Optional.ofNullable(settings.remove(call));
     open = open.isPresent() ? open : Optional.ofNullable(listings.remove(call));
     open = open.isPresent() ? open : Optional.ofNullable(namings.remove(call));
-    open.ifPresent(it -> denials.failed(it.what(), writes, event.denied(), event.failure()));
+    open.filter(it -> !it.sink().isOptional())
+        .ifPresent(it -> denials.failed(it.what(), writes, event.denied(), event.failure()));
     open.ifPresent(it -> it.sink().failed(event.failure()));
   }
 

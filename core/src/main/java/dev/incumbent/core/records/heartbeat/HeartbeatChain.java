@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  *
  * <pre>
  * state     event                                           next      action
- * STOPPED   renewal with an idle leadership, after a pause  STARTING  read the slot
+ * STOPPED   renewal with enough idle records, after a pause STARTING  read the slot
  * STARTING  read: own, absent or two minutes old            STARTING  write a new epoch
  * STARTING  read: another session's, an election, damaged   STARTING  read slot 0, or the next one
  * STARTING  written                                         RUNNING
@@ -25,16 +25,20 @@ import java.util.OptionalLong;
  * RUNNING   notified of that write                          RUNNING   records may get the hint
  * RUNNING   renewal, and that notification is missing       STOPPED   log it once if it lasts
  * any       conflict, failure or timeout                    STOPPED
- * any       new subscription or session; no idle leadership STOPPED
+ * any       new subscription or session; too few are idle   STOPPED
  * </pre>
  *
  * <p>Guarantees (S-2): each heartbeat replaces the previous one, on the same server, and a chain is
  * never resumed. So once another client has written the slot, no renewal is acknowledged until each
  * record has been written ({@code RenewalRounds}).
  *
- * <p>A chain runs only while notifications arrive. Nothing else reveals that a quiescent record was
- * deleted, or revoked by a replica before 0.11.0, which does not end the chain. Without this rule,
- * the holder would keep leading beside its successor.
+ * <p>A quiescent record can be deleted, or revoked by a replica before 0.11.0, without an end of
+ * the chain. A holder that missed this would keep leading beside its successor. So a chain runs
+ * only while notifications arrive, unless the holder {@linkplain RecordStep#pollsQuiescentRecords
+ * reads its records} for each renewal.
+ *
+ * <p>If the application has not asked for shared renewals, a chain that cannot run is not reported,
+ * and is rarely tried again.
  */
 public final class HeartbeatChain implements HeartbeatSlot.Listener {
   /** A mistake about this age only wakes the other session's records. */
@@ -43,11 +47,14 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   /** The longest pause between chains. It is shorter than {@code StoreDenials} remembers. */
   private static final long PAUSE_NANOS = 5_000_000_000L;
 
-  /** The pause while notifications stay absent. The slot is still this session's after it. */
-  private static final long UNHEARD_PAUSE_NANOS = 60_000_000_000L;
+  /** The pause while no chain can run. The slot is still this session's after it. */
+  private static final long LONG_PAUSE_NANOS = 60_000_000_000L;
 
   /** After this many chains without any notification, their absence is lasting. */
   private static final int UNHEARD_CHAINS = 3;
+
+  /** After this many failed starts in a row, the cause is lasting, such as a missing privilege. */
+  private static final int FAILED_STARTS = 3;
 
   /** A notification has the TTL divided by this to arrive, even if the next renewal is earlier. */
   private static final int ECHOES_A_LEASE = 10;
@@ -111,7 +118,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
 
   /**
    * Whether this chain has had an echo, which shows that notifications reach this client. No record
-   * gets the hint before.
+   * gets the hint before, unless the holder polls.
    */
   private boolean wasHeard;
 
@@ -120,6 +127,9 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
    * notification. One that is too late for its chain also resets this: it is not absent.
    */
   private long unheardChains;
+
+  /** How many chains have failed since a heartbeat last succeeded. */
+  private long failedChains;
 
   /** When the oldest heartbeat succeeded whose notification has not arrived. */
   private OptionalLong unheardNanos = OptionalLong.empty();
@@ -131,9 +141,11 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
     earliestStartNanos = step.nanos();
   }
 
-  /** The hint for an idle record; empty unless the chain is running and has been notified. */
+  /**
+   * The hint for an idle record; empty unless the chain is running, and was notified if it must be.
+   */
   public Optional<QuiescentHint> hint() {
-    return last.filter(it -> isRunning() && wasHeard)
+    return last.filter(it -> isRunning() && (wasHeard || step.pollsQuiescentRecords))
         .map(it -> new QuiescentHint(slot.number(), it.epoch(), ttlMillis));
   }
 
@@ -163,12 +175,12 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   }
 
   /** Handles the start of a renewal round. */
-  public void renew(long sessionTtlMillis, boolean hasIdleLeadership) {
+  public void renew(long sessionTtlMillis, long idleLeaderships) {
     ttlMillis = sessionTtlMillis;
     long waitedNanos = step.nanos() - unheardNanos.orElse(step.nanos());
-    if (waitedNanos > ttlMillis * 1_000_000 / ECHOES_A_LEASE) {
+    if (waitedNanos > ttlMillis * 1_000_000 / ECHOES_A_LEASE && !step.pollsQuiescentRecords) {
       missedEcho();
-    } else if (!hasIdleLeadership) {
+    } else if (idleLeaderships < step.minIdleLeaderships) {
       stop();
     } else {
       owesHeartbeat = true;
@@ -180,9 +192,9 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
     stop();
     unheardChains = wasHeard ? 0 : unheardChains + 1;
     if (unheardChains >= UNHEARD_CHAINS) {
-      earliestStartNanos = step.nanos() + UNHEARD_PAUSE_NANOS;
+      earliestStartNanos = step.nanos() + LONG_PAUSE_NANOS;
     }
-    if (unheardChains == UNHEARD_CHAINS) {
+    if (unheardChains == UNHEARD_CHAINS && !isOptional()) {
       step.warn(
           "Renewals are not shared, because the store's notifications do not reach this client."
               + " Connect without a pooler or proxy that drops them. Until then, each election is"
@@ -262,6 +274,7 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
       return;
     }
     state = State.RUNNING;
+    failedChains = 0;
     last = Optional.of(heartbeat);
     confirmedEvent = sentEvent;
     confirmedNanos = sentNanos;
@@ -279,6 +292,14 @@ public final class HeartbeatChain implements HeartbeatSlot.Listener {
   @Override
   public void failed(Failure failure, boolean writes) {
     stop();
+    if (++failedChains >= FAILED_STARTS && isOptional()) {
+      earliestStartNanos = step.nanos() + LONG_PAUSE_NANOS;
+    }
+  }
+
+  @Override
+  public boolean isOptional() {
+    return step.sharesByDefault;
   }
 
   void checkInvariants() {

@@ -33,6 +33,11 @@ public final class HeartbeatSlot {
     void conflicted();
 
     void failed(Failure failure, boolean writes);
+
+    /** Whether the client can do without these calls, so that a failure is no denial. */
+    default boolean isOptional() {
+      return false;
+    }
   }
 
   /** What a slot contains. */
@@ -144,7 +149,7 @@ public final class HeartbeatSlot {
           @Override
           public void failed(Failure failure) {
             hasCallInFlight = false;
-            if (calls.answeredEvent() > failedReadEvent && !calls.isPaused()) {
+            if (calls.answeredEvent() > failedReadEvent && !calls.isPaused() && !isOptional()) {
               String cause = "heartbeat record '" + name + "' cannot be read: " + failure.message();
               calls
                   .denials()
@@ -153,6 +158,11 @@ public final class HeartbeatSlot {
             }
             failedReadEvent = step.eventNumber();
             listener.failed(failure, false);
+          }
+
+          @Override
+          public boolean isOptional() {
+            return listener.isOptional();
           }
         });
   }
@@ -192,6 +202,11 @@ public final class HeartbeatSlot {
             hasCallInFlight = false;
             listener.failed(failure, true);
           }
+
+          @Override
+          public boolean isOptional() {
+            return listener.isOptional();
+          }
         });
   }
 
@@ -201,7 +216,9 @@ public final class HeartbeatSlot {
             + name
             + "' although it has not changed. Let every candidate read and write such records";
     Failure failure = Failure.of(FailureCode.UNAVAILABLE, message);
-    calls.denials().failed(StoreDenials.writeOf(name), true, true, failure);
+    if (!listener.isOptional()) {
+      calls.denials().failed(StoreDenials.writeOf(name), true, true, failure);
+    }
     listener.failed(failure, true);
   }
 }

@@ -23,6 +23,8 @@ public final class RecordStep {
   private final FutureTimestamps futureTimestamps = new FutureTimestamps();
   private final StoreCapabilities capabilities;
 
+  private final long startNanos;
+
   /** The clocks at the current event. Time stands still while it is handled. */
   private ClockReading now;
 
@@ -50,10 +52,23 @@ public final class RecordStep {
   /** The last start for which a postponed campaign has been logged. */
   public Optional<ServerStart> loggedStart = Optional.empty();
 
+  /** With fewer idle leaderships than this, each is renewed by its own write. */
+  public int minIdleLeaderships = 1;
+
+  /** Whether renewals are shared although the application has not asked for that. */
+  public boolean sharesByDefault;
+
+  /**
+   * Whether the holder's own reads, and not notifications, show it that a quiescent record is
+   * unchanged. Set before the first event.
+   */
+  public boolean pollsQuiescentRecords;
+
   public RecordStep(RandomSource random, StoreCapabilities capabilities, ClockReading now) {
     this.random = random;
     this.capabilities = capabilities;
     this.now = now;
+    startNanos = now.nanos();
   }
 
   public void begin(ClockReading reading) {
@@ -81,6 +96,11 @@ public final class RecordStep {
 
   public long nanos() {
     return now.nanos();
+  }
+
+  /** When the node started. */
+  public long startNanos() {
+    return startNanos;
   }
 
   public long wallMillis() {

@@ -141,7 +141,8 @@ final class ElectionRequests {
    * still restore its lost record and continue.
    *
    * <p>Only a campaign leads to a grant. One that was already sent followed a read from an earlier
-   * server, so the {@link RollbackGuard} delays its grant. But it would reject a single attempt, which is therefore postponed too.
+   * server, so the {@link RollbackGuard} delays its grant. But it would reject a single attempt,
+   * which is therefore postponed too.
    */
   boolean postponeAfterStart(KnownRecord known) {
     long ttlNanos = session.ttlMillis() * 1_000_000;

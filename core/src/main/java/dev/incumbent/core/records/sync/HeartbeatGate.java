@@ -28,7 +28,7 @@ import java.util.OptionalLong;
  * hasLostChain  the stored TTL has passed               by record
  * </pre>
  *
- * <p>Guarantees (S-2): the holder does not read a quiescent record. It learns of a write because
+ * <p>Guarantees (S-2): the holder need not read a quiescent record. It learns of a write because
  * its next heartbeat fails, and of a lost record in the same way.
  *
  * <p>A restore can undo the end of a chain. So a takeover needs a call that was sent after the

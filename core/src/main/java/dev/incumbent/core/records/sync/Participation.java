@@ -1,6 +1,5 @@
 package dev.incumbent.core.records.sync;
 
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.core.machine.QuiescentHint;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.protocol.Command;
@@ -14,6 +13,7 @@ import dev.incumbent.core.records.heartbeat.Quiescence;
 import dev.incumbent.core.records.step.RecordStep;
 import dev.incumbent.core.records.step.WriteHints;
 import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.error.FailureCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

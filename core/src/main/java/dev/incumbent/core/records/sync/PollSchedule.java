@@ -24,7 +24,10 @@ import java.util.OptionalLong;
  * <p>A leader still reads its renewal if reads can be stale, or if a call has failed since the last
  * read.
  *
- * <p>A quiescent record is not polled while its heartbeats and their notifications arrive.
+ * <p>A quiescent record is not polled while its heartbeats and their notifications arrive. Without
+ * notifications, all such records are polled at the same instants, so that a store can read them in
+ * one batch. Timers that start at each reply drift apart, into as many batches as the store has
+ * time for.
  */
 final class PollSchedule {
   private static final int POLLS_A_LEASE = 4;
@@ -147,6 +150,9 @@ final class PollSchedule {
     long slowNanos = state.lease().map(it -> it.ttlMillis() * 1_000_000 / POLLS_A_LEASE).orElse(0L);
     intervalNanos = Math.max(step.pollNanos(), trustsNotifications || isSweep ? slowNanos : 0);
     nextPollNanos = step.nanos() + intervalNanos;
+    if (!trustsNotifications && state.quiescentHint().isPresent()) {
+      nextPollNanos -= Math.floorMod(step.nanos() - step.startNanos(), intervalNanos);
+    }
   }
 
   /**

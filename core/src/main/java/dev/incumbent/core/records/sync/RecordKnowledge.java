@@ -124,6 +124,11 @@ final class RecordKnowledge {
                 new KnownRecord(it.version(), healed(it.state(), undone.get()), it.eventNumber()));
   }
 
+  /** Whether the known record is the result of a call that started at that event or later. */
+  boolean isKnownSince(long eventNumber) {
+    return known.filter(it -> it.eventNumber() >= eventNumber).isPresent();
+  }
+
   private RecordState healed(RecordState read, RecordState seen) {
     return read.healedBy(seen, step.wallMillis());
   }

@@ -25,7 +25,6 @@ import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoredRecord;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -81,6 +80,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private final WriteConflicts conflicts;
   private final StaleReadGuard staleReads;
   private final RecordKnowledge knowledge;
+  private final HeartbeatCover cover;
   private final MissedRenewal missed = new MissedRenewal();
 
   /**
@@ -143,6 +143,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     this.knowledge =
         new RecordKnowledge(
             step, name, this::part, staleReads, heartbeats, this, () -> listener.accepted(this));
+    this.cover = new HeartbeatCover(step, this, knowledge, polls, readRetries);
   }
 
   public ElectionName name() {
@@ -195,19 +196,13 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     return part.filter(it -> it.holdsUp(knowledge.known(), renewal)).isPresent();
   }
 
-  /** Whether the session leads, and has only renewed for a while. */
-  public boolean isIdleLeadership() {
-    return isKnownAs((it, known) -> it.quiescence().isIdle(known));
+  public HeartbeatCover cover() {
+    return cover;
   }
 
-  /** Whether a heartbeat renews the leadership. It does not while the record may have changed. */
-  public boolean isCovered() {
-    return isKnownAs((it, known) -> it.isCovered(known, knowledge.server()))
-        && !(mustRead() || polls.hasUnreadEcho() || isBusy || readRetries.isWaiting());
-  }
-
-  private boolean isKnownAs(BiPredicate<Participation, KnownRecord> test) {
-    return part.flatMap(it -> knowledge.known().filter(known -> test.test(it, known))).isPresent();
+  /** Whether a call is due or in flight, or a notification is unread. */
+  boolean mayHaveChanged() {
+    return mustRead() || polls.hasUnreadEcho() || isBusy;
   }
 
   @Override
@@ -249,10 +244,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** Returns a test of whether the changes notified so far have been read, or are unreadable. */
   public BooleanSupplier catchUp() {
     long wanted = polls.wantedEvent();
-    return () ->
-        !isActive()
-            || failedReadEvent >= wanted
-            || knowledge.known().filter(it -> it.eventNumber() >= wanted).isPresent();
+    return () -> !isActive() || failedReadEvent >= wanted || knowledge.isKnownSince(wanted);
   }
 
   /** See {@link ObservedDeadlines#suspect}. */
@@ -316,7 +308,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   }
 
   /** Whether the client has been told that it holds the election. */
-  private boolean leads() {
+  boolean leads() {
     return part.isPresent() && part.get().reported().held().isPresent();
   }
 
@@ -431,16 +423,18 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     knowledge.gate().follow(known.state(), knowledge.server(), isActive(), mayWrite);
     knowledge.gate().retry(known.state(), knowledge.deadlines());
     followsHeartbeats = knowledge.gate().replacesPollsOf(known);
-    polls.suspend(
-        followsHeartbeats || part.filter(it -> it.quiescence().isQuiescent(known)).isPresent());
+    boolean isQuiescent = part.filter(it -> it.quiescence().isQuiescent(known)).isPresent();
+    polls.suspend(followsHeartbeats || (isQuiescent && !step.pollsQuiescentRecords));
   }
 
   private boolean awaitsRenewal() {
-    return calls.isPaused() && binds() && !part.orElseThrow().owesRenewal();
+    return calls.isPaused() && binds() && !part.orElseThrow().owesRenewal() && !cover.awaitsRead();
   }
 
   private boolean isUrgent() {
-    return hasPass || part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
+    return hasPass
+        || cover.awaitsRead()
+        || part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
   }
 
   /** Whether this client waits for the end of a lease, a withdrawal, a delay or another's turn. */
@@ -536,6 +530,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       calls.denials().failed(call, true, false, Failure.of(failure.code(), cause));
     }
     failedReadEvent = step.eventNumber();
+    cover.readFailed();
     backOff(
         failure, readRetries, calls.denials().isDenied(call) ? call : StoreDenials.readOf(name));
   }
@@ -707,6 +702,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   public void checkInvariants() {
     check(isBusy == slot.isPresent(), "a sync has one call in flight, or none and no slot");
     check(bypass == WindowBypass.NONE, "a bypass is used in the event that gave it");
+    cover.checkInvariants(isReady());
     knowledge.checkInvariants();
     part.ifPresent(it -> it.checkInvariants(state()));
   }

@@ -36,7 +36,7 @@ public final class DatabaseSessions implements FencingAction {
   private static final String MARK = "incumbent-";
   private static final long LOOK_MILLIS = 10;
   private static final String END =
-      "SELECT %s FROM pg_stat_activity" + " WHERE application_name = ? AND pid <> pg_backend_pid()";
+      "SELECT %s FROM pg_stat_activity WHERE application_name = ? AND pid <> pg_backend_pid()";
 
   private final DataSource dataSource;
   private final DialectSource dialects = new DialectSource(Optional.empty());

@@ -22,8 +22,10 @@ import org.junit.jupiter.api.Timeout;
  *       {@code MARIADB_AND_CLUSTER}. Default: the seed modulo 4.
  *   <li>{@code faults} names steps to run instead, with their seconds, such as {@code
  *       BLACK_HOLE:5,PAUSED_REPLICA+CRASH:20}.
- *   <li>{@code sharedRenewals=true} turns shared renewals on. With {@code POSTGRESQL}, each step
- *       then waits for a quiescent record.
+ *   <li>{@code sharedRenewals=true} shares renewals from the first idle leadership. Without a
+ *       cluster, each step then waits for a quiescent record.
+ *   <li>{@code shards} is the number of shards. Default: 3. From 32, the replicas share their
+ *       renewals by default, and each step waits in the same way.
  * </ul>
  *
  * <p>To see it fail, empty {@code FailoverWatch.add} and inject {@code BLACK_HOLE:5}, or reduce

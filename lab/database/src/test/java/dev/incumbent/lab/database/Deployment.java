@@ -18,7 +18,10 @@ import java.util.Map;
 
 /** The processes of a run: the database, three replicas, the exporter and perhaps a cluster. */
 final class Deployment implements AutoCloseable {
-  static final boolean SHARES_RENEWALS = Boolean.getBoolean("sharedRenewals");
+  private static final boolean ASKS_TO_SHARE = Boolean.getBoolean("sharedRenewals");
+
+  /** With that many shards, each of four replicas shares its renewals by default. */
+  static final boolean SHARES_RENEWALS = ASKS_TO_SHARE || Shop.SHARDS >= 32;
 
   private static final String CLI = "../../apps/cli/target/incumbent.jar";
   private static final int REPLICAS = 3;
@@ -114,7 +117,7 @@ final class Deployment implements AutoCloseable {
             "--spring.datasource.username=" + user(),
             "--spring.datasource.password=" + Database.PASSWORD,
             "--incumbent.coordinator=" + coordinator,
-            "--incumbent.shared-renewals=" + SHARES_RENEWALS,
+            "--incumbent.shared-renewals=" + (ASKS_TO_SHARE ? "true" : ""),
             "--incumbent.shards." + Shop.GROUP + ".count=" + Shop.SHARDS);
     Replica replica = new Replica(process, address);
     replicas.add(replica);

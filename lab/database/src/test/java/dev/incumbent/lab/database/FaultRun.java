@@ -72,7 +72,7 @@ final class FaultRun {
 
   void apply(Step step, Random random) throws Exception {
     deployment.database.replicate();
-    if (Deployment.SHARES_RENEWALS && deployment.setup == Setup.POSTGRESQL) {
+    if (Deployment.SHARES_RENEWALS && !deployment.setup.hasCluster()) {
       awaitQuiescence(step);
     }
     print(step.toString());

@@ -31,7 +31,7 @@ public class Shop {
   static final String TRANSACTIONAL_JOB = "job/billing";
   static final String PLAIN_JOB = "job/mail";
   static final String GROUP = "tenants";
-  static final int SHARDS = 3;
+  static final int SHARDS = Integer.getInteger("shards", 3);
   static final long JOB_PERIOD_MILLIS = 5_000;
   static final List<String> JOBS = List.of(TRANSACTIONAL_JOB, PLAIN_JOB);
 

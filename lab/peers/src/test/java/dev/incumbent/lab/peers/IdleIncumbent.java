@@ -11,15 +11,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** {@link IdleReplicas} with Incumbent. It also runs on an earlier release's classes. */
 record IdleIncumbent(Coordinator coordinator, String name) implements IdleReplicas.Replica {
-  /** Takes the coordinator's URI, and whether to share renewals. */
+  /** Takes the coordinator's URI, and whether to leave shared renewals at their default. */
   public static void main(String[] args) throws Exception {
     AtomicInteger replicas = new AtomicInteger();
     IdleReplicas.run(
         () -> {
           String name = "replica-" + replicas.incrementAndGet();
           ClientConfig config = ClientConfig.of(name);
-          if (Boolean.parseBoolean(args[1])) {
-            config = config.withSharedRenewals();
+          if (!Boolean.parseBoolean(args[1])) {
+            config = config.withSharedRenewals(false);
           }
           return new IdleIncumbent(Coordinators.connect(args[0], config), name);
         });

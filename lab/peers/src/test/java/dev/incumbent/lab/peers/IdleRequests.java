@@ -16,8 +16,8 @@ import java.util.function.Function;
 
 /**
  * Counts the requests, writes and log bytes that three idle replicas cause in 1, 10 and 100
- * elections: with the server's usual recipe, an earlier release, the default settings and shared
- * renewals. All systems run at the same time, each on its own server, whose counters it reads. Only
+ * elections: with the server's usual recipe, an earlier release, no shared renewals and the default
+ * settings. All systems run at the same time, each on its own server, whose counters it reads. Only
  * those that are busy with 100 elections take turns, for a quarter of the time, because together
  * they would overload a small machine.
  *
@@ -105,15 +105,11 @@ final class IdleRequests {
     boolean batches = module.equals("jdbc");
     Cost cost = batches ? Cost.LOW : Cost.HIGH;
     if (baseline.isPresent()) {
-      add(
-          title + ", baseline",
-          cost,
-          start,
-          it -> baseline.get().run(incumbent(module, it, false)));
+      add(title + ", baseline", cost, start, it -> baseline.get().run(incumbent(module, it, true)));
     }
-    add(title + ", default", cost, start, it -> incumbent(module, it, false));
+    add(title + ", without shared renewals", cost, start, it -> incumbent(module, it, false));
     add(
-        title + ", shared renewals",
+        title + ", default",
         batches ? Cost.LOW : Cost.HIGH_AT_FIRST,
         start,
         it -> incumbent(module, it, true));

@@ -121,7 +121,9 @@ final class QuarkusSettings {
     client =
         isInDataSource() ? client : client.withDefaultTtl(Coordinators.defaultTtl(coordinator()));
     client = find("ttl", Duration.class).map(client::withTtl).orElse(client);
-    return flag("shared-renewals", false) ? client.withSharedRenewals() : client;
+    return find("shared-renewals", String.class).isPresent()
+        ? client.withSharedRenewals(flag("shared-renewals", false))
+        : client;
   }
 
   String candidate() {

@@ -427,6 +427,44 @@ public abstract class LeaseStoreKit {
   }
 
   /**
+   * A store that shares renewals by default, and not by polling, reports a deleted record. It may
+   * do so as late as the next write, which is the holder's heartbeat (S-2).
+   */
+  @Test
+  public final void s2_reportsADeletedRecordIfItSharesRenewalsByDefault() throws Exception {
+    StoreUnderTest underTest = store();
+    ElectionName heartbeat = new ElectionName("incumbent-heartbeat/0");
+    try (StoreClient writer = underTest.open();
+        StoreClient holder = underTest.open()) {
+      if (holder.store().sharesRenewalsFrom().isEmpty()
+          || holder.store().sharesRenewalsByPolling()
+          || !holder.store().capabilities().pushes()) {
+        throw new TestAbortedException("skipped for a store that need not report deletions");
+      }
+      StoreUnderFaults.Deletion deletion = underTest.deletion();
+      change(writer, ORDERS);
+      Queue<ElectionName> notified = new ConcurrentLinkedQueue<>();
+      holder.store().onChange(notified::add);
+      // A new subscription may first report the records that exist.
+      for (int i = 0; i < WRITES; i++) {
+        notified.clear();
+        writer.until(
+            "a change is reported",
+            () -> {
+              change(writer, heartbeat);
+              return notified.contains(heartbeat);
+            });
+      }
+      notified.clear();
+
+      deletion.delete(ORDERS);
+      change(writer, heartbeat);
+
+      writer.until("the deletion is reported", () -> notified.contains(ORDERS));
+    }
+  }
+
+  /**
    * The watch of a single record delivers each write to that record as a read returns it, and asks
    * for a read when its connection is lost. Only Incumbent's own adapters have such watches.
    */

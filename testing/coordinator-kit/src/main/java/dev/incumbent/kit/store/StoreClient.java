@@ -53,7 +53,6 @@ final class StoreClient implements AutoCloseable {
     return sight(election).stored().map(Contents::of);
   }
 
-  /** Returns the record's version, or 0 if there is no record. */
   boolean isDeniedOrPresent(ElectionName election) {
     try {
       return read(election).isPresent();
@@ -62,6 +61,7 @@ final class StoreClient implements AutoCloseable {
     }
   }
 
+  /** Returns the record's version, or 0 if there is no record. */
   long version(ElectionName election) {
     return read(election).map(Contents::version).orElse(0L);
   }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -317,6 +318,11 @@ class RecordClient implements LeaseStore, LivenessLocks {
       resubscribed = listener;
     }
     return true;
+  }
+
+  @Override
+  public OptionalInt sharesRenewalsFrom() {
+    return OptionalInt.of(8);
   }
 
   @Override

@@ -58,6 +58,7 @@ final class RecordServer implements StoreServer {
   private final AtomicLong written = new AtomicLong();
   private final List<Socket> clients = new CopyOnWriteArrayList<>();
   private final List<Long> locks = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ElectionName>> watchers = new CopyOnWriteArrayList<>();
   private final StoreDefect defect;
   private volatile boolean hasId;
   private volatile String password = "";
@@ -206,6 +207,7 @@ final class RecordServer implements StoreServer {
     BlockingQueue<ElectionName> changes = new LinkedBlockingQueue<>();
     Consumer<ElectionName> watcher = changes::add;
     records.watch(watcher);
+    watchers.add(watcher);
     try {
       out.writeBoolean(true);
       out.flush();
@@ -216,6 +218,7 @@ final class RecordServer implements StoreServer {
       }
     } finally {
       records.unwatch(watcher);
+      watchers.remove(watcher);
     }
   }
 
@@ -237,6 +240,9 @@ final class RecordServer implements StoreServer {
   synchronized void delete(ElectionName election) {
     records.put(election, Optional.empty());
     revisions.remove(election);
+    if (defect != StoreDefect.HIDES_DELETIONS) {
+      watchers.forEach(it -> it.accept(election));
+    }
   }
 
   /** Backs up one record and the server's revision, and returns the action that restores them. */

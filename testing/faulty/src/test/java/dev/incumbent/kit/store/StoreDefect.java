@@ -37,7 +37,11 @@ enum StoreDefect implements Defect {
   ALWAYS_CREATES_AN_ID(Kit.STORE, "createsNoIdIfItsSetupIsDisabled"),
   WRITES_AT_ANY_SERVER(Kit.STORE, "writesOnlyAtTheServerThatIsNamed"),
   REPORTS_ONE_CHANGE_ONLY(
-      Kit.STORE, "tellsWhatOthersChanged", "reportsEveryRestartOfItsSubscription"),
+      Kit.STORE,
+      "tellsWhatOthersChanged",
+      "reportsEveryRestartOfItsSubscription",
+      "s2_reportsADeletedRecordIfItSharesRenewalsByDefault"),
+  HIDES_DELETIONS(Kit.STORE, "s2_reportsADeletedRecordIfItSharesRenewalsByDefault"),
   RESUBSCRIBES_SILENTLY(Kit.STORE, "reportsEveryRestartOfItsSubscription"),
   CARRIES_THE_PREVIOUS_RECORD(Kit.STORE, "carriesEachWatchedRecordOrAsksForARead"),
   ENDS_A_WATCH_SILENTLY(Kit.STORE, "carriesEachWatchedRecordOrAsksForARead"),

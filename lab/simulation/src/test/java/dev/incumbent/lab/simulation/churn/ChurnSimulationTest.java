@@ -33,6 +33,18 @@ class ChurnSimulationTest {
     assertNoViolationIn(Long.getLong("seeds.from", 1), Long.getLong("seeds.count", SEEDS));
   }
 
+  /** The negative seeds do so. */
+  @Test
+  @Tag("simulation")
+  void violatesNothingInManySeedsThatShareRenewalsByPolling() {
+    long count = Long.getLong("seeds.count", SEEDS) / 5;
+    long from = Long.getLong("seeds.from", 1);
+
+    for (long seed = from; seed < from + count; seed++) {
+      assertThat(ChurnSimulation.run(-seed).violation()).as("seed %d", -seed).isEmpty();
+    }
+  }
+
   private static void assertNoViolationIn(long from, long seeds) {
     SimSoak soak = new SimSoak(from, seeds, List.of(SimKind.CHURN));
 

@@ -43,6 +43,12 @@ final class ClientProcess implements Surroundings {
   /** While this is positive, a read may be a query's, from which a client learns nothing. */
   int openQueries;
 
+  /** Whether it shares renewals by reading its records, and so depends on no notification. */
+  final boolean polls;
+
+  /** Whether it runs the last release, which can miss the loss of a quiescent record. */
+  final boolean isReleased;
+
   boolean wallJumped;
   boolean hasLostLock;
   OptionalLong crashedNanos = OptionalLong.empty();
@@ -65,10 +71,13 @@ final class ClientProcess implements Surroundings {
       Seat seat,
       Replica.Settings settings,
       BiFunction<Replica.Settings, Surroundings, Replica> release,
+      boolean isReleased,
       Listener listener) {
     this.environment = environment;
     this.seat = seat;
     this.listener = listener;
+    this.isReleased = isReleased;
+    polls = settings.polls();
     name = settings.name();
     ttlNanos = settings.ttlMillis() * Scheduler.MILLI;
     machine = seat.machine();
@@ -78,7 +87,12 @@ final class ClientProcess implements Surroundings {
     replica = release.apply(settings, this);
     link = new Link(name, environment, seat, () -> replica);
     calls = new StoreCalls(link, ttlNanos / 4, this::onSeen);
-    subscription = new Subscription(link, environment.plan.notificationsOf(seat), this::onCarried);
+    subscription =
+        new Subscription(
+            link,
+            environment.plan.notificationsOf(seat),
+            !isReleased && !environment.plan.polls(),
+            this::onCarried);
   }
 
   boolean isUp() {
@@ -96,6 +110,11 @@ final class ClientProcess implements Surroundings {
       hasLostLock = true;
       environment.heldLocks.remove(lock);
     }
+  }
+
+  /** From when no renewal may extend a lease whose quiescent record was lost at that time. */
+  long mustNoticeNanos(String record, long lostNanos) {
+    return polls ? lostNanos : subscription.noticeNanos(record, lostNanos, ttlNanos);
   }
 
   void acquireLock() {

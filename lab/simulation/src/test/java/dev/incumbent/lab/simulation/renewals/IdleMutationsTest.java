@@ -20,11 +20,15 @@ class IdleMutationsTest {
   @TempDir private Path directory;
 
   /** Whether any of the seeds violates the rule. It runs beside the mutated class. */
-  public static final class Search implements BiPredicate<long[], String> {
+  public static class Search implements BiPredicate<long[], String> {
+    Plan plan(long seed) {
+      return Plan.of(seed);
+    }
+
     @Override
     public boolean test(long[] seeds, String rule) {
       for (long seed : seeds) {
-        Journal journal = IdleSimulation.run(Plan.of(seed), Optional.empty(), false);
+        Journal journal = IdleSimulation.run(plan(seed), Optional.empty(), false);
         if (journal.violations.containsKey(rule)) {
           System.out.println("seed " + seed + ", " + rule + ": " + journal.violations.get(rule));
           return true;
@@ -34,11 +38,30 @@ class IdleMutationsTest {
     }
   }
 
-  @SuppressWarnings("unchecked")
+  /** The same on a store that shares renewals by polling. */
+  public static final class PollingSearch extends Search {
+    @Override
+    Plan plan(long seed) {
+      return Plan.polling(seed);
+    }
+  }
+
   private void assertDetected(long knownSeed, String rule, String type, String from, String to)
       throws Exception {
+    assertDetected(Search.class, knownSeed, rule, type, from, to);
+  }
+
+  @SuppressWarnings("unchecked")
+  private void assertDetected(
+      Class<? extends Search> plans,
+      long knownSeed,
+      String rule,
+      String type,
+      String from,
+      String to)
+      throws Exception {
     try (var mutation = new SourceMutation("dev/incumbent/core/" + type, directory, from, to)) {
-      var search = (BiPredicate<long[], String>) mutation.newInstance(Search.class);
+      var search = (BiPredicate<long[], String>) mutation.newInstance(plans);
 
       assertThat(search.test(Seeds.from(knownSeed, MAX_SEEDS), rule))
           .as("%s is violated in %d seeds", rule, MAX_SEEDS)
@@ -71,5 +94,41 @@ class IdleMutationsTest {
         "records/heartbeat/HeartbeatWatch",
         "return askedNanos - nanos.orElse(askedNanos) >= 0;",
         "return true;");
+  }
+
+  /** The holder still polls, but a renewal does not wait for any read. */
+  @Test
+  void s2_detectsARecordThatIsCoveredWithoutARead() throws Exception {
+    assertDetected(
+        PollingSearch.class,
+        1,
+        "S-2",
+        "records/sync/RecordKnowledge",
+        "known.filter(it -> it.eventNumber() >= eventNumber).isPresent()",
+        "true");
+  }
+
+  /** The cache can drop that election before the reply, and the round would never end. */
+  @Test
+  void detectsARoundThatWaitsForAnElectionThatItHasLost() throws Exception {
+    assertDetected(
+        PollingSearch.class,
+        105,
+        "no exception",
+        "records/sync/HeartbeatCover",
+        " && sync.leads()",
+        "");
+  }
+
+  /** The reply arrives after the renewal, but the read was in flight before it. */
+  @Test
+  void s2_detectsAReadThatWasSentBeforeTheRenewalArrived() throws Exception {
+    assertDetected(
+        PollingSearch.class,
+        1,
+        "S-2",
+        "records/sync/RecordSync",
+        "wasRead(sighting.stored(), eventNumber);",
+        "wasRead(sighting.stored(), cover.awaitsRead() ? step.eventNumber() : eventNumber);");
   }
 }

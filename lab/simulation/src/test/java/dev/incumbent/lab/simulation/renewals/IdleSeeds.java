@@ -11,6 +11,7 @@ public final class IdleSeeds {
   public static void run(long count, Runnable afterEach) {
     for (long seed = 1; seed <= count; seed++) {
       IdleSimulation.run(Plan.of(seed), Optional.empty(), false);
+      IdleSimulation.run(Plan.polling(seed), Optional.empty(), false);
       afterEach.run();
     }
   }

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs seeds of the {@link IdleSimulation}, with and without processes of the last release, which
- * needs the git history. Each seed also runs with some processes behind a pooler. A failure leaves
- * the trace of its minimal plan in {@code target}.
+ * needs the git history. Each seed also runs with an early change of a quiescent record, which its
+ * holder must notice by polling, or from a notification. A failure leaves the trace of its minimal
+ * plan in {@code target}.
  */
 class IdleSimulationTest {
   private static final long FROM = Long.getLong("seeds.from", 1);
@@ -34,29 +35,44 @@ class IdleSimulationTest {
   @Tag("simulation")
   @Tag("ci")
   void violatesNothingInThisVersion() throws IOException {
-    assertNoViolation(Plan::of, Optional.empty(), it -> true);
+    assertNoViolation(Plan::of, Optional.empty(), it -> !it.needsPolling());
   }
 
   @Test
   @Tag("simulation")
   void violatesNothingBesideTheLastRelease() throws Exception {
     try (LastRelease release = LastRelease.load()) {
-      assertNoViolation(Plan::of, Optional.of(release), it -> true);
+      assertNoViolation(Plan::of, Optional.of(release), it -> !it.needsPolling());
     }
   }
 
   @Test
   @Tag("simulation")
   @Tag("ci")
-  void violatesNothingPartlyBehindAPooler() throws IOException {
-    assertNoViolation(Plan::partlyPooled, Optional.empty(), Reached.QUIESCENCE::equals);
+  void violatesNothingWithHoldersThatPoll() throws IOException {
+    assertNoViolation(
+        Plan::polling, Optional.empty(), it -> it.needsPolling() && !it.needsTheLastRelease());
   }
 
   @Test
   @Tag("simulation")
-  void violatesNothingPartlyBehindAPoolerBesideTheLastRelease() throws Exception {
+  void violatesNothingWithHoldersThatPollBesideTheLastRelease() throws Exception {
     try (LastRelease release = LastRelease.load()) {
-      assertNoViolation(Plan::partlyPooled, Optional.of(release), Reached.QUIESCENCE::equals);
+      assertNoViolation(Plan::polling, Optional.of(release), Reached::needsPolling);
+    }
+  }
+
+  @Test
+  @Tag("simulation")
+  void violatesNothingWithHoldersThatWatchDeletions() throws IOException {
+    assertNoViolation(Plan::watching, Optional.empty(), Reached.WATCHED_RECORD_LOST::equals);
+  }
+
+  @Test
+  @Tag("simulation")
+  void violatesNothingWithHoldersThatWatchDeletionsBesideTheLastRelease() throws Exception {
+    try (LastRelease release = LastRelease.load()) {
+      assertNoViolation(Plan::watching, Optional.of(release), Reached.WATCHED_RECORD_LOST::equals);
     }
   }
 

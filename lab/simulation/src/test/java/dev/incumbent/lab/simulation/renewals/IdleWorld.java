@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.renewals;
 
 import dev.incumbent.lab.simulation.renewals.Plan.Notifications;
-import dev.incumbent.lab.simulation.renewals.host.HostedReplica;
+import dev.incumbent.lab.simulation.renewals.host.CurrentReplica;
 import dev.incumbent.lab.simulation.renewals.port.Mode;
 import dev.incumbent.lab.simulation.renewals.port.Replica;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
@@ -84,21 +84,27 @@ final class IdleWorld {
     Plan.Member member = seat.member();
     seat.machine().start();
     boolean isReleased = release.isPresent() && LastRelease.runsIn(plan, processes.size());
+    Notifications notifications = plan.notificationsOf(seat);
+    // The last release cannot share renewals on MySQL.
+    boolean ignoresSetting = plan.polls() && isReleased && notifications == Notifications.OFF;
     Replica.Settings settings =
         new Replica.Settings(
             (isReleased ? "old" : "new") + seat.number() + "." + processes.size(),
             ttlMillis,
             plan.pollMillis(),
-            plan.notifications() != Notifications.OFF,
-            member.sharesRenewals(),
+            notifications != Notifications.OFF,
+            member.sharesRenewals() && !ignoresSetting,
             plan.watches(),
-            plan.store() == Plan.Store.HINTS);
+            plan.store() == Plan.Store.HINTS,
+            plan.polls() && !isReleased,
+            plan.defaultThreshold());
     ClientProcess process =
         new ClientProcess(
             environment,
             seat,
             settings,
-            isReleased ? release.orElseThrow()::newReplica : HostedReplica::new,
+            isReleased ? release.orElseThrow()::newReplica : CurrentReplica::new,
+            isReleased,
             leases);
     processes.put(process.name, process);
     latest.put(seat.number(), process);

@@ -3,9 +3,12 @@ package dev.incumbent.lab.simulation.renewals;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.lab.simulation.renewals.port.Belief;
 import dev.incumbent.lab.simulation.renewals.port.Mode;
+import dev.incumbent.lease.LeaseTimings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -15,6 +18,7 @@ import java.util.TreeMap;
  *   <li>I2 and I3: tokens are unique and grow, unless the store has lost them.
  *   <li>I7: {@code AFTER_LEASE} leaderships do not overlap, and none is ended while it is valid.
  *   <li>Lease rule 5 and L-11: one that another client has ended or withdrawn does not stay valid.
+ *   <li>S-2: no lease lasts a TTL beyond the loss of its record, or the notification of that.
  *   <li>Heartbeats renew a record for at most eight minutes.
  *   <li>I12: none ends in a quiet phase.
  * </ul>
@@ -26,6 +30,12 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
 
     /** Whether nothing has happened that could end it. */
     boolean steady;
+
+    /** Since when the record has not shown it, or only as withdrawn. */
+    OptionalLong lostNanos = OptionalLong.empty();
+
+    /** Whether that began with the loss of this record alone. */
+    boolean isLostAlone;
 
     Held(ClientProcess process, Belief belief) {
       this.process = process;
@@ -114,15 +124,51 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
     TreeMap<String, Long> writes = writesOf(process.name);
     for (Belief belief : process.beliefs) {
       checkOverlap(belief.election());
+      checkRenewal(belief);
       long idleNanos = environment.scheduler.now() - writes.getOrDefault(belief.election(), 0L);
       if (idleNanos > process.ttlNanos
           && modeOf(belief.election()) != Mode.SURVIVES_OUTAGES
           && belief.isValid()) {
         journal.reached.add(Reached.QUIESCENCE);
+        journal.reach(Reached.POLLED_QUIESCENCE, process.polls);
+        journal.reach(
+            Reached.POLLED_QUIESCENCE_WITH_LATE_READS,
+            process.polls && process.seat.impairments().has(Fault.Kind.LATE_READS));
         if (idleNanos > Rollbacks.QUIESCENCE_NANOS + process.ttlNanos) {
           journal.violate("eight minutes", belief + " is renewed, unwritten for " + idleNanos);
         }
       }
+    }
+  }
+
+  /**
+   * Another client may lead one TTL after the loss, and the margin before that is for stopping. The
+   * holder could be cut off right now, so this does not wait to see whether its next poll saves it.
+   */
+  private void checkRenewal(Belief belief) {
+    for (Held it : heldIn(belief.election())) {
+      boolean mustNotice = it.process.polls || (it.isLostAlone && !it.process.isReleased);
+      if (it.belief == belief && mustNotice && it.lostNanos.isPresent()) {
+        long lostNanos = it.process.mustNoticeNanos(belief.election(), it.lostNanos.getAsLong());
+        long leftNanos = lostNanos + it.process.ttlNanos - environment.scheduler.now();
+        Duration margin = LeaseTimings.ofTtl(Duration.ofNanos(it.process.ttlNanos)).margin();
+        // Its clock can be 0.5% slow.
+        if (modeOf(belief.election()) != Mode.SURVIVES_OUTAGES
+            && belief.isValidIn(Math.max(0, leftNanos - leftNanos / 200 - margin.toNanos()))) {
+          journal.violate(
+              "S-2", belief + " is renewed, although its record lost it at " + lostNanos);
+        }
+      }
+    }
+  }
+
+  private void onChange(Version now, boolean isLostAlone) {
+    for (Held it : heldIn(now.name)) {
+      it.isLostAlone = it.lostNanos.isEmpty() ? isLostAlone : it.isLostAlone;
+      it.lostNanos =
+          it.isIn(now) && !now.isWithdrawn()
+              ? OptionalLong.empty()
+              : OptionalLong.of(it.lostNanos.orElse(environment.scheduler.now()));
     }
   }
 
@@ -159,11 +205,13 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
   @Override
   public void onRollback(List<Version> restored, VersionedStore.Rollback kind) {
     rollbacks.onRollback(restored, kind);
+    restored.forEach(it -> onChange(it, kind == VersionedStore.Rollback.ONE_RECORD));
   }
 
   @Override
   public void onWrite(Version before, Version after, boolean quiet) {
     writesOf(after.writer).merge(after.name, after.sentNanos, Math::max);
+    onChange(after, false);
     if (after.lastToken() < before.lastToken() && !rollbacks.happenedSince(after.name, 0)) {
       journal.violate("I3", after.writer + " replaces " + before + " with " + after);
     }

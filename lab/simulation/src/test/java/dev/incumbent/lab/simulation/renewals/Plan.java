@@ -7,6 +7,7 @@ import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
@@ -14,13 +15,13 @@ import java.util.stream.IntStream;
  * idle minutes cost few events.
  *
  * @param ttlMillis the shortest TTL of any process
- * @param hasPooler whether every second member is behind a pooler
+ * @param polls whether a holder reads its quiescent records, as on a SQL database
  */
 record Plan(
     long seed,
     long ttlMillis,
     Notifications notifications,
-    boolean hasPooler,
+    boolean polls,
     Store store,
     List<Election> elections,
     List<Member> members,
@@ -65,7 +66,7 @@ record Plan(
   private static final List<Kind> ANY = List.copyOf(EnumSet.range(Kind.CRASH, Kind.HEARTBEAT_NAME));
 
   /** What can change a record without its holder. */
-  private static final List<Kind> CHANGES =
+  private static final List<Kind> UNANNOUNCED =
       List.of(
           Kind.RECORD_LOST,
           Kind.DELETED_AFTER_A_READ,
@@ -142,13 +143,30 @@ record Plan(
   }
 
   /**
-   * The seed's plan with every second member behind a pooler. It starts with a change of a
-   * quiescent record, often while the holder's reads are late.
+   * The seed's plan on a store that shares renewals by polling: as MySQL, as PostgreSQL behind a
+   * pooler, or with only some processes behind one. It starts with a change of a quiescent record,
+   * often while the holder's reads are late.
    */
-  static Plan partlyPooled(long seed) {
+  static Plan polling(long seed) {
     Plan plan = of(seed);
-    SeededRandom random = SeededRandom.of(seed, "pooled");
-    long ttlMillis = plan.ttlMillis;
+    SeededRandom random = SeededRandom.of(seed, "polling");
+    Notifications notifications =
+        random.chance(50)
+            ? Notifications.OFF
+            : random.chance(50) ? Notifications.POOLED : Notifications.ON;
+    Store store = plan.watches() ? Store.HINTS : plan.store;
+    return plan.afterAChange(random, notifications, true, store);
+  }
+
+  /** The same on a store that reports deletions, as etcd and ZooKeeper do. */
+  static Plan watching(long seed) {
+    Plan plan = of(seed);
+    return plan.afterAChange(
+        SeededRandom.of(seed, "watching"), Notifications.ON, false, plan.store);
+  }
+
+  private Plan afterAChange(
+      SeededRandom random, Notifications notified, boolean isPolled, Store kindOfStore) {
     long atMillis = random.between(2 * ttlMillis, 3 * ttlMillis);
     int election = random.index(64);
     List<Fault> faults = new ArrayList<>();
@@ -157,22 +175,30 @@ record Plan(
       faults.add(
           new Fault(Kind.LATE_READS, Step.NONE, earlierMillis, election, 1 << 10, ttlMillis));
     }
-    Kind kind = CHANGES.get(random.index(CHANGES.size()));
+    Kind kind = UNANNOUNCED.get(random.index(UNANNOUNCED.size()));
     faults.add(new Fault(kind, Step.NONE, atMillis, election, random.index(1 << 12), ttlMillis));
-    List<Episode> episodes = new ArrayList<>(plan.episodes);
-    episodes.add(0, new Episode(faults, 2 * ttlMillis));
-    Store store = plan.watches() ? Store.HINTS : plan.store;
-    return new Plan(
-        seed, ttlMillis, Notifications.ON, true, store, plan.elections, plan.members, episodes);
+    List<Episode> all = new ArrayList<>(episodes);
+    all.add(0, new Episode(faults, 2 * ttlMillis));
+    return new Plan(seed, ttlMillis, notified, isPolled, kindOfStore, elections, members, all);
   }
 
+  /**
+   * From how many idle leaderships a member shares without having been asked to; empty if it was
+   * asked. With two, a single wake-up often stops the chain.
+   */
+  OptionalInt defaultThreshold() {
+    return seed % 5 < 3 ? OptionalInt.empty() : OptionalInt.of(polls && seed % 5 == 4 ? 2 : 1);
+  }
+
+  /** If the store polls and has notifications, every second member is behind a pooler. */
   Notifications notificationsOf(Seat seat) {
-    return hasPooler && seat.number() % 2 == 1 ? Notifications.POOLED : notifications;
+    boolean isPooled = polls && notifications == Notifications.ON && seat.number() % 2 == 1;
+    return isPooled ? Notifications.POOLED : notifications;
   }
 
   /** Whether every notification reaches every process, unless a fault prevents it. */
   boolean notifiesAll() {
-    return notifications == Notifications.ON && !hasPooler;
+    return notifications == Notifications.ON && !polls;
   }
 
   private static Store store(
@@ -275,9 +301,12 @@ record Plan(
     return store == Store.WATCHES;
   }
 
-  /** How often a standby polls without notifications: a second with the default TTL. */
+  /**
+   * How often a client polls without notifications: a second with the default TTL. As on MySQL, a
+   * store that has none and shares renewals is polled several times between two renewals.
+   */
   long pollMillis() {
-    return ttlMillis / 5;
+    return ttlMillis / (polls && notifications == Notifications.OFF ? 15 : 5);
   }
 
   /** The plans that lack one fault, or the last episode. */
@@ -299,6 +328,6 @@ record Plan(
   }
 
   private Plan with(List<Episode> others) {
-    return new Plan(seed, ttlMillis, notifications, hasPooler, store, elections, members, others);
+    return new Plan(seed, ttlMillis, notifications, polls, store, elections, members, others);
   }
 }

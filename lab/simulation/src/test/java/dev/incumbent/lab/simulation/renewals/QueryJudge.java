@@ -128,6 +128,9 @@ final class QueryJudge {
     Optional<Version> heartbeat = record.slot().map(environment.store::get);
     boolean isAcrossEpochs = heartbeat.filter(it -> !it.hasEpochOf(record)).isPresent();
     journal.reach(Reached.QUERY_OF_A_QUIESCENT_RECORD, heartbeat.isPresent());
+    journal.reach(
+        Reached.POLLED_RECORD_QUERIED_BY_THE_LAST_RELEASE,
+        heartbeat.isPresent() && holder.polls && asked.by().isReleased);
     Version whenAsked = environment.store.at(shown.election(), asked.atNanos());
     journal.reach(
         Reached.QUERY_ACROSS_EPOCHS,
@@ -163,7 +166,7 @@ final class QueryJudge {
   private boolean wasValidThroughout(Asked asked, ClientProcess holder, Shown shown) {
     String election = shown.election();
     return !rollbacks.isRecent(election)
-        && !rollbacks.happenedSince(election, asked.atNanos() - holder.ttlNanos)
+        && !rollbacks.lostRenewalSince(election, asked.atNanos() - holder.ttlNanos)
         && !environment
             .plan
             .elections()

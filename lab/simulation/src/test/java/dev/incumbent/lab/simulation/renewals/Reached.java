@@ -51,5 +51,24 @@ enum Reached {
   QUERY_AFTER_A_FAILED_HEARTBEAT_READ,
   QUERY_ACROSS_EPOCHS,
   QUERY_FAILED,
-  HEARTBEATS_LISTED
+  HEARTBEATS_LISTED,
+  /** A quiescent record is lost, whose holder depends on the notification of that. */
+  WATCHED_RECORD_LOST,
+
+  /** These concern the quiescent records of a holder that polls. */
+  POLLED_QUIESCENCE,
+  POLLED_QUIESCENCE_WITH_LATE_READS,
+  POLLED_RECORD_DELETED,
+  POLLED_RECORD_RESTORED,
+  POLLED_RECORD_FAILED_OVER,
+  POLLED_RECORD_TAKEN_OVER_BY_THE_LAST_RELEASE,
+  POLLED_RECORD_QUERIED_BY_THE_LAST_RELEASE;
+
+  boolean needsPolling() {
+    return name().startsWith("POLLED");
+  }
+
+  boolean needsTheLastRelease() {
+    return name().endsWith("BY_THE_LAST_RELEASE");
+  }
 }

@@ -9,15 +9,26 @@ import java.util.TreeMap;
 /**
  * What S-2 no longer promises after a rollback: a lease that the store has lost can overlap with
  * that of a process which never saw it. That ends one TTL later, because the holder's next renewal
- * must notice the rollback. Only the loss of a single quiescent record can stay unnoticed until its
- * periodic rewrite.
+ * must notice the rollback. A holder that does not poll has until its notification arrives. Only
+ * the last release can miss the loss of a quiescent record until its periodic rewrite.
  */
 final class Rollbacks {
   /** How long heartbeats alone may renew a record, on the slowest clock. */
   static final long QUIESCENCE_NANOS = 485_000_000_000L;
 
   private record Loss(
-      String election, ClientProcess holder, long untilNanos, List<ClientProcess> witnesses) {}
+      String election,
+      ClientProcess holder,
+      long atNanos,
+      boolean keepsChain,
+      List<ClientProcess> witnesses) {
+    long untilNanos() {
+      if (keepsChain && holder.isReleased) {
+        return atNanos + holder.ttlNanos + QUIESCENCE_NANOS;
+      }
+      return (keepsChain ? holder.mustNoticeNanos(election, atNanos) : atNanos) + holder.ttlNanos;
+    }
+  }
 
   private final Environment environment;
   private final TreeMap<String, ClientProcess> processes;
@@ -37,6 +48,20 @@ final class Rollbacks {
       if (names.contains(record.name)) {
         boolean isQuiescent = record.hint().isPresent();
         environment.journal.reach(Reached.QUIESCENT_RECORD_ROLLED_BACK, isQuiescent);
+        ClientProcess holder = processes.get(record.holder());
+        environment.journal.reach(
+            Reached.WATCHED_RECORD_LOST,
+            isQuiescent
+                && kind == Rollback.ONE_RECORD
+                && holder != null
+                && !holder.polls
+                && !holder.isReleased);
+        if (isQuiescent && holder != null && holder.polls) {
+          boolean isDeleted = kind == Rollback.ONE_RECORD && restored.get(0).row.isEmpty();
+          environment.journal.reach(Reached.POLLED_RECORD_DELETED, isDeleted);
+          environment.journal.reach(Reached.POLLED_RECORD_RESTORED, kind == Rollback.RESTORE);
+          environment.journal.reach(Reached.POLLED_RECORD_FAILED_OVER, kind == Rollback.FAILOVER);
+        }
         lose(record, record, kind == Rollback.FAILOVER, isQuiescent && kind == Rollback.ONE_RECORD);
       } else if (slot.isPresent()) {
         lose(record, environment.store.get(slot.get()), kind == Rollback.FAILOVER, false);
@@ -51,8 +76,9 @@ final class Rollbacks {
 
   /**
    * @param renewal the lost version that had last renewed the record
+   * @param keepsChain whether the record was quiescent, and its heartbeats still succeed
    */
-  private void lose(Version record, Version renewal, boolean isFailover, boolean mayGoUnnoticed) {
+  private void lose(Version record, Version renewal, boolean isFailover, boolean keepsChain) {
     ClientProcess holder = processes.get(record.holder());
     if (holder == null) {
       return;
@@ -66,8 +92,7 @@ final class Rollbacks {
                             && it.hasSeen(record.name)
                             && it.ttlNanos >= holder.ttlNanos))
             .toList();
-    long nanos = holder.ttlNanos + (mayGoUnnoticed ? QUIESCENCE_NANOS : 0);
-    losses.add(new Loss(record.name, holder, environment.scheduler.now() + nanos, witnesses));
+    losses.add(new Loss(record.name, holder, environment.scheduler.now(), keepsChain, witnesses));
   }
 
   /** Whether {@code other} may ignore the lease that {@code holder} has now. */
@@ -87,6 +112,12 @@ final class Rollbacks {
 
   private boolean isCurrent(Loss loss, String election) {
     return loss.election().equals(election) && environment.scheduler.now() <= loss.untilNanos();
+  }
+
+  /** Whether a renewal of that election was lost since then, with its record or its heartbeat. */
+  boolean lostRenewalSince(String election, long nanos) {
+    return happenedSince(election, nanos)
+        || losses.stream().anyMatch(it -> it.election().equals(election) && it.atNanos() >= nanos);
   }
 
   boolean happenedSince(String record, long nanos) {

@@ -22,17 +22,24 @@ final class Subscription implements VersionedStore.Listener {
   private final TreeSet<String> wanted = new TreeSet<>();
   private final TreeSet<String> watched = new TreeSet<>();
   private final TreeMap<String, Long> lostNanos = new TreeMap<>();
+  private final boolean reportsLosses;
+
+  /** By record and the time of its loss, when the notification of that arrives. */
+  private final TreeMap<String, TreeMap<Long, Long>> lossArrivals = new TreeMap<>();
+
   private long lastNameNanos;
   private long lastCarriedNanos;
   private boolean subscribed;
   private long restarts;
 
   /**
+   * @param reportsLosses whether it reports a record that is deleted, or replaced by an old one
    * @param onCarried is told of each carried record after the replica has handled it
    */
-  Subscription(Link link, Notifications mode, Consumer<Version> onCarried) {
+  Subscription(Link link, Notifications mode, boolean reportsLosses, Consumer<Version> onCarried) {
     this.link = link;
     this.mode = mode;
+    this.reportsLosses = reportsLosses;
     this.onCarried = onCarried;
   }
 
@@ -104,6 +111,30 @@ final class Subscription implements VersionedStore.Listener {
     } else {
       sendInOrder(it -> it.onChanged(after.name));
     }
+  }
+
+  /** Such a notification is lost only with the subscription. */
+  @Override
+  public void onRollback(List<Version> restored, VersionedStore.Rollback kind) {
+    if (reportsLosses && kind == VersionedStore.Rollback.ONE_RECORD) {
+      String name = restored.get(0).name;
+      if (subscribed) {
+        sendInOrder(it -> it.onChanged(name));
+      }
+      lossArrivals
+          .computeIfAbsent(name, it -> new TreeMap<>())
+          .put(link.scheduler.now(), subscribed ? lastNameNanos : Long.MAX_VALUE);
+    }
+  }
+
+  /**
+   * When the notification of that loss arrives. If it is late, so are the echoes of the heartbeats,
+   * which stops the chain within a few renewals.
+   */
+  long noticeNanos(String name, long lostNanos, long ttlNanos) {
+    long arrival =
+        lossArrivals.getOrDefault(name, new TreeMap<>()).getOrDefault(lostNanos, lostNanos);
+    return Math.min(arrival, lostNanos + ttlNanos * 3 / 5);
   }
 
   private void carry(Version version, String server) {

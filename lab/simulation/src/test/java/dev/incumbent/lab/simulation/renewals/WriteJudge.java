@@ -89,9 +89,9 @@ final class WriteJudge implements VersionedStore.Listener {
 
   private void checkHint(ClientProcess writer, Version after) {
     Notifications notifications = environment.plan.notificationsOf(writer.seat);
+    boolean isNotified = notifications == Notifications.ON || notifications == Notifications.LOSSY;
     if (!writer.seat.member().sharesRenewals()
-        || notifications == Notifications.OFF
-        || notifications == Notifications.POOLED
+        || !(isNotified || writer.polls)
         || after.name.startsWith("job/")) {
       journal.violate("hints", writer + " may not make this quiescent: " + after);
     }
@@ -106,6 +106,13 @@ final class WriteJudge implements VersionedStore.Listener {
   /** A client writes another's quiescent record only after its chain is over. */
   private void checkWriteOfQuiescent(ClientProcess writer, Version before, Version after) {
     Optional<EndReason> end = after.endOf(before.lastToken());
+    ClientProcess holder = processes.get(before.holder());
+    journal.reach(
+        Reached.POLLED_RECORD_TAKEN_OVER_BY_THE_LAST_RELEASE,
+        end.equals(Optional.of(EndReason.EXPIRED))
+            && holder != null
+            && holder.polls
+            && writer.isReleased);
     journal.reach(
         Reached.QUIESCENT_FAILOVER_BY_A_BORROWED_LOCK,
         end.equals(Optional.of(EndReason.CRASHED)) && environment.plan.watches());

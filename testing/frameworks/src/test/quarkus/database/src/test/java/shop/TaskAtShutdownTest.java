@@ -41,7 +41,9 @@ public class TaskAtShutdownTest {
             // Time is the subject.
             Thread.sleep(6_000);
             try (Connection connection = database.getConnection()) {
-              connection.createStatement().execute("UPDATE incumbent_fence SET token = token WHERE scope = 'none'");
+              connection
+                  .createStatement()
+                  .execute("UPDATE incumbent_fence SET token = token WHERE scope = 'none'");
             }
             return System.setProperty(OUTCOME, "stored");
           });

@@ -91,11 +91,12 @@ final class HostedLeaderships {
     }
 
     @Override
-    public boolean isValid() {
+    public boolean isValidIn(long nanos) {
       RenewedLease lease = lease();
+      long wallMillis = surroundings.wallMillis() + nanos / 1_000_000;
       return !lost
           && lease != null
-          && lease.validAt(new ClockReading(surroundings.nanos(), surroundings.wallMillis()));
+          && lease.validAt(new ClockReading(surroundings.nanos() + nanos, wallMillis));
     }
 
     @Nullable RenewedLease lease() {

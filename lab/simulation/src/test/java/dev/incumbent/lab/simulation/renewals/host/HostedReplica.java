@@ -48,14 +48,14 @@ import java.util.function.Consumer;
  * last release, so it may use only what both versions have. That rules out the visitors, which gain
  * methods.
  */
-public final class HostedReplica implements Replica {
+public class HostedReplica implements Replica {
   private static final String CLUSTER_ID = "00000000000000000000000000000001";
   private static final int MAX_EVENTS_PER_INSTANT = 100_000;
 
   private record Candidacy(String election, Mode mode, boolean once) {}
 
   private final Surroundings surroundings;
-  private final RecordCoordinator node;
+  final RecordCoordinator node;
   private final Settings settings;
   private final ClientProtocol client;
   private final HostedLeaderships leaderships;

@@ -7,5 +7,12 @@ public interface Belief {
   long token();
 
   /** What the application would be told now. It has no side effect. */
-  boolean isValid();
+  default boolean isValid() {
+    return isValidIn(0);
+  }
+
+  /**
+   * Whether it would be valid after that time on its process's clock, if that heard nothing more.
+   */
+  boolean isValidIn(long nanos);
 }

@@ -2,6 +2,7 @@ package dev.incumbent.lab.simulation.renewals.port;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -13,6 +14,9 @@ public interface Replica {
    * @param pushes whether the store claims to send notifications
    * @param watches whether notifications can carry the record, as on etcd
    * @param usesHints whether the store omits the notifications of quiet writes, as PostgreSQL does
+   * @param polls whether a holder reads its quiescent records. The last release cannot
+   * @param defaultThreshold from how many idle leaderships it shares, if it was not asked to. The
+   *     last release shares from the first
    */
   record Settings(
       String name,
@@ -21,7 +25,9 @@ public interface Replica {
       boolean pushes,
       boolean sharesRenewals,
       boolean watches,
-      boolean usesHints) {}
+      boolean usesHints,
+      boolean polls,
+      OptionalInt defaultThreshold) {}
 
   /** An election as a query shows it. Without a leader, {@code holder} is empty. */
   record Shown(

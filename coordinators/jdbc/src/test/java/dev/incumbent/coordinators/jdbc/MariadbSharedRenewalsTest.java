@@ -1,0 +1,24 @@
+package dev.incumbent.coordinators.jdbc;
+
+import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.testing.MysqlServer;
+import org.junit.jupiter.api.Tag;
+
+/** Shared renewals on MariaDB, which has no notifications. */
+@Tag("mariadb")
+final class MariadbSharedRenewalsTest extends SqlSharedRenewalsContract {
+  @Override
+  protected StoreServer begin() throws Exception {
+    return MysqlServer.mariadb();
+  }
+
+  @Override
+  String url(int port, String user) {
+    return server().url(port).replace("user=" + MysqlServer.USER, "user=" + user);
+  }
+
+  @Override
+  String userStatement(String user) {
+    return "CREATE USER " + user + " IDENTIFIED BY '" + MysqlServer.PASSWORD + "'";
+  }
+}
