@@ -169,7 +169,7 @@ final class CompactionCheck {
       dueNanos = nextWarningNanos;
       LOG.log(
           Level.WARNING,
-          ("%s keeps more than %s uncompacted revisions, and each renewal adds one. %s Start %s.")
+          "%s keeps more than %s uncompacted revisions, and each renewal adds one. %s Start %s."
               .formatted(
                   address,
                   budget,

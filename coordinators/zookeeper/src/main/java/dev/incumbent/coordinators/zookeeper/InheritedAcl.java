@@ -118,25 +118,51 @@ public final class InheritedAcl {
   }
 
   /**
-   * Gives an existing node this ACL, if the session may. A node that is closed to {@code
-   * world:anyone} stays so, and a node keeps its ACL if there is nothing to copy. Unlike a creator,
-   * the session may have only read the source, so a session without a login never risks its own
-   * access.
+   * Gives an existing node this ACL, if the session may. It never gives {@code world:anyone} more
+   * than it has, and a node keeps its ACL if there is nothing to copy. Unlike a creator, the
+   * session may have only read the source, so a session without a login never risks its own access.
    */
   public CompletableFuture<?> update(ZooKeeper session, String node) {
     SessionRequests requests = new SessionRequests(session);
     return requests
         .acl(node)
         .thenCompose(
-            acl -> {
-              Set<ACL> found = Set.copyOf(acl.orElse(List.of()));
-              boolean isClosed = found.stream().noneMatch(InheritedAcl::isWorld);
-              InheritedAcl next = isClosed ? new InheritedAcl(Optional.of(source), true) : this;
-              return found.isEmpty()
-                      || next.copied.isEmpty()
-                      || found.equals(Set.copyOf(next.copied))
-                  ? CompletableFuture.completedFuture(Code.OK)
-                  : requests.setAcl(node, next.entries(next.copied));
-            });
+            found ->
+                found
+                    .filter(it -> !it.isEmpty())
+                    .flatMap(this::findReplacement)
+                    .map(acl -> requests.setAcl(node, acl))
+                    .orElseGet(() -> CompletableFuture.completedFuture(Code.OK)));
+  }
+
+  private Optional<List<ACL>> findReplacement(List<ACL> found) {
+    InheritedAcl next =
+        worldAccess(found) == 0 ? new InheritedAcl(Optional.of(source), true) : this;
+    if (next.copied.isEmpty()
+        || (worldAccess(next.copied) & ~worldAccess(found)) != 0
+        || Set.copyOf(found).equals(Set.copyOf(next.copied))) {
+      return Optional.empty();
+    }
+    List<ACL> entries = next.entries(next.copied);
+    if (entries.containsAll(CREATOR_ALL_ACL)) {
+      // The source may not name this user, and so may not name the other candidates either.
+      List<String> named = source.stream().map(InheritedAcl::user).toList();
+      found.stream().filter(it -> !isWorld(it) && !named.contains(user(it))).forEach(entries::add);
+    }
+    return Optional.of(entries);
+  }
+
+  private static int worldAccess(List<ACL> acl) {
+    return acl.stream()
+        .filter(InheritedAcl::isWorld)
+        .mapToInt(ACL::getPerms)
+        .reduce(0, (a, b) -> a | b);
+  }
+
+  /** Without a digest's hash, which a rotation changes. */
+  private static String user(ACL entry) {
+    String scheme = entry.getId().getScheme();
+    String id = entry.getId().getId();
+    return scheme + ":" + (scheme.equals("digest") ? id.split(":", 2)[0] : id);
   }
 }

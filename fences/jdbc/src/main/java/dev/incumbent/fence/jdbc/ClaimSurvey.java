@@ -22,6 +22,7 @@ final class ClaimSurvey {
   private static final Logger LOG = System.getLogger(ClaimSurvey.class.getName());
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  final WriterPoolProbe writers;
   private final JdbcFenceConfig config;
   private final DialectSource dialects;
   private final Executor threads;
@@ -46,6 +47,7 @@ final class ClaimSurvey {
     this.config = config;
     this.dialects = dialects;
     this.threads = threads;
+    writers = new WriterPoolProbe(config, dialects, threads);
   }
 
   /**
@@ -121,6 +123,7 @@ final class ClaimSurvey {
     if (!dialect.limitsIdling() || config.keepIdleTimeout()) {
       return EvictionReach.NO_SESSION;
     }
+    writers.inspect(writes);
     if (reach == null && config.claims() == config.writes()) {
       // Another instance made the claim. Claims use this data source, so inspect this connection.
       if (probe(writes)) {
@@ -139,6 +142,7 @@ final class ClaimSurvey {
 
   /** Returns false if the probe for Pgpool-II is due, but the writer's transaction has started. */
   boolean probe(Connection writes) throws SQLException {
+    writers.inspect(writes);
     boolean isDue =
         reach == null && config.claims() == config.writes() && !config.keepIdleTimeout();
     return !(isDue && dialects.of(writes) instanceof PostgresFenceDialect postgres)
@@ -155,7 +159,9 @@ final class ClaimSurvey {
   /** An SQL condition that is true in the sessions that claims are known to be able to end. */
   String evictableCondition() {
     EvictionReach known = reach;
-    return known == null || config.keepIdleTimeout() ? EvictionReach.NO_SESSION : known.condition();
+    return known == null || config.keepIdleTimeout() || writers.forbidsTermination()
+        ? EvictionReach.NO_SESSION
+        : known.condition();
   }
 
   /** Whether the server has MariaDB's {@code innodb_snapshot_isolation}, on or off. */
@@ -237,6 +243,10 @@ final class ClaimSurvey {
       found = learnReach(claims.connection());
     }
     try (BorrowedConnection writes = BorrowedConnection.of(config.writes(), dialects, true)) {
+      writers.inspect(writes.connection());
+      if (writers.forbidsTermination()) {
+        found = EvictionReach.none(PgpoolProbe.OBSTACLE, PgpoolProbe.REMEDY);
+      }
       if (UnnamedStatements.isTrue(writes.connection(), "SELECT " + found.condition())) {
         return Optional.empty();
       }

@@ -93,7 +93,7 @@ final class HolderEviction implements Runnable {
     try (BorrowedConnection borrowed = database.borrowForEviction()) {
       FenceDialect dialect = database.dialects().of(borrowed.connection());
       if (dialect instanceof PostgresFenceDialect postgres
-          && postgres.pgpool.forbidsTermination(borrowed.connection())) {
+          && (postgres.pgpool.forbidsTermination(borrowed.connection()) || writersUsePgpool())) {
         trouble = "; " + PgpoolProbe.OBSTACLE + ", so the claim waits for the idle timeout";
         isFailing = true;
         return;
@@ -107,6 +107,11 @@ final class HolderEviction implements Runnable {
     } catch (SQLException e) {
       giveUp(e);
     }
+  }
+
+  private boolean writersUsePgpool() throws InterruptedException {
+    database.survey().writers.await();
+    return database.survey().writers.forbidsTermination();
   }
 
   void stop() {

@@ -20,7 +20,14 @@ final class PgpoolProbe {
   static final String REMEDY =
       "Set failover_on_backend_shutdown = off in pgpool.conf, and enable its health check.";
 
+  private static final String CANCELLED = "57014";
+
   private volatile Optional<Boolean> detaches = Optional.empty();
+
+  /** The result of an earlier probe. */
+  Optional<Boolean> known() {
+    return detaches;
+  }
 
   /** Empty if that is not known yet, and the command could abort an open transaction. */
   Optional<Boolean> findDetaches(Connection connection) throws SQLException {
@@ -53,10 +60,11 @@ final class PgpoolProbe {
         detaches = Optional.of("on".equals(PostgresDriver.querySimply(connection, command)));
       }
     } catch (SQLException e) {
-      if (SqlStates.isConnectionLost(e)) {
+      if (SqlStates.isConnectionLost(e) || CANCELLED.equals(e.getSQLState())) {
         throw e;
       }
-      detaches = Optional.of(false);
+      // Before 4.3, Pgpool-II lacks the setting and always detaches. Its error has no own code.
+      detaches = Optional.of(String.valueOf(e.getMessage()).contains("config variable"));
     }
   }
 }

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,18 +46,29 @@ final class PgpoolEvictionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"on, 3s", "off, 0"})
-  void s4_replacesAFrozenLeaderAndLeavesOtherClientsConnected(String setting, String limit)
-      throws Exception {
+  @CsvSource({"on, 3s, false", "off, 0, false", "on, 3s, true"})
+  void s4_replacesAFrozenLeaderAndLeavesOtherClientsConnected(
+      String setting, String limit, boolean claimsDirectly) throws Exception {
     try (Pgpool pgpool = Pgpool.start(server, directory, setting);
         Connection other = source(pgpool.url()).getConnection()) {
-      JdbcFence claimed = JdbcFence.of(source(pgpool.url()), setting, "ledger");
+      Supplier<JdbcFence> fences =
+          () -> {
+            DataSource writes = source(pgpool.url());
+            return JdbcFence.of(
+                JdbcFenceConfig.of(writes, setting + claimsDirectly, "ledger")
+                    .claimsThrough(claimsDirectly ? source(server.url()) : writes)
+                    .build());
+          };
+      JdbcFence claimed = fences.get();
       claimed.create();
       claimed.createScope(Scene.SPACE);
       claimed.claim(Scene.claim(5));
       // This instance has not claimed, so it first meets Pgpool-II on a writer's connection.
-      JdbcFence frozen = JdbcFence.of(source(pgpool.url()), setting, "ledger");
-      JdbcFence successor = JdbcFence.of(source(pgpool.url()), setting, "ledger");
+      JdbcFence frozen = fences.get();
+      JdbcFence successor = fences.get();
+      if (claimsDirectly) {
+        frozen.claim(Scene.claim(5));
+      }
       CompletableFuture<String> shown = new CompletableFuture<>();
       CompletableFuture<Void> woken = new CompletableFuture<>();
       var write =

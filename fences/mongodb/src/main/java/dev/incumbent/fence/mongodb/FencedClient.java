@@ -45,7 +45,9 @@ final class FencedClient implements InvocationHandler {
   private static final Pattern WRITES =
       Pattern.compile("(insert|update|replace|delete)(One|Many)|findOneAnd.*|bulkWrite");
   private static final Pattern STATUS_COMMANDS =
-      Pattern.compile("(?i)ping|hello|isMaster|buildInfo|list.*|.*Stats|.*Status");
+      Pattern.compile(
+          "(?i)ping|hello|isMaster|buildInfo|list.*|.*Stats|.*Status|count|explain|getParameter|currentOp|dbHash");
+  private static final Set<String> READ_COMMANDS = Set.of("find", "distinct", "getMore");
   private static final Set<Class<?>> WRAPPED =
       Set.of(MongoCluster.class, MongoDatabase.class, MongoCollection.class);
 
@@ -177,9 +179,11 @@ final class FencedClient implements InvocationHandler {
     }
     if (name.equals("runCommand")) {
       // The server rejects a command that is not allowed in a transaction.
-      return STATUS_COMMANDS.matcher(firstKey(arguments[first])).matches()
-          ? Effect.NONE
-          : Effect.WRITE;
+      String command = firstKey(arguments[first]);
+      if (STATUS_COMMANDS.matcher(command).matches()) {
+        return Effect.NONE;
+      }
+      return READ_COMMANDS.contains(command) ? Effect.READ : Effect.WRITE;
     }
     if (READS.contains(name)) {
       return Effect.READ;
@@ -202,6 +206,8 @@ final class FencedClient implements InvocationHandler {
       remedy = "MongoDB cannot fence it, so run it at startup";
     } else if (findSession(arguments).isPresent()) {
       remedy = "Replace its own session or @Transactional with MongoFence.transaction";
+    } else if (LeadershipFrame.innermost() == null) {
+      remedy = "Pass the leadership to this task, and call MongoFence.transaction in it";
     } else {
       remedy = "Call it inside MongoFence.transaction, on the same thread";
     }

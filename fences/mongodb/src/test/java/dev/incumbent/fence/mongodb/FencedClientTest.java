@@ -118,6 +118,9 @@ final class FencedClientTest {
     long unusedCount = effects.estimatedDocumentCount();
     assertThat(database.listCollectionNames()).contains(EFFECTS);
     assertThat(database.runCommand(new Document("ping", 1))).containsKey("ok");
+    assertThat(database.runCommand(new Document("count", EFFECTS))).containsKey("n");
+    assertThat(database.runCommand(new Document("find", EFFECTS), ReadPreference.primary()))
+        .containsKey("cursor");
   }
 
   @Test
@@ -215,7 +218,9 @@ final class FencedClientTest {
     MongoCollection<Document> fenced =
         own.client().getDatabase(scope.database).getCollection(EFFECTS);
     Runnable outside = leader.call(() -> Lineage.carry(() -> fenced.insertOne(effect("outside"))));
-    assertThatThrownBy(outside::run).isInstanceOf(RejectedException.class);
+    assertThatThrownBy(outside::run)
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("Pass the leadership");
     leader
         .call(
             () ->

@@ -11,7 +11,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.mongodb.MongoException;
 import com.mongodb.MongoExecutionTimeoutException;
@@ -221,7 +220,7 @@ class MongoFenceTest {
     assertThatThrownBy(() -> scope.transaction(claim(1), nesting.andThen(failing)))
         .hasMessage("mine");
     Consumer<ClientSession> swallowing =
-        session -> catchThrowable(() -> scope.transaction(claim(1), nesting.andThen(failing)));
+        session -> assertThatThrownBy(() -> scope.transaction(claim(1), nesting.andThen(failing)));
     assertThatThrownBy(() -> scope.transaction(claim(1), swallowing))
         .hasMessageContaining("a nested one failed")
         .hasRootCauseMessage("mine");

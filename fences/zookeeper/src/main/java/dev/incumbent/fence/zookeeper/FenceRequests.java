@@ -156,7 +156,10 @@ final class FenceRequests {
             .thenCompose(acl -> acl.update(session, node));
   }
 
-  /** A server closes the connection of a larger request, which fails all of the client's calls. */
+  /**
+   * A server closes the connection of a larger request, which fails all of the client's calls. The
+   * client does not reveal its chroot, so the bytes that it adds to each path are not counted.
+   */
   private void requireFit(List<Op> operations) {
     DataOutputStream counter = new DataOutputStream(OutputStream.nullOutputStream());
     try {

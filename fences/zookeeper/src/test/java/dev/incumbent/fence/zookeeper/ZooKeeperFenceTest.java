@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.incumbent.coordinators.zookeeper.InheritedAcl;
 import dev.incumbent.coordinators.zookeeper.ZooKeeperServer;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
@@ -164,6 +165,26 @@ final class ZooKeeperFenceTest extends CompareAndSetFenceChecks {
     scope.direct.claim(TestClaims.of(1));
     Await.until(() -> scope.client.getACL(scope.path, null).equals(parents));
     assertThat(scope.client.getACL(scope.root + "/own", null)).isEqualTo(own);
+  }
+
+  @Test
+  void anUpdateOfTheAclNeitherOpensTheNodeNorExcludesAStandby() throws Exception {
+    scope.client.addAuthInfo("digest", "app:old".getBytes(StandardCharsets.UTF_8));
+    ACL readable = new ACL(ZooDefs.Perms.READ, ZooDefs.Ids.ANYONE_ID_UNSAFE);
+    List<ACL> hardened = Arrays.asList(readable, all("app:old"));
+    scope.client.setACL(scope.path, hardened, -1);
+    Await.answer(
+        InheritedAcl.of(scope.client, scope.root, false)
+            .thenCompose(it -> it.update(scope.client, scope.path)));
+    assertThat(scope.client.getACL(scope.path, null)).isEqualTo(hardened);
+
+    scope.client.setACL(scope.path, Arrays.asList(all("app:old"), all("standby:secret")), -1);
+    scope.client.setACL(scope.root, Arrays.asList(readable, all("app:old"), all("operator:x")), -1);
+    Await.answer(
+        InheritedAcl.of(scope.client, scope.root, false)
+            .thenCompose(it -> it.update(scope.client, scope.path)));
+    assertThat(scope.client.getACL(scope.path, null))
+        .containsOnly(all("app:old"), all("standby:secret"), all("operator:x"));
   }
 
   @Test
