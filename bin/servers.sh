@@ -73,10 +73,10 @@ from_npm() {
   export "$1=$installed"
 }
 
-# Debian 12's Node.js 18 is too old for Playwright and for the agent's client.
+# Debian's Node.js is too old for the agent's client.
 need_node() {
-  node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null ||
-    from_conda INCUMBENT_TEST_NODE node nodejs=22
+  node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null ||
+    from_conda INCUMBENT_TEST_NODE node nodejs=26
 }
 
 need_mdbook() {
@@ -159,13 +159,13 @@ need_servers() {
         from_conda INCUMBENT_TEST_RUFF ruff ruff=0.16.9
         from_conda INCUMBENT_TEST_MYPY mypy mypy=2.3.0
         from_npm INCUMBENT_TEST_ESLINT eslint 9.39.5 \
-          '@eslint/js@9.39.5 prettier@3.10.3 typescript@5.9.3 @types/node@20.19.43'
-        from_npm INCUMBENT_TEST_JEST jest 29.7.0 'pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@20.19.43'
+          '@eslint/js@9.39.5 prettier@3.10.3 typescript@5.9.3 @types/node@26.6.13'
+        from_npm INCUMBENT_TEST_JEST jest 29.7.0 'pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@26.6.13'
         from_npm INCUMBENT_TEST_PRISMA prisma 7.10.1 '@prisma/client@7.10.1 @prisma/adapter-pg@7.10.1
           drizzle-orm@0.45.4 kysely@0.28.21 sequelize@6.37.8 knex@3.3.0 postgres@4.4.0 typeorm@1.1.4
           @mikro-orm/postgresql@6.6.17 @nestjs/core@11.2.14 @nestjs/common@11.2.14 reflect-metadata@0.2.2 rxjs@7.8.2
           @prisma/adapter-mariadb@7.10.1 @mikro-orm/mysql@6.6.17 postgres3@npm:postgres@3.4.7
-          pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@20.19.43'
+          pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@26.6.13'
         ;;
       kubernetes)
         need_servers etcd
@@ -197,8 +197,6 @@ need_servers() {
         from_debian npm npm
         from_debian gpg gpg gpg-agent
         need_mdbook
-        # The package depends on one, whichever JDK runs the build.
-        from_debian '/usr/lib/jvm/java-*-openjdk-*/bin/java' default-jre-headless
         ;;
       lab | members)
         from_debian gcc gcc

@@ -18,13 +18,13 @@ maven() (
   exec "$mvn" "$@"
 )
 
-# is_maven PROGRAM: sets mvn, and succeeds for Maven 3.8 or later.
+# is_maven PROGRAM: sets mvn, and succeeds for Maven 3.10 or later.
 is_maven() {
   mvn=$1
   version=$(maven --version 2>/dev/null </dev/null | sed -n 's/.*Apache Maven \([0-9]*\)\.\([0-9]*\).*/\1 \2/p')
   # shellcheck disable=SC2086 # two numbers
   set -- $version
-  [ "${1:-0}" -gt 3 ] || { [ "${1:-0}" -eq 3 ] && [ "${2:-0}" -ge 8 ]; }
+  [ "${1:-0}" -gt 3 ] || { [ "${1:-0}" -eq 3 ] && [ "${2:-0}" -ge 10 ]; }
 }
 
 # find_maven: the one on the PATH, or else the wrapper, which downloads Maven when it first runs. That Maven is then put
@@ -96,10 +96,13 @@ install_build_tool() {
 
 # need_build_tools: sets java_home to a JDK and mvn to Maven, or prints what to install. The wrapper needs the JDK.
 need_build_tools() {
-  find_java is_jdk || install_build_tool 'openjdk-17-jdk-headless|openjdk-21-jdk-headless|openjdk-25-jdk-headless' || :
-  if ! find_java is_jdk || ! { find_maven || { install_build_tool maven && is_maven mvn; }; }; then
-    say "a JDK (17 or later, with javac) and Maven (3.8 or later) are required. On macOS, run: brew install openjdk@17 maven." \
-      "On Debian, run: apt-get install openjdk-17-jdk-headless maven"
+  find_java is_jdk || install_build_tool openjdk-25-jdk-headless || :
+  if ! find_java is_jdk; then
+    say "a JDK 25 or later was not found. Set JAVA_HOME, or install one. On macOS, run: brew install openjdk@25." \
+      "On Debian 13, run: apt-get install openjdk-25-jdk-headless"
+    exit "$failed"
+  elif ! find_maven; then
+    say "Maven 3.10 or later was not found, and ./mvnw could not download it. Put its mvn on the PATH."
     exit "$failed"
   fi
 }

@@ -11,7 +11,6 @@
 record=${INCUMBENT_VERIFY_RECORD:-target/verify/steps.tsv}
 
 # page_readers: prints the steps that read Markdown, on one line: the rules, and those with a test class that names a page.
-# `newest-jdk` is not among them, because it only repeats the tests of other steps.
 page_readers() {
   {
     echo fast

@@ -17,8 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.cluster</module.name>
-    <!-- Its tests start real nodes and processes, for minutes: on one JDK. Those of core run on both. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencies>

@@ -20,7 +20,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.rules</module.name>
     <!-- These tests read class files and run Maven: a second JVM would tell nothing new. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
     <!-- Excluded without the profile `lint`, which downloads what their offline build needs. -->
     <tests.needing.linters>**/GatesTest.java</tests.needing.linters>
   </properties>

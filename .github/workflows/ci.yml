@@ -43,7 +43,7 @@ jobs:
         command: ${{ fromJSON(needs.plan.outputs.commands) }}
     # The scripts install Debian's packages, and some tests create network namespaces.
     container:
-      image: debian:12
+      image: debian:13
       options: --init --privileged
     env:
       LANG: C.UTF-8
@@ -91,7 +91,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: env -u JAVA_HOME ./incumbent demo
       - run: env -u JAVA_HOME ./verify
@@ -104,7 +104,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - shell: cmd
         run: mvnw.cmd -B -Pjar -pl apps/cli -am package

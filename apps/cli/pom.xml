@@ -19,8 +19,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.cli</module.name>
-    <!-- Its tests start real nodes and processes, for minutes: on one JDK. Those of core run on both. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
     <!-- Its tests' way to run commands serves those of the laboratory, too. -->
     <tests.jar.phase>package</tests.jar.phase>
   </properties>

@@ -17,8 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.coordinators.etcd</module.name>
-    <!-- Its tests start real servers: on one JDK. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencyManagement>

@@ -18,9 +18,6 @@
   <properties>
     <module.name>dev.incumbent.coordinators.jdbc</module.name>
     <test.jvm.locale>${test.jvm.arabic}</test.jvm.locale>
-    <!-- Its tests start real servers and processes: on one JDK. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
-    <hikari.version>5.1.0</hikari.version>
   </properties>
 
   <dependencies>

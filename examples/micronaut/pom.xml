@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.micronaut.platform</groupId>
     <artifactId>micronaut-parent</artifactId>
-    <version>4.9.3</version>
+    <version>5.2.5</version>
     <relativePath/>
   </parent>
 
@@ -19,8 +19,8 @@
 
   <properties>
     <incumbent.version>0.13.0</incumbent.version>
-    <jdk.version>17</jdk.version>
-    <release.version>17</release.version>
+    <jdk.version>25</jdk.version>
+    <release.version>25</release.version>
     <exec.mainClass>dev.incumbent.examples.micronaut.Application</exec.mainClass>
     <maven.install.skip>true</maven.install.skip>
   </properties>
@@ -65,7 +65,7 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-      <version>1.0.0</version>
+      <version>1.0.1</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

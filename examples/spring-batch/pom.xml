@@ -18,7 +18,6 @@
 
   <properties>
     <module.name>dev.incumbent.examples.batch</module.name>
-    <newest.jvm.skip>true</newest.jvm.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 

@@ -18,16 +18,14 @@
   <properties>
     <module.name>dev.incumbent.fence.jdbc</module.name>
     <test.jvm.locale>${test.jvm.arabic}</test.jvm.locale>
-    <hikari.version>7.1.0</hikari.version>
-    <!-- The last that needs no newer Java than 17. -->
-    <jooq.version>3.19.40</jooq.version>
-    <spring.version>7.1.0</spring.version>
-    <flyway.version>11.7.2</flyway.version>
+    <jooq.version>3.21.10</jooq.version>
+    <spring.version>7.1.1</spring.version>
+    <flyway.version>13.15.0</flyway.version>
     <!-- Liquibase 4 has the Apache license; version 5 does not. -->
-    <liquibase.version>4.31.1</liquibase.version>
+    <liquibase.version>4.33.0</liquibase.version>
     <atomikos.version>6.0.0</atomikos.version>
-    <dbcp.version>2.13.0</dbcp.version>
-    <geronimo.version>3.1.5</geronimo.version>
+    <dbcp.version>2.14.0</dbcp.version>
+    <geronimo.version>4.0.0</geronimo.version>
   </properties>
 
   <dependencies>

@@ -19,11 +19,10 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.lab.peers</module.name>
-    <newest.jvm.skip>true</newest.jvm.skip>
-    <shedlock.version>6.9.2</shedlock.version>
-    <spring.version>6.2.19</spring.version>
-    <spring-integration.version>6.5.10</spring-integration.version>
-    <db-scheduler.version>16.1.0</db-scheduler.version>
+    <shedlock.version>7.12.0</shedlock.version>
+    <spring.version>7.1.1</spring.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
   </properties>
 
   <dependencyManagement>

@@ -19,8 +19,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.lab.simulation</module.name>
-    <!-- The 1,000 seeds take a minute, so they run on one JDK only. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencies>

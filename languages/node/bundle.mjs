@@ -5,7 +5,7 @@ import * as api from "./src/index.mjs";
 
 const HEADER = `// Leader election with fencing tokens, and scheduled jobs, through \`incumbent agent\`.
 //
-// This file needs only Node.js 20.3 or later, so you can copy it instead of installing the package.
+// This file needs only Node.js 26 or later, so you can copy it instead of installing the package.
 // See docs/guides/other-languages.md. It is generated from src/ by \`npm run bundle\`: do not edit it.
 `;
 const IMPORT = /^(?:import|export) [^;=(]* from "(.+)";\n/gm;

@@ -18,10 +18,8 @@
   <properties>
     <module.name>dev.incumbent.jobs</module.name>
     <test.jvm.locale>${test.jvm.arabic}</test.jvm.locale>
-    <!-- Its tests wait for real databases: on one JDK. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
     <!-- The reference for cron expressions, in tests only. -->
-    <spring.version>6.2.19</spring.version>
+    <spring.version>7.1.1</spring.version>
   </properties>
 
   <dependencies>

@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.shards</module.name>
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencies>

@@ -19,8 +19,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.coordinators.run</module.name>
-    <!-- Its tests start real servers and processes, and mostly wait for leases: on one JDK, all side by side. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencies>

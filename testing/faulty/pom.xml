@@ -19,8 +19,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.faulty</module.name>
-    <!-- Its tests wait for leases, for a minute: on one JDK. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencies>

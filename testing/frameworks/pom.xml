@@ -19,7 +19,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.frameworks</module.name>
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencies>

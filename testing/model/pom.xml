@@ -20,7 +20,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.model</module.name>
     <!-- The models know nothing of our code: a second JVM would tell nothing new. -->
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencies>

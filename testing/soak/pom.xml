@@ -19,7 +19,6 @@
     <module.name>dev.incumbent.soak</module.name>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
   <dependencyManagement>

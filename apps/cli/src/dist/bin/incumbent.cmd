@@ -1,5 +1,5 @@
 @echo off
-rem Runs the Incumbent command line on Windows. Requires Java 17 or later.
+rem Runs the Incumbent command line on Windows. Requires Java 25 or later.
 rem
 rem   INCUMBENT_JAVA          the java.exe to use; default: JAVA_HOME, then the PATH
 rem   INCUMBENT_JAVA_OPTIONS  options for this JVM only
@@ -23,5 +23,5 @@ exit /b %ERRORLEVEL%
 exit /b 2
 
 :no_java
->&2 echo incumbent: Java was not found. Install Java 17 or later, and set JAVA_HOME.
+>&2 echo incumbent: Java was not found. Install Java 25 or later, and set JAVA_HOME.
 exit /b 2

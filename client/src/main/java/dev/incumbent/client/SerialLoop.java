@@ -78,7 +78,6 @@ public final class SerialLoop<E> {
   private final ReentrantLock turns = new ReentrantLock();
   private final Handler<E> handler;
   private final Clocks clocks;
-  private final Predicate<Thread> onlyQueues;
   private volatile @Nullable Thread thread;
   private volatile @Nullable OutOfMemoryError abortCause;
   private volatile boolean hasEnded;
@@ -87,11 +86,6 @@ public final class SerialLoop<E> {
   private long lookAtNanos;
 
   public SerialLoop(Handler<E> handler, Clocks clocks) {
-    this(handler, clocks, SerialLoop::isVirtual);
-  }
-
-  SerialLoop(Handler<E> handler, Clocks clocks, Predicate<Thread> onlyQueues) {
-    this.onlyQueues = onlyQueues;
     this.handler = handler;
     this.clocks = clocks;
     lookAtNanos = clocks.nanos();
@@ -112,7 +106,7 @@ public final class SerialLoop<E> {
     } catch (OutOfMemoryError e) {
       abort(e); // The handler would wait for the lost event forever.
     }
-    if (!hasEnded && onlyQueues.test(Thread.currentThread())) {
+    if (!hasEnded && Thread.currentThread().isVirtual()) {
       LockSupport.unpark(thread);
       return;
     }
@@ -203,11 +197,6 @@ public final class SerialLoop<E> {
     long bound = clocks.nanos() + handler.restNanos();
     OptionalLong due = findTimer();
     return due.isPresent() && due.getAsLong() - bound < 0 ? due.getAsLong() : bound;
-  }
-
-  /** Java 17 has no {@code Thread.isVirtual}. */
-  private static boolean isVirtual(Thread thread) {
-    return thread.getClass().getName().equals("java.lang.VirtualThread");
   }
 
   private OptionalLong findTimer() {

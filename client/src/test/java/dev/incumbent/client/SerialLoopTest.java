@@ -110,20 +110,11 @@ class SerialLoopTest {
     assertThat(timed.taken).containsExactly("out of memory");
   }
 
-  /** Java 17 has no virtual threads, so the test's own thread takes that role there. */
   @Test
   void aVirtualThreadTakesATurnOnlyAfterTheLoopsThreadHasEnded() throws Exception {
     Timed timed = new Timed();
-    Thread test = Thread.currentThread();
-    boolean isReal = Runtime.version().feature() >= 21;
-    SerialLoop<String> loop =
-        isReal
-            ? new SerialLoop<>(timed, Clocks.ofSystem())
-            : new SerialLoop<>(timed, Clocks.ofSystem(), test::equals);
-    Executor virtual =
-        isReal
-            ? (Executor) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null)
-            : Runnable::run;
+    SerialLoop<String> loop = new SerialLoop<>(timed, Clocks.ofSystem());
+    Executor virtual = Thread::startVirtualThread;
 
     CompletableFuture.runAsync(() -> loop.tell("queued"), virtual).get();
     assertThat(timed.taken).isEmpty();

@@ -30,8 +30,7 @@ class GatesTest {
 
   @BeforeAll
   static void buildAllSeeds() throws Exception {
-    Path jvm = Path.of(ProcessHandle.current().info().command().orElseThrow());
-    build = SeededBuild.run(SEEDS, jvm);
+    build = SeededBuild.run(SEEDS);
   }
 
   @Test
@@ -40,11 +39,9 @@ class GatesTest {
   }
 
   @Test
-  void acceptsTheCleanTwinAndRunsItsTestsOnBothJvms() {
+  void acceptsTheCleanTwinAndRunsItsTests() {
     assertThat(build.verdict("clean")).contains("SUCCESS").doesNotContain("FAILURE");
-    assertThat(build.section("clean"))
-        .contains("(default-test)", "(test-on-newest-jvm)")
-        .containsPattern("(?s)Tests run: 1, Failures: 0.*Tests run: 1, Failures: 0");
+    assertThat(build.section("clean")).contains("(default-test)", "Tests run: 1, Failures: 0");
   }
 
   @Test

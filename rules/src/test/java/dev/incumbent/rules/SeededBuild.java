@@ -46,14 +46,14 @@ final class SeededBuild {
 
   private SeededBuild() {}
 
-  static Result run(List<String> seeds, Path secondJvm) throws IOException, InterruptedException {
+  static Result run(List<String> seeds) throws IOException, InterruptedException {
     layOut(seeds);
     // Leaves classes that are up to date, but that no linter has seen.
     Result plain = build("test-compile", "--projects", "nullaway,error-prone-test");
     if (plain.exitCode() != 0) {
       throw new AssertionError("the build without linters failed:\n" + plain.output());
     }
-    return build("verify", "-Plint", "--fail-at-end", "-Dnewest.jvm=" + secondJvm);
+    return build("verify", "-Plint", "--fail-at-end");
   }
 
   private static Result build(String... arguments) throws IOException, InterruptedException {

@@ -37,9 +37,6 @@ class ArchiveClassesTest {
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void archivesTheClassesOfAServerAlthoughItsFirstPortIsInUse() throws Exception {
-    // JDK 17 archives no class of a jar whose path contains a space.
-    lib = Files.move(lib.getParent(), directory.resolve("plain")).resolve("lib");
-    launcher = lib.resolveSibling("bin").resolve("incumbent");
     Files.copy(
         Checkout.REAL_ROOT.resolve("apps/cli/target/incumbent.jar"),
         lib.resolve("incumbent.jar"),
@@ -75,7 +72,7 @@ class ArchiveClassesTest {
   @Test
   void keepsTheArchiveForCommandsIfNoNodeStartsOnAnyOfItsPorts() throws Exception {
     Path addresses = directory.resolve("addresses");
-    Files.createFile(lib.resolve("classes-17.0.0-server.jsa"));
+    Files.createFile(lib.resolve("classes-25.0.0-server.jsa"));
     checkout.javaThat(
         """
         case "$*" in
@@ -91,7 +88,7 @@ class ArchiveClassesTest {
     assertThat(run.err()).startsWith("no loopback\n").contains("-server.jsa. The command line");
     List<String> tried = Files.readAllLines(addresses);
     assertThat(tried.stream().distinct()).hasSizeGreaterThan(1);
-    assertThat(lib.resolve("classes-17.0.1.jsa")).exists();
+    assertThat(lib.resolve("classes-25.0.1.jsa")).exists();
     assertThat(lib).isDirectoryNotContaining("glob:**-server.jsa*");
     assertThat(temporary).isEmptyDirectory();
   }

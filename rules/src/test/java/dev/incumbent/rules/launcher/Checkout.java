@@ -102,7 +102,7 @@ final class Checkout {
       write(module + "/src/main/java/A.java");
     }
     Files.createDirectories(machine.resolve("jdk"));
-    Files.writeString(machine.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    Files.writeString(machine.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
     script(machine.resolve("jdk/bin/javac"), "#!/bin/sh\n");
     javaThat("for argument; do printf '[%s]\\n' \"$argument\"; done; exit 7");
     mavenThat("touch " + JARS);
@@ -116,7 +116,7 @@ final class Checkout {
   void mavenThat(String work) throws IOException {
     script(
         machine.resolve("path/mvn"),
-        "#!/bin/sh\n[ \"$1\" != --version ] || { echo Apache Maven 3.8.7; exit; }\n"
+        "#!/bin/sh\n[ \"$1\" != --version ] || { echo Apache Maven 3.10.3; exit; }\n"
             + "mkdir -p apps/cli/target lab/app/target testing/breaks/target lab/peers/target\n"
             + "echo \"$@\" >> \""
             + machine
@@ -130,7 +130,7 @@ final class Checkout {
   }
 
   void removeMaven() throws IOException {
-    script(machine.resolve("path/mvn"), "#!/bin/sh\necho Apache Maven 3.6.3\n");
+    script(machine.resolve("path/mvn"), "#!/bin/sh\necho Apache Maven 3.9.11\n");
   }
 
   /** Leaves only a wrapper, which does what Maven did. */
@@ -139,14 +139,18 @@ final class Checkout {
     script(machine.resolve("path/mvn"), "#!/bin/sh\nexit 127\n");
   }
 
-  /** Permits installations, by an apt-get that only moves {@code maven} to the PATH. */
-  void offerPackage(Path maven) {
+  /** Permits installations, by an apt-get that only gives the JDK its compiler. */
+  void offerJdk() throws IOException {
+    hideTheMachinesJdks();
+    Path compiler = machine.resolve("jdk/bin/javac");
+    Files.delete(compiler);
     Path path = machine.resolve("path");
     script(path.resolve("sudo"), "#!/bin/sh\nshift; exec \"$@\"\n");
+    script(path.resolve("java"), "#!/bin/sh\n");
     script(path.resolve("apt-cache"), "#!/bin/sh\n");
     script(
         path.resolve("apt-get"),
-        "#!/bin/sh\n[ $1 != install ] || mv '%s' '%s/mvn'\n".formatted(maven, path));
+        "#!/bin/sh\n[ $1 != install ] || cp /bin/true '%s'\n".formatted(compiler));
     environment.put("INCUMBENT_NO_INSTALL", "");
   }
 
@@ -163,10 +167,14 @@ final class Checkout {
     script(
         path.resolve("paste"),
         "#!/bin/sh\nfor last; do :; done; [ \"$last\" = - ] && exec /usr/bin/paste \"$@\"\n");
+    hideTheMachinesJdks();
+    environment.putAll(Map.of("PATH", path.toString(), "JAVA_HOME", "", "HOME", path.toString()));
+  }
+
+  private void hideTheMachinesJdks() throws IOException {
     Path finder = root.resolve("bin/java.sh");
     Files.writeString(
         finder, Files.readString(finder).replaceAll(" /(usr/lib/jvm|opt)/", " /none/"));
-    environment.putAll(Map.of("PATH", path.toString(), "JAVA_HOME", "", "HOME", path.toString()));
   }
 
   /** Runs the launcher from now on as a user who can read the checkout but not write to it. */

@@ -67,9 +67,9 @@ class LauncherTest {
   void theDistributionUsesOnlyAnArchiveOfItsJavaVersion() throws Exception {
     Path script = checkout.distribution();
     Path lib = script.getParent().resolveSibling("lib");
-    Files.createFile(lib.resolve("classes-17.0.0.jsa"));
+    Files.createFile(lib.resolve("classes-25.0.0.jsa"));
     assertThat(checkout.runAs(script, "status").out()).doesNotContain("SharedArchiveFile");
-    Path archive = Files.createFile(lib.resolve("classes-17.0.1.jsa"));
+    Path archive = Files.createFile(lib.resolve("classes-25.0.1.jsa"));
     assertThat(checkout.runAs(script, "status").out())
         .contains("[-XX:SharedArchiveFile=" + archive + "]");
   }
@@ -78,9 +78,9 @@ class LauncherTest {
   void onlyAServerUsesTheServersArchiveAndFallsBackToTheOther() throws Exception {
     Path script = checkout.distribution();
     Path lib = script.getParent().resolveSibling("lib");
-    String commands = "=" + Files.createFile(lib.resolve("classes-17.0.1.jsa")) + "]";
+    String commands = "=" + Files.createFile(lib.resolve("classes-25.0.1.jsa")) + "]";
     assertThat(checkout.runAs(script, "server").out()).contains(commands);
-    String servers = "=" + Files.createFile(lib.resolve("classes-17.0.1-server.jsa")) + "]";
+    String servers = "=" + Files.createFile(lib.resolve("classes-25.0.1-server.jsa")) + "]";
     assertThat(checkout.runAs(script, "--json", "server").out()).contains(servers);
     assertThat(checkout.runAs(script, "run", "server").out()).contains(commands);
   }
@@ -189,7 +189,7 @@ class LauncherTest {
   void printsWhatToInstall() throws Exception {
     checkout.removeMaven();
     Checkout.Run run = checkout.run("status");
-    assertThat(run.err()).endsWith("apt-get install openjdk-17-jdk-headless maven\n");
+    assertThat(run.err()).contains("Maven 3.10 or later was not found", "on the PATH");
     assertThat(run.exitCode()).isEqualTo(2);
   }
 
@@ -205,7 +205,7 @@ class LauncherTest {
   void runsAnOutdatedJarWithOneWarningWithoutBuildTools() throws Exception {
     outdateTheJar();
     checkout.removeMaven();
-    assertRanTheOutdatedJar(checkout.run("status"), "no JDK 17 or Maven 3.8");
+    assertRanTheOutdatedJar(checkout.run("status"), "no JDK 25 or Maven 3.10");
   }
 
   @Test
@@ -293,15 +293,12 @@ class LauncherTest {
   }
 
   @Test
-  void installsMavenIfTheWrapperFails() throws Exception {
-    checkout.replaceMavenWithItsWrapper();
-    Path wrapper = checkout.root.resolve("mvnw");
-    checkout.offerPackage(Files.copy(wrapper, checkout.root.resolveSibling("package")));
-    Files.writeString(wrapper, "#!/bin/sh\nexit 1\n");
+  void installsAMissingJdk() throws Exception {
+    checkout.offerJdk();
 
     Checkout.Run run = checkout.run("demo");
 
-    assertThat(run.err()).contains("installing maven with apt-get");
+    assertThat(run.err()).contains("installing openjdk-25-jdk-headless with apt-get");
     assertThat(run.exitCode()).isEqualTo(7);
   }
 
@@ -310,7 +307,7 @@ class LauncherTest {
     checkout.replaceMavenWithItsWrapper();
     Files.writeString(
         checkout.root.resolve("mvnw"),
-        "#!/bin/sh\necho Apache Maven 3.9.11; echo Maven home: /downloaded; echo \"=$PATH\"\n");
+        "#!/bin/sh\necho Apache Maven 3.10.3; echo Maven home: /downloaded; echo \"=$PATH\"\n");
 
     assertThat(checkout.runAs(checkout.root.resolve("verify")).out()).contains("=/downloaded/bin:");
   }

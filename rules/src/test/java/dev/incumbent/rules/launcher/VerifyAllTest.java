@@ -34,7 +34,7 @@ class VerifyAllTest {
     Files.writeString(checkout.write("client/src/test/C.java"), "@Tag(\"long\")");
     Files.writeString(checkout.write("bin/servers.sh"), "need_servers() { :; }");
     Files.writeString(checkout.write(".gitignore"), "target/\n*.swp\n/report.html\n");
-    checkout.environment.putAll(Map.of("INCUMBENT_NEWEST_JVM", "/jdk", "CI", ""));
+    checkout.environment.put("CI", "");
     commandLineThat("true");
     checkout.mavenThat(PASSES);
   }
@@ -147,14 +147,13 @@ class VerifyAllTest {
     assertThat(checkout.builds()).isEqualTo(builds);
     assertThat(first.out()).endsWith(second.out());
     assertThat(second.out()).isEqualTo(verify("--table").out());
-    assertThat(second.out()).endsWith("19 of 19 steps have passed on these sources.\n");
+    assertThat(second.out()).endsWith("18 of 18 steps have passed on these sources.\n");
     assertThat(row(second, "h2.long"))
         .matches("passed 0:00:\\d\\d - 3 passed, 0 failed, 0 skipped");
     assertThat(builds.get(1)).contains("-pl api ", "only=h2 ", "left.out=long,bench");
     assertThat(builds.get(3)).contains("-pl api ", "only=h2&long ", "left.out=bench");
     assertThat(builds.get(4)).contains("-pl api,client ", "only=long ", "left.out=bench,h2");
-    assertThat(builds.get(5)).contains("-Dnewest.jvm=/jdk/bin/java");
-    assertThat(builds.get(6)).contains("-Daws.version=");
+    assertThat(builds.get(5)).contains("-Daws.version=");
   }
 
   @Test
@@ -203,7 +202,7 @@ class VerifyAllTest {
 
     assertThat(checkout.builds()).hasSize(3);
     assertThat(row(run, "h2.short")).startsWith("not run (passed on other sources: - in 0:00:");
-    assertThat(run.out()).endsWith("1 of 19 steps have passed on these sources.\n");
+    assertThat(run.out()).endsWith("1 of 18 steps have passed on these sources.\n");
   }
 
   @Test
@@ -216,7 +215,7 @@ class VerifyAllTest {
 
     assertThat(row(table, "fast")).startsWith("not run");
     assertThat(row(table, "sqlite.short")).startsWith("not run");
-    assertThat(table.out()).endsWith("\n3 of 19 steps have passed on these sources.\n");
+    assertThat(table.out()).endsWith("\n3 of 18 steps have passed on these sources.\n");
     assertThat(checkout.builds()).hasSize(5 + 2).last().asString().contains("only=sqlite");
   }
 
@@ -264,8 +263,6 @@ class VerifyAllTest {
 
   @Test
   void whatThisMachineCannotRunIsNoPass() throws Exception {
-    checkout.environment.put("INCUMBENT_NEWEST_JVM", "none");
-    assertThat(row(all("newest-jdk"), "newest-jdk")).startsWith("left out");
     commandLineThat("echo 'NO LAB: not root'; exit 2");
     assertThat(row(all("faults"), "faults")).startsWith("left out");
     commandLineThat("[ \"$2\" = --check ] || echo 'SKIPPED clock: no libfaketime'");
