@@ -217,12 +217,20 @@ final class JobTable {
         + (isMysql() ? " ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "");
   }
 
-  void requireNoOther(Connection connection) throws SQLException {
-    if (dialect == SqlDialect.POSTGRESQL && schema.isEmpty()) {
+  /** An empty table counts as missing, because a migration may have created it in a new schema. */
+  void requireNoOther(Connection connection, boolean exists) throws SQLException {
+    if (dialect == SqlDialect.POSTGRESQL && schema.isEmpty() && !(exists && hasRow(connection))) {
       OtherSchemas.requireNone(
           connection,
           NAME,
           "set incumbent.schema, or schema(NAME) on the FencedDataSource's builder");
+    }
+  }
+
+  private static boolean hasRow(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery("SELECT 1 FROM " + NAME + " LIMIT 1")) {
+      return rows.next();
     }
   }
 

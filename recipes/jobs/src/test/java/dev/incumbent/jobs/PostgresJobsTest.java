@@ -573,7 +573,11 @@ class PostgresJobsTest extends JobControlContract {
 
     assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
         .hasMessageContainingAll("incumbent_job is in schema \"public\"", "incumbent.schema");
-    execute("CREATE TABLE shop.incumbent_job (never_created int)");
+
+    // As a migration does. It would fail if the refused replica had created the table.
+    execute("SET search_path = shop; " + JobStore.ddl(SqlDialect.POSTGRESQL).replace("IF NOT EXISTS ", ""));
+    Jobs migrated = replica("b", FencedDataSource.of(moved), it -> it);
+    assertThatThrownBy(() -> migrated.schedule(DAILY, run -> {})).hasMessageContaining("incumbent.schema");
   }
 
   @Test

@@ -52,7 +52,7 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
  * <p>Each region of a global table checks conditions on its own copy, so only clients in the home
  * region may write. They reread it before their first write of each token, which includes every
  * grant, and again once per TTL. An item without a region gets that of the first candidate that
- * writes.
+ * writes a grant.
  *
  * <p>Threads: thread-safe. A request blocks for at most nine tenths of the call timeout.
  */
@@ -87,7 +87,6 @@ final class DynamoLeaseStore implements LeaseStore {
   /** The home region as last read or written. */
   private volatile Optional<String> home = Optional.empty();
 
-  private volatile boolean mayAdopt = true;
   private final DynamoTable table;
   private final StoreCapabilities capabilities;
   private final StoredClusterId id =
@@ -133,7 +132,6 @@ final class DynamoLeaseStore implements LeaseStore {
   @Override
   public boolean disableSetup() {
     id.disableSetup();
-    mayAdopt = false;
     return true;
   }
 
@@ -146,17 +144,16 @@ final class DynamoLeaseStore implements LeaseStore {
     return id.verify(
         () -> findClusterId(CLUSTER_KEY),
         () -> table.keys(ELECTIONS, END, 1).stream().findFirst().flatMap(this::findClusterId),
-        cluster -> storeId(cluster, Map.of()));
+        cluster -> storeId(cluster, home, Map.of()));
   }
 
-  /** A deleted item is restored with the region that it had. */
-  private boolean storeId(String cluster, Map<String, AttributeValue> expected) {
-    String owner = home.orElse(region);
-    Map<String, AttributeValue> item = Map.of(CLUSTER, fromS(cluster), HOME, fromS(owner));
+  private boolean storeId(String cluster, Optional<String> owner, Map<String, AttributeValue> expected) {
+    Map<String, AttributeValue> item = new HashMap<>(Map.of(CLUSTER, fromS(cluster)));
+    owner.ifPresent(it -> item.put(HOME, fromS(it)));
     try {
       boolean stored = table.put(CLUSTER_KEY, item, expected);
       if (stored) {
-        home = Optional.of(owner);
+        home = owner;
       }
       return stored;
     } catch (OutcomeUnknownException e) {
@@ -175,12 +172,11 @@ final class DynamoLeaseStore implements LeaseStore {
   }
 
   /** Reads the id's item, and rejects the write of a record unless this is the home region. */
-  private void requireHome(StoredRecord next) {
+  private void requireHome(ElectionName election, StoredRecord next) {
     String cluster = verifyClusterId();
     if (home.isEmpty()
-        && mayAdopt
-        && !next.holder().isEmpty()
-        && !storeId(cluster, Map.of(CLUSTER, fromS(cluster), HOME, DynamoTable.ABSENT))) {
+        && isCandidatesGrant(election, next)
+        && !storeId(cluster, Optional.of(region), Map.of(CLUSTER, fromS(cluster), HOME, DynamoTable.ABSENT))) {
       var unused = verifyClusterId();
     }
     String owner = home.orElse(region);
@@ -193,6 +189,13 @@ final class DynamoLeaseStore implements LeaseStore {
               .formatted(owner, region);
       throw new StoreDeniedException(table.failure(FailureCode.UNAVAILABLE, message).message());
     }
+  }
+
+  /** An operator's command can run in any region. Its writes keep the token, except for doctor's. */
+  private boolean isCandidatesGrant(ElectionName election, StoredRecord next) {
+    return !next.holder().isEmpty()
+        && !election.value().equals("incumbent-doctor")
+        && read(election).map(StoredRecord::token).orElse(0L) < next.token();
   }
 
   /** Reports a table that existed before as deleted, rather than as not yet created. */
@@ -258,7 +261,7 @@ final class DynamoLeaseStore implements LeaseStore {
     Grant grant = new Grant(election, next.token());
     boolean checks = ifVersion == 0 || !checked.contains(grant);
     if (checks) {
-      requireHome(next);
+      requireHome(election, next);
     }
     AttributeValue cluster = fromS(clusterId());
     Map<String, AttributeValue> item = new HashMap<>();

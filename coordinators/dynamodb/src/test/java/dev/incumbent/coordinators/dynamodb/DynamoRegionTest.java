@@ -41,12 +41,11 @@ final class DynamoRegionTest {
   }
 
   @Test
-  void s2_onlyTheRegionOfTheFirstClientWrites() {
+  void s2_onlyTheRegionOfTheFirstCandidateWrites() {
     try (LeaseStore first = open(EUROPE);
         LeaseStore neighbour = open(EUROPE);
         LeaseStore far = open(AMERICA)) {
-      assertThat(first.clusterId()).isEqualTo(far.clusterId());
-      assertDenied(far, 1, EUROPE);
+      assertThat(far.clusterId()).isEqualTo(first.clusterId());
       assertThat(write(first, 1, "a")).isTrue();
       assertThat(write(neighbour, 2, "b")).isTrue();
       assertDenied(far, 2, EUROPE);
@@ -65,10 +64,11 @@ final class DynamoRegionTest {
     try (LeaseStore observer = open(AMERICA);
         LeaseStore tool = open(AMERICA);
         LeaseStore candidate = open(EUROPE)) {
-      var unused = tool.disableSetup();
       observer.ping();
       assertThat(write(observer, 1, "")).isTrue();
-      assertThat(write(tool, 1, "a")).isTrue();
+      assertThat(write(tool, 1, "a")).as("as when it pauses a led election").isTrue();
+      StoredRecord probe = new StoredRecord(1, 1, "doctor", Bytes.EMPTY);
+      assertThat(tool.compareAndSet(new ElectionName("incumbent-doctor"), 0, probe)).isTrue();
 
       assertThat(write(candidate, 2, "b")).isTrue();
       assertThat(candidate.clusterId()).isEqualTo("old");

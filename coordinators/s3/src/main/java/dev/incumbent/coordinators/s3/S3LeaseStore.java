@@ -67,7 +67,7 @@ final class S3LeaseStore implements LeaseStore {
   private final S3Conditions conditions;
   private final StoredClusterId id;
 
-  /** Whether the id's object was a replica when it was last read. */
+  /** Whether the id was last read from a replica: its own object, or a record if that is missing. */
   private volatile boolean isReplica;
 
   /** Does not contact the server. */
@@ -146,31 +146,34 @@ final class S3LeaseStore implements LeaseStore {
     if (isReplica || current.filter(Found::isReplica).isPresent()) {
       var unused = verifyId(timeLeft);
     }
+    rejectReplica();
+  }
+
+  private void rejectReplica() {
     if (isReplica) {
       throw new StoreDeniedException(
-          bucket.uriOf(idKey)
+          bucket.uriOf(keys.prefix())
               + " is a replica from another bucket, so this one would elect a second leader. Use"
-              + " the source bucket. If no client uses that any more, download this object and"
-              + " upload it again");
+              + " the source bucket. If no client uses that any more, download its object "
+              + idKey + " and upload it here");
     }
   }
 
+  /** Replication copies only new writes, so a replica can have the records without the id. */
   private Optional<String> idOfRecords(Supplier<Duration> timeLeft) {
-    return bucket.list(keys.prefix(), timeLeft).stream()
+    Optional<Found> any = bucket.list(keys.prefix(), timeLeft).stream()
         .filter(it -> keys.isHashed(it.key()) || keys.nameOf(it.key()).isPresent())
         .findFirst()
-        .flatMap(it -> get(it.key(), timeLeft, S3LeaseStore::parse))
-        .map(Found::cluster);
+        .flatMap(it -> get(it.key(), timeLeft, S3LeaseStore::parse));
+    isReplica = any.filter(Found::isReplica).isPresent();
+    return any.map(Found::cluster);
   }
 
   private boolean createId(String cluster, Supplier<Duration> timeLeft) {
+    rejectReplica();
     S3Document document = S3Document.of(ID, Map.of("cluster", cluster), new byte[0]);
     try {
-      boolean created = conditions.put(idKey, Optional.empty(), document, timeLeft);
-      if (created) {
-        isReplica = false;
-      }
-      return created;
+      return conditions.put(idKey, Optional.empty(), document, timeLeft);
     } catch (OutcomeUnknownException e) {
       throw unavailable(e.failure().message());
     }

@@ -21,6 +21,7 @@ final class S3ReplicaTest {
 
   @Test
   void s2_writesInTheSourceOfAReplicationAndOnlyReadsInItsDestination() throws Exception {
+    String prefix = UUID.randomUUID().toString();
     AtomicReference<String> status = new AtomicReference<>("COMPLETED");
     RequestProxy.Quirk marks =
         (head, server) ->
@@ -30,7 +31,7 @@ final class S3ReplicaTest {
     try (RequestProxy proxy = new RequestProxy(SeaweedServer.shared().port(), marks);
         S3LeaseStore store =
             S3Stores.open(
-                SeaweedServer.url("candidate", proxy.port(), UUID.randomUUID().toString()),
+                SeaweedServer.url("candidate", proxy.port(), prefix),
                 Duration.ofSeconds(60))) {
       assertThat(write(store, ORDERS, 0)).isTrue();
       assertThat(write(store, ORDERS, 1)).isTrue();
@@ -38,10 +39,15 @@ final class S3ReplicaTest {
       status.set("REPLICA");
       assertThatThrownBy(() -> write(store, ORDERS, 2))
           .isInstanceOf(StoreDeniedException.class)
-          .hasMessageContaining("/coordinator is a replica");
+          .hasMessageContaining(" is a replica");
       assertThatThrownBy(() -> write(store, new ElectionName("new"), 0))
           .isInstanceOf(StoreDeniedException.class);
       assertThat(store.read(ORDERS).orElseThrow().version()).isEqualTo(2);
+
+      // Replication was enabled after the id had been written.
+      SeaweedServer.shared().delete(prefix + "/coordinator");
+      assertThatThrownBy(store::ping).hasMessageContaining(" is a replica");
+      assertThatThrownBy(() -> write(store, ORDERS, 2)).hasMessageContaining(" is a replica");
 
       status.set("PENDING");
       assertThat(write(store, ORDERS, 2)).isTrue();
