@@ -25,7 +25,8 @@
     <liquibase.version>4.33.0</liquibase.version>
     <atomikos.version>6.0.0</atomikos.version>
     <dbcp.version>2.14.0</dbcp.version>
-    <geronimo.version>4.0.0</geronimo.version>
+    <!-- The last for javax.transaction. -->
+    <geronimo.version>3.1.5</geronimo.version>
   </properties>
 
   <dependencies>

@@ -83,7 +83,7 @@ public abstract class CompareAndSetFence implements ManagedFence {
   /** Connects, and checks that the fence exists. */
   @Override
   public final void rehearse() {
-    var unused = findState().orElseThrow(this::missing);
+    var _ = findState().orElseThrow(this::missing);
   }
 
   @Override
@@ -106,7 +106,7 @@ public abstract class CompareAndSetFence implements ManagedFence {
   public final void claim(Claim claim) throws InterruptedException {
     WriterIdentity writer = WriterIdentity.of(claim);
     FenceState claimed = claimedBy(writer);
-    var unused =
+    var _ =
         change(
             state -> state.mustRaise(claim) ? claimed : state,
             () -> Duration.ofMillis(writer.requireMillisLeft("the fence was not claimed")));

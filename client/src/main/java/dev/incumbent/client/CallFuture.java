@@ -77,7 +77,7 @@ final class CallFuture<A, T> extends CompletableFuture<T> {
   public T join() {
     waiting.incrementAndGet();
     try {
-      var unused = known.join();
+      var _ = known.join();
     } finally {
       stopWaiting();
     }
@@ -88,7 +88,7 @@ final class CallFuture<A, T> extends CompletableFuture<T> {
   public T get() throws InterruptedException, ExecutionException {
     waiting.incrementAndGet();
     try {
-      var unused = known.get();
+      var _ = known.get();
     } finally {
       stopWaiting();
     }
@@ -100,7 +100,7 @@ final class CallFuture<A, T> extends CompletableFuture<T> {
       throws InterruptedException, ExecutionException, TimeoutException {
     waiting.incrementAndGet();
     try {
-      var unused = known.get(timeout, unit);
+      var _ = known.get(timeout, unit);
     } finally {
       stopWaiting();
     }

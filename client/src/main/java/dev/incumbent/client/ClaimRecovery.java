@@ -63,7 +63,7 @@ final class ClaimRecovery {
     } else if (candidacy.isWaiting() && hasFailed) {
       clear.run();
     } else if (candidacy.isWaiting() && !run.mayFailOnlyHere()) {
-      var unused =
+      var _ =
           hasSuccessor(run.leadership())
               .thenAccept(
                   has -> {

@@ -110,7 +110,7 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
   }
 
   private void publish() {
-    var unused =
+    var _ =
         result.handle(
             (last, failure) ->
                 failure == null

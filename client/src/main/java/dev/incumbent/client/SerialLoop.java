@@ -149,7 +149,7 @@ public final class SerialLoop<E> {
     }
     hasEnded = true;
     while (!inbox.isEmpty()) {
-      long unused = takeOwnTurns();
+      var _ = takeOwnTurns();
     }
     handler.ended();
   }

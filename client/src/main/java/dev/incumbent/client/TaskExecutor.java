@@ -96,7 +96,7 @@ final class TaskExecutor {
         reportOutOfMemory(e);
       }
       // An interrupt was meant for the work that has returned.
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

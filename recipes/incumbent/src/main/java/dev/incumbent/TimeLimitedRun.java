@@ -114,7 +114,7 @@ final class TimeLimitedRun extends ForwardingLeadership {
       long nanos = TimeUnit.NANOSECONDS.convert(atMost);
       long endNanos = System.nanoTime() + nanos;
       if (settled.await(nanos, TimeUnit.NANOSECONDS) && !expired) {
-        var unused = granted.stopSignal().await(Duration.ofNanos(endNanos - System.nanoTime()));
+        var _ = granted.stopSignal().await(Duration.ofNanos(endNanos - System.nanoTime()));
       }
       return cause().isPresent();
     }

@@ -80,7 +80,7 @@ public final class ParallelStreams {
   /** A fence has rejected the calling thread, which is about to leave its stream, if any. */
   public static void noteRejection() {
     for (RunningWork work = INNERMOST.get(); work != null; work = work.outer) {
-      boolean unused = !work.lineage.isEmpty() && work.counts();
+      var _ = !work.lineage.isEmpty() && work.counts();
     }
   }
 
@@ -169,7 +169,7 @@ public final class ParallelStreams {
 
     private synchronized void seen() {
       if (pollsLeft == 0) {
-        var unused = TIMER.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = TIMER.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
       }
       pollsLeft = MAX_POLLS;
     }
@@ -177,7 +177,7 @@ public final class ParallelStreams {
     private synchronized void poll() {
       pollsLeft = (hasEndedInTime && elements == null) || pool.isQuiescent() ? 0 : pollsLeft - 1;
       if (pollsLeft > 0) {
-        var unused = TIMER.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = TIMER.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
       } else if (hasEnded) {
         forget();
       }

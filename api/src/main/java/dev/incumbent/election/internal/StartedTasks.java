@@ -94,7 +94,7 @@ public final class StartedTasks {
       whole.endCommit(own);
       return false;
     }
-    boolean unused = hasCommits();
+    var _ = hasCommits();
     synchronized (this) {
       if (!isDetached) {
         commits.put(commit, isOver);

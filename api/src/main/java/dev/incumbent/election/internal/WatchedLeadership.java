@@ -65,7 +65,7 @@ public final class WatchedLeadership extends ForwardingLeadership {
     try {
       return granted.call(() -> CurrentLeadership.call(this, work));
     } catch (LeadershipLostException e) {
-      boolean unused = signal.isSet(); // The rejection of a call tells the work that it must stop.
+      var _ = signal.isSet(); // The rejection of a call tells the work that it must stop.
       throw e;
     }
   }

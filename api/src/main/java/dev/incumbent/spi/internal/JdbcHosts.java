@@ -42,7 +42,7 @@ public final class JdbcHosts {
       (SILENT.containsKey(CoordinatorUri.of(one).toString()) ? last : first).add(one);
     }
     first.addAll(last);
-    return first;
+    return List.copyOf(first);
   }
 
   /** Records a failure to connect, and returns whether it took so long that the host was silent. */

@@ -52,7 +52,7 @@ final class ThreadPools {
     @Override
     public void purge() {
       for (Runnable task : getQueue()) {
-        boolean unused = task instanceof Future<?> future && future.isCancelled() && remove(task);
+        var _ = task instanceof Future<?> future && future.isCancelled() && remove(task);
       }
     }
 

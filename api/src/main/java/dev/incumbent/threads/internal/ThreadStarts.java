@@ -110,7 +110,7 @@ public final class ThreadStarts {
         return;
       }
       if (!tries(start.get())) {
-        boolean unused = add(start.get());
+        var _ = add(start.get());
         return;
       }
     }

@@ -50,7 +50,7 @@ public final class Agent {
           logOutage();
         };
     long period = agent.timeoutNanos() / SWEEPS_PER_TIMEOUT;
-    var unused =
+    var _ =
         agent
             .timer()
             .scheduleWithFixedDelay(Daemon.lasting(sweep), period, period, TimeUnit.NANOSECONDS);

@@ -85,14 +85,14 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
     CompletableFuture<WorkResult> work = remote.granted(leadership);
     sql = new JsonObject();
     agent.grants().increment();
-    var unused = leadership.stopSignal().asStage().thenRun(this::refresh);
+    var _ = leadership.stopSignal().asStage().thenRun(this::refresh);
     return work;
   }
 
   /** See {@link RemoteCandidacy#announce}. */
   synchronized CompletableFuture<Boolean> announce() {
     CompletableFuture<Boolean> fetched = remote.announce();
-    var unused =
+    var _ =
         agent.timer().schedule(this::refresh, RemoteCandidacy.FETCH_NANOS, TimeUnit.NANOSECONDS);
     return fetched;
   }
@@ -230,13 +230,13 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
         && remote.silenceNanos() >= agent.ttlNanos(remote.timeoutNanos())) {
       // Under ON_SUSPICION this ends it immediately. If it fails, the lease still runs out.
       isRevoking = true;
-      var unused =
+      var _ =
           elections
               .revoke(abandoned.election(), abandoned.token())
               .thenRunAsync(forget, agent.replies());
     } else if (System.nanoTime() - lookedUpNanos > agent.timeoutNanos() / LOOKUPS_PER_TIMEOUT) {
       lookedUpNanos = System.nanoTime();
-      var unused =
+      var _ =
           elections
               .find(abandoned.election(), Freshness.LINEARIZABLE)
               .thenAcceptAsync(

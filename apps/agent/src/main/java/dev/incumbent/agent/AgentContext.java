@@ -37,7 +37,7 @@ record AgentContext(
   static AgentContext of(
       Coordinator coordinator, LeaseTimings timings, Duration grace, Output output) {
     AgentRejections rejections = new AgentRejections();
-    var unused =
+    var _ =
         CoordinatorWiring.of(coordinator)
             .reportProblems(() -> rejections.problems(coordinator.health()));
     return new AgentContext(

@@ -54,7 +54,7 @@ final class AgentJobs {
   AgentJobs(AgentContext agent, AgentFences.Database database) {
     this.agent = agent;
     this.database = database;
-    var unused = CoordinatorWiring.of(agent.coordinator()).reportProblems(this::problems);
+    var _ = CoordinatorWiring.of(agent.coordinator()).reportProblems(this::problems);
     // Also if no attempt fails, because only the agent's own claims find no connection.
     var unusedCheck =
         thread.scheduleWithFixedDelay(
@@ -108,7 +108,7 @@ final class AgentJobs {
   /** Remembers for a while that this worker did not fetch an offer. */
   void addMiss(JobWorker worker) {
     missed.add(worker);
-    var unused =
+    var _ =
         agent.timer().schedule(() -> missed.remove(worker), MISS_KEPT_MINUTES, TimeUnit.MINUTES);
   }
 
@@ -144,7 +144,7 @@ final class AgentJobs {
 
   private void reconcileIn(long seconds) {
     if (isQueued.compareAndSet(false, true)) {
-      var unused = thread.schedule(this::reconcile, seconds, TimeUnit.SECONDS);
+      var _ = thread.schedule(this::reconcile, seconds, TimeUnit.SECONDS);
     }
   }
 

@@ -78,7 +78,7 @@ public final class ApiServer implements AutoCloseable {
         "/",
         exchange -> {
           byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
-          var unused =
+          var _ =
               CompletableFuture.completedFuture(body)
                   .thenCompose(it -> route(routes, exchange, it))
                   .exceptionally(

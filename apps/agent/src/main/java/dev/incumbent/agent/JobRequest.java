@@ -79,7 +79,7 @@ record JobRequest(
             body.number("backoffMillis", 1, MAX_MILLIS).map(Duration::ofMillis),
             body.number("timeoutMillis", 1, MAX_MILLIS).map(Duration::ofMillis),
             body.number("skipAfterMillis", 1_000, MAX_MILLIS).map(Duration::ofMillis));
-    JobDefinition unused = job.definition();
+    var _ = job.definition();
     return CampaignRequest.ofWorker(body, job);
   }
 

@@ -145,7 +145,7 @@ final class JobWorker extends AgentCandidacy {
   synchronized void cancel(Offer offer, Reason reason) {
     if (!offer.work().isDone()) {
       update(it -> it.cancel(reason));
-      var unused =
+      var _ =
           agent
               .timer()
               .schedule(

@@ -26,7 +26,7 @@ final class LongPolls {
   synchronized CompletableFuture<Boolean> await(long nanos) {
     CompletableFuture<Boolean> poll = new CompletableFuture<>();
     waiting.put(poll, timer.schedule(() -> poll.complete(false), nanos, TimeUnit.NANOSECONDS));
-    var unused = poll.thenRun(() -> remove(poll));
+    var _ = poll.thenRun(() -> remove(poll));
     return poll;
   }
 

@@ -33,7 +33,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
     this.named = named;
     opener = named.opener(request.fences(), request.election());
     campaign = request.campaign(candidate);
-    CampaignConfig unused = campaign.build(); // Rejects an invalid request in its own call.
+    var _ = campaign.build(); // Rejects an invalid request in its own call.
   }
 
   @Override
@@ -79,7 +79,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
     }
     try {
       candidacy = agent.coordinator().campaign(campaign.build(), this);
-      var unused =
+      var _ =
           candidacy
               .finished()
               .whenComplete(
@@ -100,7 +100,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
       addSql(names.get(i), fences.orElseThrow().opened(i), leadership, List.of());
     }
     if (request().announce()) {
-      var unused = announce().thenRun(remote::reveal);
+      var _ = announce().thenRun(remote::reveal);
     }
     refresh();
     return work.thenAccept(

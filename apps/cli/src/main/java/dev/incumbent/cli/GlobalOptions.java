@@ -284,7 +284,7 @@ public final class GlobalOptions {
     }
     Coordinator connected = Coordinators.connect(address, config);
     if (!namesCoordinator()) {
-      var unused = connected.observeHealth(this::explainDefault);
+      var _ = connected.observeHealth(this::explainDefault);
     }
     return connected;
   }

@@ -111,7 +111,7 @@ public final class GameDay {
       Runnable undoAll =
           () -> {
             stopper.resumeAll();
-            var unused = cutter.heal();
+            var _ = cutter.heal();
           };
       Thread undo = Daemon.thread("incumbent-gameday-cleanup", undoAll);
       Runtime.getRuntime().addShutdownHook(undo);
@@ -161,7 +161,7 @@ public final class GameDay {
       }
     } finally {
       abort.finish();
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
       undo(context);
     }
   }
@@ -173,12 +173,12 @@ public final class GameDay {
         .ifPresent(
             dropped -> {
               String detail = "rolled back: partition healed; " + dropped + " packets were dropped";
-              TimelineEvent unused = timeline.add(TimelineEvent.Kind.HEALED, "", 0, detail);
+              var _ = timeline.add(TimelineEvent.Kind.HEALED, "", 0, detail);
             });
     int resumed = context.stopper().resumeAll();
     if (resumed > 0) {
       timeline.leaderUp(plan.initial().holder().token().value());
-      TimelineEvent unused =
+      var _ =
           context.mark(
               TimelineEvent.Kind.HEALED,
               plan.initial().holder(),

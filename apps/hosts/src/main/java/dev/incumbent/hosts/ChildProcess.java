@@ -61,7 +61,7 @@ public final class ChildProcess {
     try {
       Process process = builder.start();
       watchdog.watch(process.pid());
-      var unused = process.onExit().thenRun(() -> watchdog.forget(process.pid()));
+      var _ = process.onExit().thenRun(() -> watchdog.forget(process.pid()));
       ChildProcess child = new ChildProcess(name, process, watchdog);
       Thread reader = new Thread(() -> child.read(lines), "incumbent-child-" + name);
       reader.setDaemon(true);
@@ -150,7 +150,7 @@ public final class ChildProcess {
     expectEnd();
     long before = System.nanoTime();
     // Process.destroyForcibly would also close stdout, and lose the lines that are still unread.
-    var unused = process.toHandle().destroyForcibly();
+    var _ = process.toHandle().destroyForcibly();
     return before;
   }
 
@@ -205,7 +205,7 @@ public final class ChildProcess {
 
   /** Pins all current and future threads to these CPUs. Does nothing after the process exits. */
   public void runOn(String cpus) {
-    var unused = Shell.ask(List.of("taskset", "-a", "-c", "-p", cpus, Long.toString(pid())));
+    var _ = Shell.ask(List.of("taskset", "-a", "-c", "-p", cpus, Long.toString(pid())));
   }
 
   /** Whether the kernel reports the process as stopped by a signal. */

@@ -112,7 +112,7 @@ public final class Lab implements AutoCloseable {
     try {
       requireNetworking(probe);
     } finally {
-      var unused = Shell.ask(List.of("ip", "netns", "del", probe));
+      var _ = Shell.ask(List.of("ip", "netns", "del", probe));
     }
   }
 

@@ -91,7 +91,7 @@ public final class LabRegistry implements AutoCloseable {
     watchdog.close();
     try {
       teardown.getOutputStream().close();
-      var unused = teardown.waitFor();
+      var _ = teardown.waitFor();
       Files.deleteIfExists(script);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

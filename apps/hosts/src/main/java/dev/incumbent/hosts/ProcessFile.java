@@ -57,7 +57,7 @@ public final class ProcessFile {
         findCpuTime(thread).ifPresent(time -> times.put(thread.getFileName().toString(), time));
       }
     } catch (IOException e) {
-      return Map.of();
+      times.clear();
     }
     return times;
   }

@@ -75,7 +75,7 @@ public final class Watchdog implements AutoCloseable {
   public void close() {
     commands.close();
     try {
-      var unused = shell.waitFor();
+      var _ = shell.waitFor();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -49,7 +49,7 @@ final class BorrowedLocks {
 
   /** Opens the lender as soon as it is reachable, and then passes its locks to {@code opened}. */
   void start(Supplier<LeaseStore> opener, Consumer<LivenessLocks> opened) {
-    var unused = lender.thenAccept(it -> it.livenessLocks().ifPresent(opened));
+    var _ = lender.thenAccept(it -> it.livenessLocks().ifPresent(opened));
     calls.execute(() -> open(opener, FIRST_RETRY_MILLIS));
   }
 
@@ -66,7 +66,7 @@ final class BorrowedLocks {
       owner.unavailable(Secrets.mask(String.valueOf(e.getMessage())));
     } catch (RuntimeException | OutOfMemoryError e) {
       long nextMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
-      var unused =
+      var _ =
           calls.schedule(() -> open(opener, nextMillis), retryMillis, TimeUnit.MILLISECONDS);
       LOG.log(
           retryMillis == FIRST_RETRY_MILLIS && !lender.isDone() ? Level.WARNING : Level.DEBUG,
@@ -76,7 +76,7 @@ final class BorrowedLocks {
 
   /** Reports the result to {@code node}, but not before the lender is open. */
   void probe(StoreAction.ProbeLocks action, Consumer<StoreEvent> node) {
-    var unused =
+    var _ =
         lender
             .thenApplyAsync(it -> LivenessLockCalls.probe(it, action), calls)
             .exceptionally(e -> new StoreEvent.LocksProbed(action.call(), Optional.empty()))
@@ -85,7 +85,7 @@ final class BorrowedLocks {
 
   void close() {
     lender.cancel(false);
-    var unused = lender.thenAccept(LeaseStore::close);
+    var _ = lender.thenAccept(LeaseStore::close);
     calls.shutdownNow();
   }
 }

@@ -93,7 +93,7 @@ public final class HttpCalls {
           }
         };
     Future<?> alarm = timer.schedule(expire, within.toNanos(), TimeUnit.NANOSECONDS);
-    var unused =
+    var _ =
         result.whenComplete(
             (response, failure) -> {
               alarm.cancel(false);

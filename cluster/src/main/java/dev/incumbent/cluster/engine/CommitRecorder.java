@@ -51,7 +51,7 @@ final class CommitRecorder {
 
   void start() {
     started = true;
-    var unused = thread.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void tick() {
@@ -110,7 +110,7 @@ final class CommitRecorder {
   /** Waits for the final write, unless the disk hangs. Call it before the log is closed. */
   void close() {
     thread.shutdown();
-    var unused = EngineThreads.awaitUnlessInside(thread, LAST_RECORD_MILLIS);
+    var _ = EngineThreads.awaitUnlessInside(thread, LAST_RECORD_MILLIS);
     closed = true;
   }
 }

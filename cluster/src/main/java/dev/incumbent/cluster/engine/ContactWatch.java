@@ -20,6 +20,7 @@ import org.apache.ratis.server.leader.LeaderState;
  *
  * <p>Threads: followers are registered under the Ratis server lock. Any thread can read the ages.
  */
+@SuppressWarnings("ReferenceEquality")
 final class ContactWatch {
 
   /** The followers of one leadership. */

@@ -47,7 +47,7 @@ final class ControlRequests {
         .thenApply(
             done -> {
               if (!done && System.nanoTime() - deadline < 0 && node.getInfo().isLeader()) {
-                var unused = request(Optional.empty(), timeout);
+                var _ = request(Optional.empty(), timeout);
               }
               return done;
             });
@@ -83,7 +83,7 @@ final class ControlRequests {
             calls.incrementAndGet(),
             TimeUnit.SECONDS.toMillis(1),
             1);
-    var unused = server.snapshotManagementAsync(request).whenComplete(this::onAsked);
+    var _ = server.snapshotManagementAsync(request).whenComplete(this::onAsked);
   }
 
   private void onAsked(RaftClientReply reply, Throwable error) {

@@ -68,7 +68,7 @@ public final class EngineWarmUp {
   /** Makes {@link #run} end soon. Any thread may call it, at any time. */
   public void stop() {
     stopped = true;
-    var unused = ready.offer(NOBODY);
+    var _ = ready.offer(NOBODY);
   }
 
   private void requireWanted() throws InterruptedException {
@@ -85,7 +85,7 @@ public final class EngineWarmUp {
         for (int entry = 0; entry < ENTRIES; entry++) {
           submit(engines.get(leader));
         }
-        var unused = engines.get(leader).transferLeadership(Optional.empty(), BOUND);
+        var _ = engines.get(leader).transferLeadership(Optional.empty(), BOUND);
         leader = awaitLeader();
       }
       // Close the leader last, so that no follower starts an election.
@@ -97,7 +97,7 @@ public final class EngineWarmUp {
 
   private static void submit(Engine leader) throws IOException, InterruptedException {
     try {
-      var unused =
+      var _ =
           leader
               .submit(new byte[ENTRY_BYTES])
               .toCompletableFuture()
@@ -157,7 +157,7 @@ public final class EngineWarmUp {
 
     @Override
     public void onLeaderReady(long term) {
-      var unused = ready.offer(engine);
+      var _ = ready.offer(engine);
     }
 
     @Override

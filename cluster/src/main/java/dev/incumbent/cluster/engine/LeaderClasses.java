@@ -48,7 +48,8 @@ final class LeaderClasses {
 
   private static boolean load(String name) {
     try {
-      return Class.forName(name, true, LeaderClasses.class.getClassLoader()) != null;
+      Class.forName(name, true, LeaderClasses.class.getClassLoader());
+      return true;
     } catch (ClassNotFoundException | LinkageError e) {
       LOG.log(System.Logger.Level.DEBUG, "Cannot preload class {0}: {1}", name, e);
       return false;

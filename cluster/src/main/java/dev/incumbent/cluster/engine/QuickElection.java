@@ -55,7 +55,7 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
   /** Opens the connections and loads the code that an election will need. */
   @Override
   public void onUp(LeaderProcessWatch.Leader leader) {
-    var unused = logs.ask(others(leader), turnMillis);
+    var _ = logs.ask(others(leader), turnMillis);
   }
 
   @Override
@@ -81,7 +81,7 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
             .setLeaderLastEntry(own.toProto())
             .build();
     try {
-      var unused = server.startLeaderElection(request);
+      var _ = server.startLeaderElection(request);
     } catch (IOException e) {
       LOG.log(
           System.Logger.Level.DEBUG,

@@ -149,7 +149,7 @@ public final class RaftEngine implements Engine {
     LeaderClasses.loadInBackground(nodeId());
     long tickMillis =
         Math.min(config.timings().electionTimeoutMin().toMillis() / 2, LeaderDisk.PERIOD_MILLIS);
-    var unused =
+    var _ =
         control.scheduleWithFixedDelay(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
   }
 
@@ -280,7 +280,7 @@ public final class RaftEngine implements Engine {
       done.complete(false);
       return;
     }
-    var unused = parts.control().transfer(target.get(), timeout).thenAccept(done::complete);
+    var _ = parts.control().transfer(target.get(), timeout).thenAccept(done::complete);
   }
 
   @Override
@@ -409,7 +409,7 @@ public final class RaftEngine implements Engine {
       events.close(CLOSE_BOUND_MILLIS);
       timer.shutdown();
       EngineThreads.awaitUnlessInside(timer, CLOSE_BOUND_MILLIS);
-      var unused = ended.thenAccept(done -> closeQuietly(directory));
+      var _ = ended.thenAccept(done -> closeQuietly(directory));
       closed.complete(null);
     }
   }

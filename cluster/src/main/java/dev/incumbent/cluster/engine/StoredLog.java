@@ -51,7 +51,7 @@ public final class StoredLog {
    * @throws IOException naming what is damaged or missing
    */
   public void check() throws IOException {
-    var unused = inspect();
+    var _ = inspect();
   }
 
   /** As {@link #check}; returns the repairs that a crash has made necessary. */
@@ -78,7 +78,7 @@ public final class StoredLog {
       snapshots.read(found, in -> machine.restore(in, found.term(), found.index()));
       end[0] = new End(found.term(), found.index());
     }
-    var unused =
+    var _ =
         scan(
             newest,
             entry -> {

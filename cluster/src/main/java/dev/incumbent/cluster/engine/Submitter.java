@@ -134,7 +134,7 @@ final class Submitter {
       return;
     }
     boolean inLog = appended;
-    var unused = reply.whenComplete((answer, error) -> answer(submission, answer, error, inLog));
+    var _ = reply.whenComplete((answer, error) -> answer(submission, answer, error, inLog));
   }
 
   private RaftClientRequest request(Submission submission) {

@@ -44,7 +44,7 @@ final class MembershipThread implements AutoCloseable {
 
   void after(long nanos, Runnable task) {
     try {
-      var unused = executor.schedule(() -> guard(task), nanos, TimeUnit.NANOSECONDS);
+      var _ = executor.schedule(() -> guard(task), nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       LOG.log(Level.DEBUG, "already closed", e);
     }

@@ -51,7 +51,7 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
             () -> reply.completeExceptionally(new TimeoutException()),
             CALL_MILLIS,
             TimeUnit.MILLISECONDS);
-    var unused =
+    var _ =
         reply.whenComplete(
             (message, error) -> {
               bound.cancel(false);

@@ -60,7 +60,7 @@ final class LeaderPlacement {
 
   private void holdAll(FormedCluster group) throws InterruptedException {
     hold();
-    var unused = calls.callAll(group.fronts(), new MemberMessage.HoldLeader());
+    var _ = calls.callAll(group.fronts(), new MemberMessage.HoldLeader());
   }
 
   /** Starts the automatic transfers and holds that are due. Called about once a second. */

@@ -36,7 +36,7 @@ final class DirectoryCheck {
       boolean fits = false;
       try {
         requireFits(config, directory.identity());
-        var unused = asked(config, directory, sources.wall().epochMillis());
+        var _ = asked(config, directory, sources.wall().epochMillis());
         fits = true;
         return directory;
       } finally {

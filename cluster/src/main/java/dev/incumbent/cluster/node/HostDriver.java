@@ -72,7 +72,7 @@ final class HostDriver {
       deliver(new HostEvent.SubmitFailed(entry.randomHigh(), entry.randomLow(), true));
       return;
     }
-    var unused =
+    var _ =
         engine
             .orElseThrow()
             .submit(LogEntryCodec.encode(entry))

@@ -77,7 +77,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
    */
   public static Node start(NodeConfig config) {
     Node node = new Node(config);
-    var unused =
+    var _ =
         node.runtime
             .stopped()
             .whenComplete((done, why) -> Optional.ofNullable(why).ifPresent(node::reportFailure));
@@ -163,7 +163,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
             runtime.members().stream().map(Address::toString).toList(),
             Objects.requireNonNull(clientConfig, "config"),
             runtime.security());
-    var unused = CoordinatorWiring.of(client).reportProblems(() -> problems);
+    var _ = CoordinatorWiring.of(client).reportProblems(() -> problems);
     return client;
   }
 

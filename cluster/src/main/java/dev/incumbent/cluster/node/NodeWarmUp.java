@@ -89,7 +89,7 @@ final class NodeWarmUp {
           return;
         }
       }
-      var unused = HostWarmUp.run();
+      var _ = HostWarmUp.run();
       election.run();
     } catch (IOException | RuntimeException e) {
       LOG.log(Level.DEBUG, "the warm-up failed", e);

@@ -180,7 +180,7 @@ final class TlsCredential {
               + " 'incumbent certs init'");
     }
     try {
-      var unused = issuers.check(chain);
+      var _ = issuers.check(chain);
       TlsWarmUp.handshake(engine(true), engine(false));
     } catch (CertificateException e) {
       throw files.invalid("cannot be used: " + e.getMessage() + ". Issue a new one");

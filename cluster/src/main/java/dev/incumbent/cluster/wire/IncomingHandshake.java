@@ -89,7 +89,7 @@ final class IncomingHandshake implements WireLoop.Watched {
       tls = Optional.of(security.accept(socket, first));
     }
     key.interestOps(0);
-    var unused =
+    var _ =
         ticket
             .orElseThrow()
             .submit(this::step)

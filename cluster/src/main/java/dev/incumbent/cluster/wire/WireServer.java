@@ -86,7 +86,7 @@ public final class WireServer implements AutoCloseable {
   }
 
   private void listen() throws IOException {
-    var unused = new Accepting();
+    var _ = new Accepting();
   }
 
   /** Returns the local port. */

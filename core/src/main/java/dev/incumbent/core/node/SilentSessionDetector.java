@@ -148,7 +148,7 @@ final class SilentSessionDetector {
   }
 
   void opened(SessionId session) {
-    var unused = track(session);
+    var _ = track(session);
   }
 
   private Counted track(SessionId session) {

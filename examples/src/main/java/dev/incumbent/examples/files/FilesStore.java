@@ -81,7 +81,7 @@ final class FilesStore implements LeaseStore {
   public String clusterId() {
     if (cluster.isEmpty()) {
       Bytes random = Bytes.utf8(UUID.randomUUID().toString());
-      boolean unused = replace(clusterFile, "cluster-id", 0, new StoredRecord(1, 0, "", random));
+      var _ = replace(clusterFile, "cluster-id", 0, new StoredRecord(1, 0, "", random));
       cluster = load(clusterFile);
     }
     return cluster.orElseThrow().body().toUtf8();

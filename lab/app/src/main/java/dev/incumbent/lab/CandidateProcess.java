@@ -50,7 +50,7 @@ public final class CandidateProcess {
     synchronized (lines) {
       child = Optional.of(value);
     }
-    var unused = value.onSilence().thenRun(this::onOutputClosed);
+    var _ = value.onSilence().thenRun(this::onOutputClosed);
   }
 
   public ChildProcess child() {

@@ -81,7 +81,7 @@ public final class HistoryFile implements AutoCloseable {
       for (String line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
         events.add(event(line));
       }
-      return events;
+      return List.copyOf(events);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the history in " + file, e);
     }

@@ -55,7 +55,7 @@ public final class OverdueWatch implements AutoCloseable {
   /** Reads the election now, and again whenever that is needed. */
   public void check() {
     long number = nextCheck();
-    var unused =
+    var _ =
         coordinator
             .elections()
             .find(election, Freshness.LINEARIZABLE)

@@ -116,7 +116,7 @@ public final class CronSchedule {
     String text = expression.strip().replaceAll("\\s+", " ");
     for (String other : HashedFields.sample(text).toList()) {
       try {
-        CronSchedule unused = parse(other, zone);
+        var _ = parse(other, zone);
       } catch (IllegalArgumentException e) {
         throw rejected(
             text,

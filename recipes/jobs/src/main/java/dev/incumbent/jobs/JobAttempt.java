@@ -82,7 +82,7 @@ final class JobAttempt {
 
   /** Starts the code, and waits until it ends or has to be cancelled. */
   Ending run(Optional<Duration> timeout) throws InterruptedException {
-    var unused =
+    var _ =
         run.peekSignal()
             .asStage()
             .thenAccept(
@@ -115,7 +115,7 @@ final class JobAttempt {
   private void giveUp(LeaderConnections connections) throws InterruptedException {
     run.cancel();
     thread.interrupt();
-    Thread unused = inBackground(connections::cancelStatements);
+    Thread _ = inBackground(connections::cancelStatements);
     try {
       thread.join(CANCEL_GRACE.toMillis());
     } finally {

@@ -108,9 +108,9 @@ final class JobDeployment {
     row.ifPresent(this::logStoredZone);
     Optional<JobRow> rewound = row.flatMap(it -> JobPlan.rewound(it, reading.now()));
     if (row.isEmpty()) {
-      Reading unused = settings.store().autoCommit((table, it) -> store(table, it, false));
+      Reading _ = settings.store().autoCommit((table, it) -> store(table, it, false));
     } else if (rewound.isPresent()) {
-      boolean unused = update(rewound.get());
+      var _ = update(rewound.get());
     } else if (settings.cronEnabled()) {
       restoreSchedule(row.get(), reading.now());
     }

@@ -233,7 +233,7 @@ final class JobRunner {
             .filter(it -> it.startedAt().plus(shortRun).isBefore(it.finishedAt().orElseThrow()))
             .filter(it -> plan.mayLinger(it, time));
     if (run.isPresent() && time.compareTo(MAX_LINGER) <= 0 && !shuttingDown && !retired) {
-      boolean unused = leadership.stopSignal().await(time);
+      var _ = leadership.stopSignal().await(time);
     }
   }
 

@@ -603,7 +603,7 @@ final class JobTable {
   }
 
   private static void executeUnfenced(Connection connection, String sql) throws SQLException {
-    boolean unused =
+    boolean _ =
         JobConnection.withoutFence(
             () -> {
               try (Statement statement = connection.createStatement()) {

@@ -50,7 +50,7 @@ final class LocalExclusion {
       } else if (deadlineNanos - now <= 0) {
         throw new TimeoutException();
       }
-      var unused = vacated.await(Math.min(deadlineNanos - now, POLL_NANOS), TimeUnit.NANOSECONDS);
+      var _ = vacated.await(Math.min(deadlineNanos - now, POLL_NANOS), TimeUnit.NANOSECONDS);
     }
   }
 }

@@ -79,7 +79,7 @@ final class LockAdmission {
       var read = attempt.config.find(attempt.campaign.election(), Freshness.STALE);
       var found =
           read.thenApply(it -> it.value().filter(e -> isBlocked(e, it.ageMillis().orElse(0))));
-      var unused = found.thenApply(Optional::isPresent).exceptionally(e -> false).thenAccept(done);
+      var _ = found.thenApply(Optional::isPresent).exceptionally(e -> false).thenAccept(done);
     }
 
     private boolean isBlocked(Elections.Listed election, long ageMillis) {

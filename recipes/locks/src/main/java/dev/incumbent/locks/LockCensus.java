@@ -37,7 +37,7 @@ final class LockCensus {
       WorkProblem misuse = new WorkProblem(WorkProblem.Kind.MISUSE, "locks", cause);
       System.getLogger(Locks.class.getName()).log(Level.WARNING, misuse.cause());
       if (names.size() > limit) {
-        var unused = CoordinatorWiring.of(client).reportProblems(() -> List.of(misuse));
+        var _ = CoordinatorWiring.of(client).reportProblems(() -> List.of(misuse));
       }
     }
   }

@@ -93,7 +93,7 @@ final class LockQueue {
         latest = attempt;
         attempt.awaitAdmission(holdsKey);
         use(id);
-        var unused = attempt.start().thenRun(this::unuse);
+        var _ = attempt.start().thenRun(this::unuse);
       }
       Optional<Leadership> granted = attempt.awaitGrant(target, deadlineNanos);
       if (granted.isPresent()) {

@@ -180,7 +180,7 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
       grants(candidate).increment();
       its.leadership = Optional.of(leadership);
       long since = its.sinceMillis;
-      var unused =
+      var _ =
           coordinator
               .elections()
               .find(leadership.election(), Freshness.LINEARIZABLE)

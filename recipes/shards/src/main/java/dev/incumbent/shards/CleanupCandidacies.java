@@ -73,7 +73,7 @@ final class CleanupCandidacies {
     void close() {
       if (!closing && !finished) {
         closing = true;
-        var unused = host.close(candidacy);
+        var _ = host.close(candidacy);
       }
     }
   }

@@ -140,14 +140,14 @@ final class LiveShardHost implements ShardHost {
     held.afterLastCall(
         () -> {
           LeadershipFrame.set(new LeadershipFrame(leadership, false, null));
-          var unused = action.get();
+          var _ = action.get();
           LeadershipFrame.set(null);
         });
   }
 
   /** Options are functions, so they are checked and known only once they have been applied. */
   void applyOptions() {
-    var unused = options.fences();
+    var _ = options.fences();
   }
 
   @Override

@@ -71,7 +71,7 @@ final class MemberHealth {
       running =
           CompletableFuture.supplyAsync(
               () -> run(health.check()), it -> Daemon.start("incumbent-check-" + group, it));
-      var unused = running.thenAccept(result::complete);
+      var _ = running.thenAccept(result::complete);
     }
     String late = "no response within " + health.timeout().toMillis() + " ms";
     host.later(health.timeout().toNanos(), () -> result.complete(Optional.of(late)));

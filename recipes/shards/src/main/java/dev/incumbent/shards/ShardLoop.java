@@ -57,7 +57,7 @@ final class ShardLoop {
   }
 
   private void scheduleStep() {
-    var unused =
+    var _ =
         timer.schedule(this::step, nextStepNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
@@ -77,7 +77,7 @@ final class ShardLoop {
           runLogged(task);
           wake();
         };
-    var unused = timer.schedule(thenStep, nanos, TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(thenStep, nanos, TimeUnit.NANOSECONDS);
   }
 
   /** The work is stopped now, even if hung work occupies every closer. */

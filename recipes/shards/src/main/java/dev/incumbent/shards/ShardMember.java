@@ -198,13 +198,13 @@ final class ShardMember {
             drained = new CompletableFuture<>();
             drainNanos = host.nanos();
           }
-          var unused = drained.thenRun(() -> done.complete(null));
+          var _ = drained.thenRun(() -> done.complete(null));
         });
     return done.applyToEither(stopped, it -> null);
   }
 
   CompletableFuture<Void> close() {
-    var unused = drain().thenRun(() -> host.run(this::stop));
+    var _ = drain().thenRun(() -> host.run(this::stop));
     return stopped;
   }
 
@@ -250,7 +250,7 @@ final class ShardMember {
         () -> {
           host.later(ShardPace.PAUSE_NANOS, this::readNext);
           if (answer.isCompletedExceptionally()) {
-            var unused = answer.whenComplete((none, failure) -> readFailed(failure.getCause()));
+            var _ = answer.whenComplete((none, failure) -> readFailed(failure.getCause()));
           } else {
             unreadable = "";
             accept(answer.join());

@@ -79,7 +79,7 @@ public final class Shards implements AutoCloseable {
     member = new ShardMember(config, host, work);
     Observation reporting =
         CoordinatorWiring.of(builder.incumbent.coordinator()).reportProblems(this::problems);
-    var unused = member.stopped().thenRun(reporting::close);
+    var _ = member.stopped().thenRun(reporting::close);
   }
 
   private List<WorkProblem> problems() {
@@ -160,7 +160,7 @@ public final class Shards implements AutoCloseable {
       requireNoTransaction(shard);
       if (onDemand.getAsBoolean()) {
         // Had this member joined earlier, it might own the shard by now.
-        var unused = member.awaitOwner(shard, it -> true, FIRST_OWNER_WAIT);
+        var _ = member.awaitOwner(shard, it -> true, FIRST_OWNER_WAIT);
       }
     }
     Leadership leadership =
@@ -231,7 +231,7 @@ public final class Shards implements AutoCloseable {
    */
   public Optional<ShardOwner> awaitOwner(int shard, Duration timeout) throws InterruptedException {
     requireShard(shard);
-    var unused = onDemand.getAsBoolean();
+    var _ = onDemand.getAsBoolean();
     return member.awaitOwner(shard, it -> true, timeout);
   }
 
@@ -243,7 +243,7 @@ public final class Shards implements AutoCloseable {
   public Optional<ShardOwner> awaitOwner(int shard, ShardOwner refused, Duration timeout)
       throws InterruptedException {
     requireShard(shard);
-    var unused = onDemand.getAsBoolean();
+    var _ = onDemand.getAsBoolean();
     return member.awaitOwner(shard, Predicate.not(refused::equals), timeout);
   }
 

@@ -2,6 +2,7 @@ package dev.incumbent.test;
 
 import dev.incumbent.Incumbent;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import java.util.Objects;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -41,11 +42,12 @@ public final class IncumbentExtension implements ParameterResolver, AfterEachCal
   }
 
   @Override
+  @SuppressWarnings("deprecation") // The replacement is not in JUnit 5, which Spring Boot 3 has.
   public Object resolveParameter(ParameterContext parameter, ExtensionContext test) {
     TestCoordinator coordinator =
-        test.getStore(NAMESPACE)
+Objects.requireNonNull(        test.getStore(NAMESPACE)
             .getOrComputeIfAbsent(
-                test.getUniqueId(), id -> TestCoordinator.start(), TestCoordinator.class);
+                test.getUniqueId(), _ -> TestCoordinator.start(), TestCoordinator.class));
     return parameter.getParameter().getType() == Incumbent.class
         ? coordinator.connect()
         : coordinator;

@@ -153,7 +153,7 @@ public final class TestCoordinator implements AutoCloseable {
     LeadOptions options = LeadOptions.defaults().candidate("stand-in").fencedBy(fences);
     try (Incumbent standIn = Incumbent.connect(uri(), ClientConfig.of("stand-in").withTtl(LEASE))) {
       standIn.lead(election, options, leadership -> leadership.stopSignal().await());
-      var unused = awaitLeadership(election);
+      var _ = awaitLeadership(election);
     }
   }
 

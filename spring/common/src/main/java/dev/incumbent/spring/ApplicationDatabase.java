@@ -86,7 +86,7 @@ record ApplicationDatabase(ConfigurableListableBeanFactory beans, IncumbentPrope
    * @throws IllegalStateException if fencing is enabled but the data source is not wrapped
    */
   Optional<FencedDataSource> findFence() {
-    var unused = findClaims();
+    var _ = findClaims();
     boolean isWanted = wantsFence() && !names().isEmpty() && !isUnsupported();
     Optional<DataSource> own = isWanted ? Optional.of(get()) : find();
     Optional<FencedDataSource> fence = own.flatMap(ApplicationDatabase::unwrapFence);
@@ -134,7 +134,7 @@ record ApplicationDatabase(ConfigurableListableBeanFactory beans, IncumbentPrope
     }
     // Through a fence, which sets the driver's login timeout before the pool starts.
     try (Connection connection = FencedDataSource.of(pool).getConnection()) {
-      var unused = SqlDialect.of(connection);
+      var _ = SqlDialect.of(connection);
       return false;
     } catch (SQLException | RuntimeException e) {
       // A database that is down may well be supported.

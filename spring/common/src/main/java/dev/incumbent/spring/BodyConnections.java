@@ -25,6 +25,7 @@ import org.springframework.util.ReflectionUtils;
  *
  * <p>Threads: an instance belongs to one call. Create and close it under the body's leadership.
  */
+@SuppressWarnings("ReferenceEquality")
 final class BodyConnections implements AutoCloseable {
   /** The classes whose callbacks bind and unbind the holders. */
   private static final List<String> BINDERS =
@@ -58,7 +59,7 @@ final class BodyConnections implements AutoCloseable {
     }
     try {
       // The caller may have opted out of the fence.
-      var unused = FencedDataSource.withFence(holder.getSqlSession()::flushStatements);
+      var _ = FencedDataSource.withFence(holder.getSqlSession()::flushStatements);
     } catch (RuntimeException e) {
       var translator = holder.getPersistenceExceptionTranslator();
       throw translator == null ? e : DataAccessUtils.translateIfNecessary(e, translator);

@@ -66,7 +66,7 @@ final class BoundComponent {
     }
     control = ComponentControl.of(name, component);
     long millis = CHECK_INTERVAL.toMillis();
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(this::stopIfStray, millis, millis, TimeUnit.MILLISECONDS);
   }
 
@@ -93,9 +93,9 @@ final class BoundComponent {
           Future<?> overrun =
               timer.schedule(
                   () -> abandon(leadership, inTime), stopTimeout.toNanos(), TimeUnit.NANOSECONDS);
-          var unused = inTime.thenRun(() -> overrun.cancel(false));
+          var _ = inTime.thenRun(() -> overrun.cancel(false));
         };
-    var unused = leadership.stopSignal().asStage().thenRun(startTimer);
+    var _ = leadership.stopSignal().asStage().thenRun(startTimer);
     thread.execute(
         () -> {
           try {

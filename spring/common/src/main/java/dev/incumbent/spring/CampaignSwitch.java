@@ -81,7 +81,7 @@ public final class CampaignSwitch {
       LOG.log(Level.INFO, "Taking this replica out of service: it stops campaigning.");
       switchedOff = true;
       drain();
-      var unused = drained.thenRun(this::logDrained);
+      var _ = drained.thenRun(this::logDrained);
       publish(false);
     }
     return drained.minimalCompletionStage();
@@ -92,7 +92,7 @@ public final class CampaignSwitch {
     CompletableFuture<Void> done = new CompletableFuture<>();
     drained = done;
     on = false;
-    var unused = allOf(participants, Participant::switchOff).thenAccept(done::complete);
+    var _ = allOf(participants, Participant::switchOff).thenAccept(done::complete);
   }
 
   /** Starts the action for each part, and completes when all have completed. */

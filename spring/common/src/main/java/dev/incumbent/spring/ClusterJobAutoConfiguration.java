@@ -83,7 +83,7 @@ public class ClusterJobAutoConfiguration {
       throw new IllegalArgumentException("incumbent.jobs: " + e.getMessage());
     }
     Jobs jobs = builder.build();
-    var unused = jobs.observe(testSchema.listener());
+    var _ = jobs.observe(testSchema.listener());
     return registrar.adopt(jobs);
   }
 

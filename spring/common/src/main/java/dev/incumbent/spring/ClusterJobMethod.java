@@ -219,7 +219,7 @@ final class ClusterJobMethod {
   }
 
   void unschedule(Jobs jobs) {
-    var unused = jobs.unschedule(definition.name());
+    var _ = jobs.unschedule(definition.name());
   }
 
   private void invoke(JobRun run) throws Exception {

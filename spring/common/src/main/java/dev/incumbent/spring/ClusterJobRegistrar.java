@@ -55,7 +55,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
   Jobs adopt(Jobs created) {
     jobs = created;
     if (!campaign.isOn()) {
-      var unused = created.drain();
+      var _ = created.drain();
     }
     return created;
   }
@@ -69,7 +69,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
     unscheduled.addAll(methods);
     Jobs target = beans.getBeanProvider(Jobs.class).getIfUnique();
     if (target != null && target != jobs && !isParents(target)) {
-      Jobs unused = adopt(target); // The application's own bean.
+      var _ = adopt(target); // The application's own bean.
     }
     jobs = target;
     if (target != null && lifecycle.isEmpty()) {
@@ -81,7 +81,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
       if (campaign.isOn()) {
         schedule();
       } else if (campaign.wasSwitchedOff()) {
-        var unused = switchOff();
+        var _ = switchOff();
       }
       lifecycle.ifPresent(ClusterJobLifecycle::resume);
     } catch (RuntimeException e) {

@@ -154,7 +154,7 @@ final class ClusterLockMethod {
 
   /** Resolves the beans that the lock needs. */
   void bind() {
-    var unused = lock.get();
+    var _ = lock.get();
   }
 
   private BoundLock createLock() {

@@ -26,6 +26,7 @@ import org.springframework.aop.support.AopUtils;
  *
  * <p>Threads: thread-safe.
  */
+@SuppressWarnings("ReferenceEquality")
 final class DeferredCoordinator {
   /** The interval keeps shard groups, which poll from their creation, from being the first use. */
   private static final Map<String, Object> ANSWERS_BEFORE_CONNECTING =
@@ -102,7 +103,7 @@ final class DeferredCoordinator {
     CompletableFuture<Observation> added =
         connected.thenApply(it -> CoordinatorWiring.of(it.coordinator()).reportProblems(source));
     return () -> {
-      var unused = added.thenAccept(Observation::close);
+      var _ = added.thenAccept(Observation::close);
     };
   }
 }

@@ -133,7 +133,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
             .incumbent()
             .leadAsync(election, isGuest ? options.priority(GUEST_PRIORITY) : options, this);
     candidacy.complete(started);
-    var unused = started.finished().thenRun(this::finished).exceptionally(this::denied);
+    var _ = started.finished().thenRun(this::finished).exceptionally(this::denied);
     pollLater(Freshness.STALE);
   }
 
@@ -274,13 +274,13 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
             }
           }
         };
-    var unused = closed.thenRun(environment.incumbent().observe(last)::close);
+    var _ = closed.thenRun(environment.incumbent().observe(last)::close);
   }
 
   /** On its own thread, because it waits for the coordinator. */
   private void close() {
 
-    var unused =
+    var _ =
         candidacy
             .thenAcceptAsync(Candidacy::close, work -> Daemon.start("incumbent-close", work))
             .whenComplete((done, failure) -> closed.complete(null));
@@ -365,7 +365,7 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
 
   /** If it fails, this replica keeps leading, and the cause for the hand-over asks again. */
   void handOver(CandidateName successor) {
-    var unused = candidacy.thenCompose(it -> it.handOver(successor));
+    var _ = candidacy.thenCompose(it -> it.handOver(successor));
   }
 
   /** Called periodically by one thread, so an update that fails is repeated. */
@@ -382,12 +382,12 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   }
 
   void deferPreference(Duration delay) {
-    var unused = candidacy.thenAccept(it -> it.deferPreference(delay));
+    var _ = candidacy.thenAccept(it -> it.deferPreference(delay));
   }
 
   /** A read that fails is empty; the client logs the outage. */
   private void read(Freshness freshness, Consumer<Optional<Listed>> reader) {
-    var unused =
+    var _ =
         environment
             .incumbent()
             .coordinator()
@@ -398,6 +398,6 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
   }
 
   private void later(long millis, Runnable task) {
-    var unused = environment.timer().schedule(task, millis, TimeUnit.MILLISECONDS);
+    var _ = environment.timer().schedule(task, millis, TimeUnit.MILLISECONDS);
   }
 }

@@ -263,7 +263,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   private void handleLater(ElectionCampaign target, Event event, long seconds) {
     ScheduledExecutorService timer = environment.orElseThrow().timer();
-    var unused = timer.schedule(() -> handleFor(target, event), seconds, TimeUnit.SECONDS);
+    var _ = timer.schedule(() -> handleFor(target, event), seconds, TimeUnit.SECONDS);
   }
 
   private void open() {
@@ -284,12 +284,12 @@ final class ElectionCandidate implements WorkWatch.Duty {
     next.start();
     campaign = Optional.of(next);
     handle(Event.JOINED);
-    var unused = next.denial().thenRun(() -> handleLater(next, Event.DENIED, DENIED_RETRY_SECONDS));
+    var _ = next.denial().thenRun(() -> handleLater(next, Event.DENIED, DENIED_RETRY_SECONDS));
   }
 
   private void awaitLeft(ElectionCampaign next) {
     campaign = Optional.of(next);
-    var unused = left.thenRun(() -> handleFor(next, Event.LEFT));
+    var _ = left.thenRun(() -> handleFor(next, Event.LEFT));
   }
 
   /** A closed candidacy keeps its name until the coordinator has confirmed that it has left. */
@@ -384,7 +384,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
       leading.seekSuccessor(successor -> handOver(leading, due, successor, nowNanos));
     } else {
       // Nobody could be elected, and this leadership may outlast the outage (L-11).
-      var unused = decide(it -> it.postpone(due));
+      var _ = decide(it -> it.postpone(due));
     }
   }
 

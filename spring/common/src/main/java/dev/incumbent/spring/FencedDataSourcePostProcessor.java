@@ -37,6 +37,7 @@ import org.springframework.util.ReflectionUtils;
  * Wraps the application's data source in the fence, so that every write made through it under a
  * leadership is checked.
  */
+@SuppressWarnings("ReferenceEquality")
 final class FencedDataSourcePostProcessor implements BeanPostProcessor, SmartInitializingSingleton {
   private final ObjectProvider<ApplicationDatabase> database;
   private final ObjectProvider<Counters> counters;

@@ -40,7 +40,7 @@ class IncumbentEndpoint {
       if (campaign) {
         campaignSwitch.switchOn();
       } else {
-        var unused = campaignSwitch.switchOff();
+        var _ = campaignSwitch.switchOff();
       }
       return new WebEndpointResponse<>(status());
     } catch (RuntimeException e) {

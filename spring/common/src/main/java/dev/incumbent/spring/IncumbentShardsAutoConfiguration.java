@@ -247,14 +247,14 @@ public class IncumbentShardsAutoConfiguration {
     void limitWait(List<Shards> waiting, Duration limit) {
       for (Shards group : waiting) {
         group.onDemand(() -> unready.contains(group) && endWait(group));
-        var unused =
+        var _ =
             timer.schedule(() -> endLongWait(group), limit.toMillis(), TimeUnit.MILLISECONDS);
       }
     }
 
     private void endLongWait(Shards group) {
       try {
-        var unused = endWait(group);
+        var _ = endWait(group);
       } catch (RuntimeException e) {
         String cause = "Cannot join shard group '%s': %s".formatted(group.name(), e.getMessage());
         System.getLogger(PerShard.class.getName()).log(Level.ERROR, cause);

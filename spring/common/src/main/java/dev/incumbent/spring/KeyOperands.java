@@ -22,7 +22,7 @@ final class KeyOperands extends StandardTypeConverter {
   KeyOperands(StandardEvaluationContext context) {
     context.setTypeConverter(this);
     context.addMethodResolver(
-        (unused, target, method, arguments) -> {
+        (_, target, method, arguments) -> {
           if (method.equals("toString")) {
             types.add(target.getClass());
             addIfBoxed(target);

@@ -94,7 +94,7 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
         elections.registerUnfenced();
       }
       if (AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class)) {
-        var unused = locks.register(method);
+        var _ = locks.register(method);
         // So that the coordinator is closed after this bean and its users.
         beans.registerDependentBean("incumbentClusterLocks", beanName);
       }

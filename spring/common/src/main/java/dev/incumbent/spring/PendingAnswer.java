@@ -52,7 +52,7 @@ final class PendingAnswer {
     try {
       // The first check keeps a leader's calls out of the monitor.
       while (!isAnswered() && isAwaited()) {
-        var unused = answered.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        var _ = answered.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -109,7 +109,7 @@ final class PerShardMethod {
   void invoke(ProxyMethodInvocation invocation) throws Throwable {
     if (method.schedule() == Schedule.NONE && method.catchUp() == CatchUp.NEVER) {
       // The application's own code needs the shards, which ends a default wait for readiness.
-      var unused = shards.awaitOwner(0, Duration.ZERO);
+      var _ = shards.awaitOwner(0, Duration.ZERO);
     }
     callers.check(shards.owned().size());
     Call call = new Call(invocation);
@@ -263,7 +263,7 @@ final class PerShardMethod {
       running.add(run);
       try (var view = HAS_SPRING_JDBC ? new OpenView(invocation.getArguments()) : null;
           var connections = new BodyConnections()) {
-        Object unused = connections.finish(invocation.invocableClone().proceed());
+        var _ = connections.finish(invocation.invocableClone().proceed());
         if (view != null) {
           view.finish(shard);
         }

@@ -106,7 +106,7 @@ final class RejectedRecordHandler implements CommonErrorHandler {
       Consumer<?, ?> consumer,
       MessageListenerContainer container,
       Runnable listener) {
-    var unused =
+    var _ =
         guardBatch(
             error,
             batch,

@@ -20,6 +20,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * still use the pool that the fence has replaced. Spring finds a transaction by its data source. So
  * the managers move to the fence, and their transactions are bound to the pool too.
  */
+@SuppressWarnings("ReferenceEquality")
 record ReplacedTarget(DataSource pool, DataSource fenced) implements TransactionExecutionListener {
   private static final boolean HAS_JPA =
       ComponentControl.isPresent("org.springframework.orm.jpa.JpaTransactionManager");

@@ -69,7 +69,7 @@ final class ShardListeners implements SmartInitializingSingleton {
 
   @Override
   public void afterSingletonsInstantiated() {
-    var unused = byGroup.obtain();
+    var _ = byGroup.obtain();
   }
 
   private Map<String, ShardListener> resolve(ListableBeanFactory beans, Set<String> groups) {

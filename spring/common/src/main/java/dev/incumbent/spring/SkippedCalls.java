@@ -115,7 +115,7 @@ final class SkippedCalls {
         // The thread that notices the election may be doing other work.
         CurrentLeadership.runDetached(
             () -> {
-              var unused = jobs.orElseThrow().schedule(call, Instant.now());
+              var _ = jobs.orElseThrow().schedule(call, Instant.now());
             });
       }
     } catch (RejectedExecutionException e) {

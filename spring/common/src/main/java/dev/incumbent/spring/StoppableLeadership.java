@@ -32,7 +32,7 @@ final class StoppableLeadership extends ForwardingLeadership {
 
   StoppableLeadership(Leadership granted) {
     super(granted);
-    var unused = granted.stopSignal().asStage().thenAccept(this::publish);
+    var _ = granted.stopSignal().asStage().thenAccept(this::publish);
   }
 
   /** Sets the stop signal and rejects new calls. */
@@ -106,7 +106,7 @@ final class StoppableLeadership extends ForwardingLeadership {
         if (leftNanos <= 0) {
           return false;
         }
-        var unused =
+        var _ =
             stopped.await(Math.min(leftNanos, remaining().toNanos()), TimeUnit.NANOSECONDS);
       }
       return true;

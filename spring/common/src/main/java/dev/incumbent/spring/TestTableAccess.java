@@ -24,6 +24,7 @@ import org.springframework.util.ClassUtils;
  *
  * <p>The tables are looked up once, after the migrations. If there are none, this changes nothing.
  */
+@SuppressWarnings("ReferenceEquality")
 final class TestTableAccess {
   private static final String TEST_TRANSACTION =
       "org.springframework.test.context.transaction.TestTransaction";

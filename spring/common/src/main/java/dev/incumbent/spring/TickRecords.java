@@ -227,7 +227,7 @@ final class TickRecords {
 
   private void raiseMark(Leadership leadership, Instant to) {
     if (to.isAfter(mark)) {
-      var unused = ask(leadership, it -> it.recordRun(leadership, to));
+      var _ = ask(leadership, it -> it.recordRun(leadership, to));
       mark = to;
     }
   }

@@ -20,6 +20,7 @@ import org.springframework.util.ClassUtils;
  * managers use its target, so the fence must be below it. Spring finds a transaction by its data
  * source, so all users of that target must get the same fenced object, or some would autocommit.
  */
+@SuppressWarnings("ReferenceEquality")
 record TransactionAwareBean(ConfigurableListableBeanFactory beans, String name) {
   private static final Class<?> PROXY = TransactionAwareDataSourceProxy.class;
 

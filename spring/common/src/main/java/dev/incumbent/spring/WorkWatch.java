@@ -224,7 +224,7 @@ final class WorkWatch {
       if (!isSwitchedOff.getAsBoolean()) {
         vacantReads.set(0);
       } else if (checks % VACANCY_CHECKS == 0) {
-        var unused = duty.isVacant(coordinator).thenAccept(this::countVacancy);
+        var _ = duty.isVacant(coordinator).thenAccept(this::countVacancy);
       }
     }
 

@@ -140,7 +140,7 @@ public final class AgedElections {
     Coordinator replica = Coordinators.connect(uri, config.withSharedRenewals(false));
     replicas.addLast(replica);
     for (ElectionName election : ELECTIONS) {
-      var unused =
+      var _ =
           replica.campaign(
               CampaignConfig.of(election, new CandidateName(name)).build(),
               leadership -> leadership.stopSignal().await());

@@ -42,7 +42,7 @@ public final class ChangedLibrary extends ClassLoader {
   public static List<String> run(String name, Class<?> test, String method, String... arguments)
       throws ReflectiveOperationException {
     // The JVM searches for drivers once, and the other tests need those of their own loader.
-    var unused = DriverManager.getDrivers();
+    var _ = DriverManager.getDrivers();
     ClassLoader loader = new ChangedLibrary(test, name);
     Thread thread = Thread.currentThread();
     ClassLoader own = thread.getContextClassLoader();

@@ -55,7 +55,7 @@ public final class Leading {
   public static CompletableFuture<Leadership> lead(
       Coordinator coordinator, String candidate, Consumer<Leadership> started) {
     CompletableFuture<Leadership> first = new CompletableFuture<>();
-    Candidacy unused =
+    Candidacy _ =
         coordinator.campaign(
             CampaignConfig.of(ORDERS, new CandidateName(candidate)).build(),
             leadership -> {
@@ -69,7 +69,7 @@ public final class Leading {
   /** Campaigns, and returns a queue that receives every leadership. */
   public static BlockingQueue<Leadership> leaderships(Coordinator coordinator, String candidate) {
     BlockingQueue<Leadership> all = new LinkedBlockingQueue<>();
-    var unused = lead(coordinator, candidate, all::add);
+    var _ = lead(coordinator, candidate, all::add);
     return all;
   }
 

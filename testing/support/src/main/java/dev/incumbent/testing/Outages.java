@@ -49,7 +49,7 @@ public final class Outages {
   public static CompletableFuture<Leadership> lead(
       Coordinator client, String candidate, ConfirmingFence fence) {
     CompletableFuture<Leadership> first = new CompletableFuture<>();
-    var unused =
+    var _ =
         client.campaign(
             CampaignConfig.of(Leading.ORDERS, new CandidateName(candidate))
                 .fencedBy(fence)

@@ -94,7 +94,7 @@ public abstract class SharedRenewalsContract {
   private static CompletableFuture<Leadership> lead(
       Coordinator client, ElectionName election, String candidate) {
     CompletableFuture<Leadership> first = new CompletableFuture<>();
-    var unused =
+    var _ =
         client.campaign(
             CampaignConfig.of(election, new CandidateName(candidate)).build(),
             leadership -> {
@@ -107,7 +107,7 @@ public abstract class SharedRenewalsContract {
   /** Campaigns, and returns how long the leader is still valid when its successor starts. */
   protected static CompletableFuture<Duration> overlapWith(Leadership leader, Coordinator standby) {
     CompletableFuture<Duration> overlap = new CompletableFuture<>();
-    var unused =
+    var _ =
         standby.campaign(
             CampaignConfig.of(leader.election(), new CandidateName("standby")).build(),
             leadership -> {

@@ -38,7 +38,7 @@ final class CaDirectory implements AutoCloseable {
   /** Waits for the lock, and reads the CA. */
   static CaDirectory open(Path file) {
     // Reject any other file before creating a lock file beside it.
-    var unused = read(file);
+    var _ = read(file);
     try {
       FileChannel lock =
           FileChannel.open(

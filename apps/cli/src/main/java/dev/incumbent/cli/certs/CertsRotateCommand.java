@@ -69,7 +69,7 @@ public final class CertsRotateCommand implements Callable<Integer> {
 
   private int replaceNodeKey(CaDirectory directory) {
     // Fails if node.pem belongs to another CA.
-    var unused = directory.findNode();
+    var _ = directory.findNode();
     List<String> waiting = notReissued(directory);
     if (!waiting.isEmpty()) {
       throw CommandFailedException.badInput(

@@ -176,7 +176,7 @@ public final class DevCommand implements Runnable {
       for (int node = 0; node < cluster.size(); node++) {
         if (!stopping && !cluster.process(node).isAlive()) {
           options.output().note("node " + cluster.address(node) + " exited; restarting it");
-          var unused = cluster.start(node);
+          var _ = cluster.start(node);
         }
       }
     }

@@ -69,7 +69,7 @@ public final class ExporterCommand implements Callable<Integer> {
           new ElectionMonitor(coordinator, prefix, interval.plus(ElectionMonitor.SLOW_READ));
       HttpPages pages = http.serve(ElectionMetrics.pages(monitor, jobs, prefix));
       if (jobs.isPresent()) {
-        var unused =
+        var _ =
             timer.scheduleWithFixedDelay(
                 jobs.get()::refresh, 0, interval.toNanos(), TimeUnit.NANOSECONDS);
       }

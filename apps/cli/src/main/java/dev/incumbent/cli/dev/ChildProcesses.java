@@ -165,7 +165,7 @@ public final class ChildProcesses implements AutoCloseable {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     try {
       for (ChildProcess child : alive) {
-        var unused = child.awaitEnd(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+        var _ = child.awaitEnd(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -40,7 +40,7 @@ public final class TemporaryDirectory implements AutoCloseable {
   @Override
   public void close() {
     try {
-      Path unused = Files.walkFileTree(path, new Deletion());
+      var _ = Files.walkFileTree(path, new Deletion());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete " + path, e);
     }

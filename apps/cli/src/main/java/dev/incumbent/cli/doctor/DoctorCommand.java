@@ -97,7 +97,7 @@ public final class DoctorCommand implements Callable<Integer> {
             });
     Daemon.thread("incumbent-doctor", task).start();
     try {
-      var unused = task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
       return findings;
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException known

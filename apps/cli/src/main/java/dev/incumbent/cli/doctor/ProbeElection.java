@@ -79,7 +79,7 @@ final class ProbeElection {
             .build();
     try (Candidacy candidacy =
         coordinator.campaign(campaign, leadership -> lead(leadership, start))) {
-      var unused =
+      var _ =
           candidacy
               .finished()
               .whenComplete(
@@ -169,7 +169,7 @@ final class ProbeElection {
   /** Deletes the election, unless another probe is using it. That probe then deletes it. */
   void delete() throws InterruptedException {
     try {
-      Duration unused = repeat(() -> coordinator.elections().remove(NAME));
+      Duration _ = repeat(() -> coordinator.elections().remove(NAME));
     } catch (CompletionException e) {
       // The next probe reuses and deletes it.
     }

@@ -85,7 +85,7 @@ public final class ProtectedTables {
         verb + " " + table,
         true,
         connection -> {
-          SqlDialect unused = SqlDialect.of(connection);
+          var _ = SqlDialect.of(connection);
           connection.setAutoCommit(false);
           try (Statement statement = connection.createStatement()) {
             statement.execute("SET LOCAL lock_timeout = " + lockMillis);

@@ -84,7 +84,7 @@ public final class JobDatabase {
    */
   public Optional<JobSource> source() {
     if (url != null || user != null || schema != null) {
-      JobStore unused = store();
+      var _ = store();
     } else if (!isCoordinatorDatabase()) {
       return Optional.empty();
     }

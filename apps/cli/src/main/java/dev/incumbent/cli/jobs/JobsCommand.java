@@ -196,7 +196,7 @@ public final class JobsCommand {
 
     @Override
     public void run() {
-      JobInfo unused = database.read(store -> store.get(job));
+      JobInfo _ = database.read(store -> store.get(job));
       Instant skipped =
           database
               .write(store -> store.skipNext(job))
@@ -248,7 +248,7 @@ public final class JobsCommand {
       if (job == null) {
         pauseAll();
       } else {
-        JobInfo unused = database.read(store -> store.get(job));
+        JobInfo _ = database.read(store -> store.get(job));
         printPaused(job, true, database.write(it -> it.pause(job)));
       }
     }
@@ -341,7 +341,7 @@ public final class JobsCommand {
       Optional<CompletionException> missing = Optional.empty();
       for (String name : Stream.concat(Stream.of(job), more.stream()).toList()) {
         try {
-          JobInfo unused = database.read(store -> store.get(name));
+          JobInfo _ = database.read(store -> store.get(name));
           boolean changed =
               database.write(
                   store -> noCatchUp ? store.resumeWithoutCatchUp(name) : store.resume(name));
@@ -388,7 +388,7 @@ public final class JobsCommand {
 
     @Override
     public void run() {
-      JobInfo unused = database.read(store -> store.get(job));
+      JobInfo _ = database.read(store -> store.get(job));
       JsonObject object = new JsonObject();
       object.addProperty("job", job);
       boolean removed =

@@ -194,7 +194,7 @@ public final class CronRunner {
         return true;
       }
       long leftMillis = Duration.between(now, cursor.schedule().nextStart(now)).toMillis() + 1;
-      boolean unused =
+      var _ =
           stopping.await(Math.min(leftMillis, CLOCK_CHECK_MILLIS), TimeUnit.MILLISECONDS);
     }
     return false;

@@ -141,7 +141,7 @@ public final class LeaderCommandRunner {
     overdue.ifPresent(OverdueWatch::check);
     Observation watching = coordinator.elections().observe(List.of(config.election()), notices);
     try {
-      var unused =
+      var _ =
           candidacy
               .finished()
               .whenComplete(
@@ -245,7 +245,7 @@ public final class LeaderCommandRunner {
     @Override
     public void vacant() {
       if (config.repetition().isLimited() && !job.hasTurn()) {
-        var unused = runs.readElection().thenApply(runs::findSettled).thenAccept(this::cancelWait);
+        var _ = runs.readElection().thenApply(runs::findSettled).thenAccept(this::cancelWait);
       }
     }
 

@@ -52,7 +52,7 @@ final class PauseWatch implements ElectionObserver {
       return;
     }
     PauseWatch watch = new PauseWatch(coordinator.elections(), election, timer);
-    var unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             watch::observe, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
@@ -63,7 +63,7 @@ final class PauseWatch implements ElectionObserver {
 
   private void requestRepair() {
     wasPaused = false;
-    var unused =
+    var _ =
         elections
             .requestHandover(election, absentCandidate)
             .whenComplete(

@@ -134,23 +134,24 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
 
   @Override
   public void event(ElectionEvent event) {
-    if (event.kind() == ElectionEvent.Kind.GRANTED) {
-      leads(event.token().map(token -> new Leader(event.candidate(), token)));
-    } else if (event.kind() == ElectionEvent.Kind.ENDED) {
+    switch (event.kind()) {
+case GRANTED  -> leads(event.token().map(token -> new Leader(event.candidate(), token)));
+case ENDED  -> {
       leads(Optional.empty());
       if (event.reason().equals(Optional.of(EndReason.PROMOTION_FAILED))
           && event.candidate().equals(config.candidate())) {
         checkMissingFence();
       }
-    } else if (event.kind() == ElectionEvent.Kind.PROMOTED) {
-      config.fences().reset();
     }
+case PROMOTED  -> config.fences().reset();
+default -> {}
+}
   }
 
   /** A job exits, so that its scheduler reports it. A service waits for {@code fence retire}. */
   private void checkMissingFence() {
     if (config.isScheduled()) {
-      var unused =
+      var _ =
           coordinator
               .elections()
               .find(config.election(), Freshness.LINEARIZABLE)

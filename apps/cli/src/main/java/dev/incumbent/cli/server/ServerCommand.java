@@ -183,12 +183,12 @@ public final class ServerCommand implements Runnable {
       }
       output.answer(() -> ready(node), () -> object(node));
       node.rehearse();
-      var unused = node.stopped().toCompletableFuture().join();
+      var _ = node.stopped().toCompletableFuture().join();
     } catch (IllegalStateException e) {
       if (!stop.isAsked() && !node.isRemoved()) {
         throw e;
       }
-      var unused = node.stopped().toCompletableFuture().join();
+      var _ = node.stopped().toCompletableFuture().join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

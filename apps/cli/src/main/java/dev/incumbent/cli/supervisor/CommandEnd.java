@@ -61,18 +61,14 @@ public sealed interface CommandEnd {
       Function<? super NotStarted, ? extends T> notStarted,
       Function<? super Stuck, ? extends T> stuck,
       Function<? super Unsupervised, ? extends T> unsupervised) {
-    if (this instanceof Exited end) {
-      return exited.apply(end);
-    } else if (this instanceof Signalled end) {
-      return signalled.apply(end);
-    } else if (this instanceof NotExecuted end) {
-      return notExecuted.apply(end);
-    } else if (this instanceof NotStarted end) {
-      return notStarted.apply(end);
-    } else if (this instanceof Stuck end) {
-      return stuck.apply(end);
-    }
-    return unsupervised.apply((Unsupervised) this);
+return switch (this) {
+case Exited end -> exited.apply(end);
+case Signalled end -> signalled.apply(end);
+case NotExecuted end -> notExecuted.apply(end);
+case NotStarted end -> notStarted.apply(end);
+case Stuck end -> stuck.apply(end);
+case Unsupervised end -> unsupervised.apply(end);
+};
   }
 
   /**

@@ -208,7 +208,7 @@ public final class Supervisor implements AutoCloseable {
     long leftNanos = commands.deadlineNanos() - config.nanoClock().getAsLong();
     long boundNanos = Math.max(0, leftNanos) + SupervisorLoop.END_BOUND.multipliedBy(2).toNanos();
     try {
-      var unused = ended().get(boundNanos, TimeUnit.NANOSECONDS);
+      var _ = ended().get(boundNanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       // The watchdog still kills the command by its deadline.
       Thread.currentThread().interrupt();

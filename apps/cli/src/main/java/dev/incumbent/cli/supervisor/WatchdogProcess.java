@@ -105,7 +105,7 @@ record WatchdogProcess(Process process, WatchdogChannel channel, WatchdogClock c
     try (Selector selector = Selector.open()) {
       server.configureBlocking(false);
       server.register(selector, SelectionKey.OP_ACCEPT);
-      var unused = process.onExit().thenRun(selector::wakeup);
+      var _ = process.onExit().thenRun(selector::wakeup);
       selector.select(LAUNCH_BOUND.toMillis());
       SocketChannel socket = server.accept();
       if (socket == null) {

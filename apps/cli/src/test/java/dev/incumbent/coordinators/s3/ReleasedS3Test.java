@@ -34,6 +34,6 @@ final class ReleasedS3Test {
   }
 
   private static S3Bucket.Download download(JsonElement content) {
-    return new S3Bucket.Download("etag", Base64.getDecoder().decode(content.getAsString()));
+    return new S3Bucket.Download("etag", Base64.getDecoder().decode(content.getAsString()), false);
   }
 }

@@ -87,7 +87,7 @@ public record UserCommand(GamedayConfig config, Process process, File log) {
       process.destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
       // A background process whose parent has exited is only found by its group.
-      boolean unused = ProcessStopper.kill("KILL", "-" + process.pid());
+      var _ = ProcessStopper.kill("KILL", "-" + process.pid());
     }
   }
 

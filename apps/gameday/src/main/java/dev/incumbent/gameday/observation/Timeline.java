@@ -118,7 +118,7 @@ public final class Timeline implements ElectionObserver {
   /** Returns the first matching event, and waits for one if necessary. */
   public synchronized Optional<TimelineEvent> awaitEvent(
       Predicate<TimelineEvent> filter, Duration timeout) throws InterruptedException {
-    boolean unused = await(() -> events.stream().anyMatch(filter), timeout);
+    boolean _ = await(() -> events.stream().anyMatch(filter), timeout);
     return events.stream().filter(filter).findFirst();
   }
 
@@ -147,7 +147,7 @@ public final class Timeline implements ElectionObserver {
       leaderDown();
     }
     String summary = held.map(h -> "'" + h.candidate() + "' leads").orElse("no leader");
-    TimelineEvent unused =
+    TimelineEvent _ =
         add(
             TimelineEvent.Kind.RESYNC,
             held.map(h -> h.candidate().value()).orElse(""),
@@ -162,7 +162,7 @@ public final class Timeline implements ElectionObserver {
     trackHolder(event.kind(), candidate, token);
     String reason = event.reason().map(r -> ": " + EnumNames.of(r)).orElse("");
     if (event.kind() != ElectionEvent.Kind.UPDATED) {
-      TimelineEvent unused =
+      var _ =
           add(
               TimelineEvent.Kind.valueOf(event.kind().name()),
               candidate,
@@ -188,7 +188,7 @@ public final class Timeline implements ElectionObserver {
 
   @Override
   public void connected(boolean connected) {
-    TimelineEvent unused =
+    var _ =
         add(
             TimelineEvent.Kind.CONNECTION,
             "",

@@ -61,7 +61,7 @@ final class HandoverScenario implements ScenarioRun {
     ElectionView.Holder old = context.initial().holder();
     CandidateName to = new CandidateName(successor(context.initial()));
     long requestNanos = System.nanoTime();
-    FencingToken unused =
+    var _ =
         CoordinatorCalls.await(
             context.coordinator().elections().requestHandover(config.election(), to));
     context.mark(TimelineEvent.Kind.FAULT, old, "asked to hand over to '" + to + "'");

@@ -70,7 +70,7 @@ final class LeaderPauseScenario implements ScenarioRun {
                 Duration.ofMillis(old.ttlMillis()));
     if (ended.isPresent()) {
       context.mark(TimelineEvent.Kind.NOTE, old, "it lost the leadership during the pause");
-      boolean unused = context.awaitSuccessor(old, fault);
+      var _ = context.awaitSuccessor(old, fault);
     } else {
       String policy =
           old.revocation() == Revocation.AFTER_LEASE

@@ -125,7 +125,7 @@ final class PartitionScenario implements ScenarioRun {
           RuleResult.notJudged("L-2", "the partition ended before a write: raise --pause"));
     }
     while (!dropped.isDone()) {
-      boolean unused = probe.write("");
+      var _ = probe.write("");
       Thread.sleep(POLL_MILLIS);
     }
     context.rule(observer.result(CoordinatorCalls.await(dropped)));
@@ -160,7 +160,7 @@ final class PartitionScenario implements ScenarioRun {
       throws InterruptedException {
     long healed = System.nanoTime();
     while (System.nanoTime() - healed < config.timeout().toNanos()) {
-      boolean unused = probe.write("");
+      var _ = probe.write("");
       if (hasRejoined(context.coordinator().nodes(), node)) {
         context.measure("healToNodeBack", System.nanoTime() - healed);
         context

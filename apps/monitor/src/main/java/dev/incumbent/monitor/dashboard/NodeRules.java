@@ -25,7 +25,7 @@ final class NodeRules {
     Optional<ClusterSummary> cluster = ClusterSummary.of(reports);
     if (cluster.isEmpty()) {
       // The fault may be this host's, and the page already says that nothing can be read.
-      return found;
+      return List.of();
     }
     if (cluster.get().isMajorityLost()) {
       return List.of(lostMajority(cluster.get()));
@@ -63,7 +63,7 @@ final class NodeRules {
                           "member replace " + ShellWords.quote(address) + " <new-address>")));
     }
     found.sort(Comparator.comparing(Concern::kind));
-    return found;
+    return List.copyOf(found);
   }
 
   private static Concern lostMajority(ClusterSummary cluster) {

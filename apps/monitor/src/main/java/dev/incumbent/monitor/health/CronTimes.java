@@ -45,7 +45,7 @@ public record CronTimes(CronSchedule schedule, Instant start) implements JobSche
 
   private static boolean isZone(String id) {
     try {
-      var unused = ZoneId.of(id);
+      var _ = ZoneId.of(id);
       return true;
     } catch (DateTimeException e) {
       return false;

@@ -48,7 +48,7 @@ final class EarlyVotes {
   /** Called when this node may be about to start a term, which Ratis does not report. */
   void expectCampaign() {
     for (int i = 1; i <= CHECKS; i++) {
-      var unused = settings.timer().schedule(this::check, i * CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = settings.timer().schedule(this::check, i * CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -71,7 +71,7 @@ final class EarlyVotes {
       for (RaftPeer peer : node.getRaftConf().getCurrentPeers()) {
         if (!peer.getId().equals(node.getId())) {
           header.setReplyId(peer.getId().toByteString());
-          var unused = sender.send(request.build());
+          var _ = sender.send(request.build());
         }
       }
     } catch (IOException e) {

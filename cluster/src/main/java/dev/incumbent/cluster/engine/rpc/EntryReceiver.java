@@ -86,7 +86,7 @@ final class EntryReceiver {
     }
     return taken
         .whenComplete((reply, error) -> end(batch))
-        .thenCombine(before, (reply, unused) -> reply)
+        .thenCombine(before, (reply, _) -> reply)
         .thenCompose(reply -> flushed(log, last, reply));
   }
 
@@ -193,7 +193,7 @@ final class EntryReceiver {
           && !included.equals(own)
           && log.getLastCommittedIndex() < included.getIndex()) {
         sent = following(sent, false);
-        var unused =
+        var _ =
             server.installSnapshot(
                 sent.toBuilder()
                     .setLastRaftConfigurationLogEntryProto(configuration.get())

@@ -52,7 +52,7 @@ final class PeerAuthenticator implements AutoCloseable {
           ? secure(socket, handshake(socket, first, ticket))
           : plain(socket, first);
     } finally {
-      var unused = ticket.release();
+      var _ = ticket.release();
     }
   }
 
@@ -82,7 +82,7 @@ final class PeerAuthenticator implements AutoCloseable {
 
   private PeerConnection secure(SocketChannel socket, TlsChannel tls) throws IOException {
     try {
-      var unused = security.authenticate(tls, true, why -> PeerSockets.closeQuietly(socket));
+      var _ = security.authenticate(tls, true, why -> PeerSockets.closeQuietly(socket));
       return PeerConnection.of(socket, tls);
     } catch (SSLException e) {
       PeerFrame.failure(PeerFrame.NO_CALL, e.getMessage()).writeTo(tls);

@@ -107,7 +107,7 @@ final class PeerConversation implements Runnable {
   }
 
   private void append(PeerFrame request) throws IOException {
-    var unused =
+    var _ =
         server
             .appendEntriesAsync(AppendEntriesRequestProto.parseFrom(request.body()))
             .thenApply(this::synced)

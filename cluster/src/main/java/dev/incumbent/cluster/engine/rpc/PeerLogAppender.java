@@ -160,7 +160,7 @@ final class PeerLogAppender extends LogAppenderBase {
         waitMillis = 1; // Ratis does not report the flush that entries may wait for.
       }
       getLeaderState().checkHealth(getFollower());
-      var unused = wake.tryAcquire(Math.max(waitMillis, 1), TimeUnit.MILLISECONDS);
+      var _ = wake.tryAcquire(Math.max(waitMillis, 1), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -288,7 +288,7 @@ final class PeerLogAppender extends LogAppenderBase {
     }
     Timestamp sent = Timestamp.currentTime();
     getFollower().updateLastRpcSendTime(heartbeat);
-    var unused =
+    var _ =
         rpc()
             .append(request)
             .whenComplete(

@@ -39,6 +39,7 @@ import org.apache.ratis.util.PeerProxyMap;
  * <p>Threads: called on Ratis threads. A request blocks until its reply, except for {@link
  * #append}.
  */
+@SuppressWarnings("ReferenceEquality")
 final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerLines>> {
 
   /**

@@ -88,7 +88,7 @@ final class TransitionVoting {
           pause
               ? LeaderElectionManagementRequest.newPause(clientId, node.getId(), group, 0)
               : LeaderElectionManagementRequest.newResume(clientId, node.getId(), group, 0);
-      var unused = server.leaderElectionManagementAsync(request).join();
+      var _ = server.leaderElectionManagementAsync(request).join();
       paused = pause;
     }
   }
@@ -156,7 +156,7 @@ final class TransitionVoting {
     if (request.getCandidateTerm() > term) {
       RaftPeerId leader =
           Objects.requireNonNullElse(node.getInfo().getLeaderId(), candidate(request));
-      var unused =
+      var _ =
           server.appendEntries(
               AppendEntriesRequestProto.newBuilder()
                   .setServerRequest(

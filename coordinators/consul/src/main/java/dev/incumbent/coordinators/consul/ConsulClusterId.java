@@ -53,7 +53,7 @@ final class ConsulClusterId {
 
   /** Reads the key and ignores its value. */
   void ping(CallDeadline limit) {
-    Reply unused = agent.read(key, ConsulAgent.CONSISTENT + "&raw", limit);
+    var _ = agent.read(key, ConsulAgent.CONSISTENT + "&raw", limit);
   }
 
   /** Calls {@link #requireInPlace}, unless it succeeded recently. */
@@ -70,7 +70,7 @@ final class ConsulClusterId {
    */
   void requireInPlace(CallDeadline limit) {
     checkAtNanos = System.nanoTime();
-    var unused = id.verify(() -> read(limit), () -> ofRecords(limit), it -> create(it, limit));
+    var _ = id.verify(() -> read(limit), () -> ofRecords(limit), it -> create(it, limit));
     checkAtNanos = System.nanoTime() + CHECK_EVERY.toNanos();
   }
 

@@ -83,7 +83,7 @@ final class ConsulLeaseStore implements LeaseStore {
 
   @Override
   public BackendReport inspect() {
-    var unused = clusterId();
+    var _ = clusterId();
     return BackendReport.unknown(
         "Make sure that the Consul servers do not run with -dev, which keeps nothing on disk.");
   }
@@ -208,7 +208,7 @@ final class ConsulLeaseStore implements LeaseStore {
     List<ElectionName> names = keys.list(agent, prefix, deadline);
     if (names.isEmpty()) {
       // A listing silently omits the keys that the token may not read, but a read is denied.
-      Reply unused = agent.read(keys.beginning(prefix) + "any", ConsulAgent.CONSISTENT, deadline);
+      var _ = agent.read(keys.beginning(prefix) + "any", ConsulAgent.CONSISTENT, deadline);
     }
     return names.stream()
         .filter(it -> it.value().startsWith(prefix) && it.value().compareTo(after) > 0)

@@ -119,7 +119,7 @@ final class DynamoLeaseStore implements LeaseStore {
   @Override
   public BackendReport inspect() {
     try {
-      var unused = verifyClusterId();
+      var _ = verifyClusterId();
     } catch (StoreDeniedException e) {
       // From this method, a denial would mean that the login was rejected.
       throw DynamoTable.isAboutTable(e)
@@ -177,7 +177,7 @@ final class DynamoLeaseStore implements LeaseStore {
     if (home.isEmpty()
         && isCandidatesGrant(election, next)
         && !storeId(cluster, Optional.of(region), Map.of(CLUSTER, fromS(cluster), HOME, DynamoTable.ABSENT))) {
-      var unused = verifyClusterId();
+      var _ = verifyClusterId();
     }
     String owner = home.orElse(region);
     if (!owner.equals(region)) {
@@ -216,7 +216,7 @@ final class DynamoLeaseStore implements LeaseStore {
     Optional<StoredRecord> found =
         inKnownTable(() -> table.get(ELECTIONS + election.value())).map(it -> decode(it, cluster));
     if (found.isEmpty()) {
-      var unused = verifyClusterId();
+      var _ = verifyClusterId();
     }
     return found;
   }
@@ -279,7 +279,7 @@ final class DynamoLeaseStore implements LeaseStore {
         ifVersion == 0 ? Map.of() : Map.of(CLUSTER, cluster, VERSION, number(ifVersion));
     boolean written = inKnownTable(() -> table.put(ELECTIONS + election.value(), item, expected));
     if (!written && ifVersion != 0) {
-      var unused = verifyClusterId();
+      var _ = verifyClusterId();
     } else if (written && checks) {
       checked.add(grant);
     }
@@ -323,7 +323,7 @@ final class DynamoLeaseStore implements LeaseStore {
 
   @Override
   public void ping() {
-    var unused = verifyClusterId();
+    var _ = verifyClusterId();
   }
 
   @Override

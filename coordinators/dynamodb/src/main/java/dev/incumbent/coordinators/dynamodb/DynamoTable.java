@@ -197,7 +197,7 @@ final class DynamoTable implements AutoCloseable {
   private <T> T call(boolean writes, Function<DynamoDbClient, T> request) {
     try {
       // The SDK would report this like a lost connection. Remote credentials are cached.
-      var unused = lookups.found(credentials.resolveCredentials());
+      var _ = lookups.found(credentials.resolveCredentials());
     } catch (RuntimeException e) {
       if (!(e instanceof AwsServiceException sts && sts.statusCode() == 403)) {
         lookups.failed(e);

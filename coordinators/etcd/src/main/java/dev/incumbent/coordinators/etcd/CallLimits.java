@@ -63,7 +63,7 @@ final class CallLimits implements ClientInterceptor {
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
     if (method.getType() == MethodType.BIDI_STREAMING) {
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-        /** jetcd 0.8.5 closes a watch in this way, after which etcd would keep its stream open. */
+        /* jetcd 0.8.5 closes a watch in this way, after which etcd would keep its stream open. */
         @Override
         public void halfClose() {
           cancel("the watch is closed", null);

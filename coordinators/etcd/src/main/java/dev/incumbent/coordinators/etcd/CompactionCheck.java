@@ -101,7 +101,7 @@ final class CompactionCheck {
 
   /** Starts a check if one is due. A check that fails is not repeated before the next is due. */
   void afterWrite(long revision) {
-    var unused = startIfDue(revision);
+    var _ = startIfDue(revision);
   }
 
   private synchronized CompletableFuture<Boolean> startIfDue(long revision) {
@@ -211,7 +211,7 @@ final class CompactionCheck {
   }
 
   private void recheck() {
-    var unused =
+    var _ =
         connection
             .commit(txn -> txn.Then(Op.get(key, GetOption.DEFAULT)))
             .thenCompose(response -> check(response.getHeader().getRevision()))

@@ -107,7 +107,7 @@ final class EtcdConnection implements AutoCloseable {
 
   /** Runs {@code work} after the delay, even if the connection is closed in the meantime. */
   void later(Runnable work, Duration delay) {
-    ScheduledFuture<?> unused = timer.schedule(work, delay.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(work, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Sends a transaction. The future fails with etcd's status or a connection error. */

@@ -163,7 +163,7 @@ final class EtcdLogin implements ClientInterceptor {
     public void applyRequestMetadata(RequestInfo info, Executor executor, MetadataApplier applier) {
       CompletableFuture<String> login = token(channel);
       used = Optional.of(login);
-      var unused =
+      var _ =
           login.whenComplete(
               (token, failure) -> {
                 if (failure == null) {

@@ -438,7 +438,7 @@ final class ConnectionPool {
    * borrower.
    */
   static void endUsed(Connection connection, boolean borrowed) {
-    boolean unused = DriverConnections.abort(connection);
+    var _ = DriverConnections.abort(connection);
     if (!borrowed) {
       DriverConnections.discard(connection);
     }

@@ -63,7 +63,7 @@ final class PoolCheck {
       connection.setAutoCommit(true);
       dialect.prepareBorrowed(connection, timeouts);
       if (!ApplicationPool.isReadOnlyByDefault(connection)) {
-        boolean unused = pool.renew(failed, () -> {});
+        boolean _ = pool.renew(failed, () -> {});
       }
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.DEBUG, "A new connection is no better than the pool's", e);

@@ -130,15 +130,16 @@ final class SqliteStoreDialect implements StoreDialect {
       statement.execute("PRAGMA schema_version");
     } catch (SQLException | LinkageError e) {
       int code = e instanceof SQLException failure ? failure.getErrorCode() : 0;
-      if (code == NOT_A_DATABASE) {
-        throw JdbcAddress.refused(address.label(), "the file is not a SQLite database");
-      } else if (code == CANNOT_OPEN) {
-        throw JdbcAddress.refused(address.label(), "it cannot be opened (" + e.getMessage() + ")");
-      } else if (code == 0) {
+      switch (code) {
+case NOT_A_DATABASE  -> throw JdbcAddress.refused(address.label(), "the file is not a SQLite database");
+case CANNOT_OPEN  -> throw JdbcAddress.refused(address.label(), "it cannot be opened (" + e.getMessage() + ")");
+case 0  -> {
         Throwable cause = e.getCause() == null ? e : e.getCause();
         throw JdbcAddress.refused(
             address.label(), "the SQLite driver does not work on this system (" + cause + ")");
       }
+default -> {}
+}
       // The file is locked temporarily.
     }
   }

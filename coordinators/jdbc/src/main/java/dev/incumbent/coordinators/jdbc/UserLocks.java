@@ -150,7 +150,7 @@ final class UserLocks extends SessionLocks {
   /** Returns false once the store is closed. */
   private boolean awaitNextCheck() throws InterruptedException {
     if (dedicated.staysOpenFor(CHECK_MILLIS) && isIdle) {
-      boolean unused = wakeUps.tryAcquire(IDLE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = wakeUps.tryAcquire(IDLE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
     return dedicated.staysOpenFor(0);
   }

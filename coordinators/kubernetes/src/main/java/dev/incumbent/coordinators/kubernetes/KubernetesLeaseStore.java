@@ -102,7 +102,7 @@ final class KubernetesLeaseStore implements LeaseStore {
 
   @Override
   public BackendReport inspect() {
-    var unused = clusterId();
+    var _ = clusterId();
     return BackendReport.unknown(
         "Make sure that the API server's etcd does not run with --unsafe-no-fsync.");
   }
@@ -305,7 +305,7 @@ final class KubernetesLeaseStore implements LeaseStore {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     Runnable tell = () -> answer.complete(done);
     if (waits) {
-      var unused = timer.schedule(tell, callTimeout.toMillis() / 2, TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(tell, callTimeout.toMillis() / 2, TimeUnit.MILLISECONDS);
     } else {
       tell.run();
     }
@@ -319,7 +319,7 @@ final class KubernetesLeaseStore implements LeaseStore {
 
   @Override
   public void ping() {
-    Optional<Lease> unused = api.get(LeaseNames.COORDINATOR);
+    var _ = api.get(LeaseNames.COORDINATOR);
   }
 
   @Override

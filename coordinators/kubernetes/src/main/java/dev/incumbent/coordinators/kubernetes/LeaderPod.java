@@ -90,7 +90,7 @@ final class LeaderPod {
   }
 
   private void lookAgainLater() {
-    ScheduledFuture<?> unused =
+    ScheduledFuture<?> _ =
         thread.schedule(this::lookAgain, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
   }
 

@@ -132,7 +132,7 @@ final class MongoLeaseStore implements LeaseStore {
   @Override
   public BackendReport inspect() {
     try {
-      var unused = verifyClusterId();
+      var _ = verifyClusterId();
     } catch (StoreDeniedException e) {
       // From this method, a denial would mean that the login was rejected.
       throw connection.isStandalone() && !(e.getCause() instanceof MongoSecurityException)
@@ -160,7 +160,7 @@ final class MongoLeaseStore implements LeaseStore {
     Optional<StoredRecord> found =
         reading(() -> find(eq(ID, election.value())).map(it -> decode(it, cluster)));
     if (found.isEmpty()) {
-      var unused = verifyClusterId();
+      var _ = verifyClusterId();
     }
     return found;
   }
@@ -207,7 +207,7 @@ final class MongoLeaseStore implements LeaseStore {
       throw new OutcomeUnknownException(Failure.of(FailureCode.OUTCOME_UNKNOWN, message), e);
     }
     if (!written && ifVersion != 0) {
-      var unused = verifyClusterId();
+      var _ = verifyClusterId();
     }
     return written;
   }
@@ -255,7 +255,7 @@ final class MongoLeaseStore implements LeaseStore {
 
   @Override
   public void ping() {
-    var unused = verifyClusterId();
+    var _ = verifyClusterId();
   }
 
   @Override

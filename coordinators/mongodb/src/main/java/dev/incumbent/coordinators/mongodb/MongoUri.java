@@ -63,7 +63,7 @@ final class MongoUri {
 
   /** Contacts neither DNS nor a server. */
   MongoUri(CoordinatorUri uri, Map<String, String> environment, Duration timeout) {
-    var unused = uri.toUri("MongoDB URI");
+    var _ = uri.toUri("MongoDB URI");
     this.uri = uri;
     this.timeout = timeout;
     boolean hasOnlyUser = uri.userInfo().filter(it -> it.password().isEmpty()).isPresent();

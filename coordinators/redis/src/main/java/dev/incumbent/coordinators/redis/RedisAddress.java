@@ -106,7 +106,7 @@ public final class RedisAddress {
    * @throws IllegalArgumentException if any of them is invalid
    */
   public static RedisAddress of(String what, CoordinatorUri uri, Map<String, String> environment) {
-    var unused = uri.toUri(what);
+    var _ = uri.toUri(what);
     try {
       return new RedisAddress(uri, environment);
     } catch (IllegalArgumentException e) {

@@ -94,7 +94,7 @@ public final class RedisConnections implements AutoCloseable {
     request.addAll(arguments);
     Runnable requireTime =
         () -> {
-          var unused = timeout.get();
+          var _ = timeout.get();
           if (write.filter(WriteDeadline::hasPassed).isPresent()) {
             throw RedisErrors.unavailable(address, "no time is left; nothing was written");
           }
@@ -213,7 +213,7 @@ public final class RedisConnections implements AutoCloseable {
 
   private void select(RedisLink link, long deadlineNanos) {
     try {
-      var unused = link.send(deadlineNanos, "SELECT", List.of(address.database()));
+      var _ = link.send(deadlineNanos, "SELECT", List.of(address.database()));
     } catch (JedisDataException e) {
       throw RedisErrors.codeOf(e).equals("ERR")
           ? RedisErrors.denied(

@@ -142,7 +142,7 @@ final class RedisLeaseStore implements LeaseStore, ForgetfulStore {
 
   @Override
   public BackendReport inspect() {
-    var unused = clusterId();
+    var _ = clusterId();
     return new RedisInfo(address, connections.read(timeout, "INFO")).report(syncsEveryWrite());
   }
 
@@ -164,7 +164,7 @@ final class RedisLeaseStore implements LeaseStore, ForgetfulStore {
 
   @Override
   public Sighting sight(ElectionName election) {
-    var unused = clusterId();
+    var _ = clusterId();
     List<?> reply = run(READ, List.of(idKey(), recordKey(election)), knownServer);
     requireSameId(text(reply.get(0)));
     Optional<String> server = Optional.of(text(reply.get(1)));
@@ -271,7 +271,7 @@ final class RedisLeaseStore implements LeaseStore, ForgetfulStore {
     long deadlineNanos = RedisLink.deadlineAfter(timeout);
     try (RedisLink link = loop.own(new RedisLink(connections.primary(deadlineNanos)))) {
       link.open(address, address.login(), deadlineNanos);
-      var unused = link.send(deadlineNanos, "SUBSCRIBE", List.of(channel()));
+      var _ = link.send(deadlineNanos, "SUBSCRIBE", List.of(channel()));
       while (link.server().equals(connections.primary(System.nanoTime()))) {
         List<String> message = texts(link.receive(RedisLink.deadlineAfter(MAX_SILENCE)));
         changed.accept(new ElectionName(message.get(2)));

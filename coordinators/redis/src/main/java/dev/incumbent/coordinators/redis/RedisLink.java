@@ -68,7 +68,7 @@ final class RedisLink implements AutoCloseable {
       return;
     }
     try {
-      var unused = send(deadlineNanos, "AUTH", arguments);
+      var _ = send(deadlineNanos, "AUTH", arguments);
     } catch (JedisDataException e) {
       throw RedisErrors.ofLogin(address, login, e);
     }

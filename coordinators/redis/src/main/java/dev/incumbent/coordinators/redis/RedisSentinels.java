@@ -125,7 +125,7 @@ final class RedisSentinels implements AutoCloseable {
     }
     failures.remove(index);
     answers.put(index, answer);
-    Primary newest = Collections.max(answers.values(), Comparator.comparing(Primary::epoch));
+    Primary newest = Collections.max(answers.values(), Comparator.comparingLong(Primary::epoch));
     if (answers.size() == loops.size()
         || newest.epoch() >= primary.map(Primary::epoch).orElse(0L)) {
       primary = Optional.of(newest);

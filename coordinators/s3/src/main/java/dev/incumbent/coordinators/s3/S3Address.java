@@ -49,7 +49,7 @@ public record S3Address(
    * @throws IllegalArgumentException if it is invalid; the message contains no secret
    */
   public static S3Address of(CoordinatorUri uri, Map<String, String> environment) {
-    var unused = uri.toUri("S3 URI");
+    var _ = uri.toUri("S3 URI");
     Matcher form = FORM.matcher(uri.withoutUserInfo());
     if (!form.matches()) {
       throw invalid(uri, "expected s3://BUCKET/PATH[?region=REGION][&endpoint=URL]");

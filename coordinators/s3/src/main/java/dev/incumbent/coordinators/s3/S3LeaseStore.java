@@ -102,7 +102,7 @@ final class S3LeaseStore implements LeaseStore {
     // Use a separate client, because the losers of a race can exceed the call timeout.
     try (S3Bucket patient = S3Bucket.open(address, S3AtomicityProbe.TIMEOUT)) {
       // Also loads the SDK, which can take longer than a call on a busy host.
-      var unused = patient.get(idKey, 1, () -> call.multipliedBy(2));
+      var _ = patient.get(idKey, 1, () -> call.multipliedBy(2));
       BackendReport.Atomicity atomicity = new S3AtomicityProbe(patient, prefix).run();
       // A server that is not atomic can create two ids, and that error would hide the cause.
       if (atomicity.atomic().orElse(true)) {
@@ -144,7 +144,7 @@ final class S3LeaseStore implements LeaseStore {
 
   private void requireOriginal(Optional<Found> current, Supplier<Duration> timeLeft) {
     if (isReplica || current.filter(Found::isReplica).isPresent()) {
-      var unused = verifyId(timeLeft);
+      var _ = verifyId(timeLeft);
     }
     rejectReplica();
   }
@@ -203,7 +203,7 @@ final class S3LeaseStore implements LeaseStore {
   private Optional<Found> find(ElectionName election, Supplier<Duration> timeLeft) {
     String key = keys.of(election);
     Optional<Found> found = get(key, timeLeft, S3LeaseStore::parse);
-    var unused =
+    var _ =
         found.isPresent()
             ? requireId(clusterId(timeLeft), key, found.get().cluster())
             : verifyId(timeLeft);
@@ -289,7 +289,7 @@ final class S3LeaseStore implements LeaseStore {
   /** A GET, because a listing is billed like a PUT. */
   @Override
   public void ping() {
-    var unused = verifyId(startCall());
+    var _ = verifyId(startCall());
   }
 
   @Override

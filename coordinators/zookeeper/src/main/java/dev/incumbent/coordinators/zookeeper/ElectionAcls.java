@@ -64,9 +64,9 @@ final class ElectionAcls {
     }
     // After a lost connection, the next write starts again.
     if (!before.isEmpty() && !before.equals(root)) {
-      var unused = updateAll(requests).exceptionally(e -> last.compareAndSet(root, before));
+      var _ = updateAll(requests).exceptionally(e -> last.compareAndSet(root, before));
     } else if (checked.add(election)) {
-      var unused = update(requests, election).exceptionally(e -> checked.remove(election));
+      var _ = update(requests, election).exceptionally(e -> checked.remove(election));
     }
   }
 

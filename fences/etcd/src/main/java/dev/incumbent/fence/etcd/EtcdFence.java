@@ -115,7 +115,7 @@ public final class EtcdFence extends CompareAndSetFence {
    */
   public TxnResponse txn(
       WriterIdentity writer, List<Cmp> conditions, List<Op> then, List<Op> otherwise) {
-    var unused = writer.requireMillisLeft("nothing was written");
+    var _ = writer.requireMillisLeft("nothing was written");
     Cmp current = hasValue(claimedBy(writer));
     Cmp[] own = conditions.toArray(Cmp[]::new);
     // The outer Else also runs for a stale token, so the user's Else needs the check again.

@@ -170,7 +170,7 @@ public final class FileFence implements ContentFence {
   @Override
   public void rehearse() throws IOException {
     LocalFiles.requireLocal(directory.root());
-    var unused = directory.requireState();
+    var _ = directory.requireState();
   }
 
   LogAppender appender(GrantId grant, Path log) {

@@ -63,7 +63,7 @@ final class LocalFiles {
       return Optional.empty();
     }
     // Looking inside a directory triggers its automount.
-    var unused = Files.exists(existing.resolve("."));
+    var _ = Files.exists(existing.resolve("."));
     return mountedType(existing.toRealPath(), new String(Files.readAllBytes(MOUNTS), UTF_8));
   }
 
@@ -133,7 +133,7 @@ final class LocalFiles {
     } catch (DirectoryIteratorException e) {
       throw new IOException(e.getMessage(), e);
     }
-    return entries;
+    return List.copyOf(entries);
   }
 
   /** The matches of the entries whose whole name has the pattern. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Reports the writes of an unwrapped object to the open audits. It fences nothing, because the
  * audit must see what happens in production, where the caller has the driver's object itself.
  */
+@SuppressWarnings("ReferenceEquality")
 final class AuditedDriver implements InvocationHandler {
   private final Object driver;
   private final String prepared;

@@ -79,7 +79,7 @@ final class BorrowedConnection implements AutoCloseable {
       BorrowedConnection borrowed = of(watched.connection(), dialects, autocommit);
       borrowed.watched = watched;
       release = borrowed::close;
-      FenceDialect unused = dialects.of(borrowed.connection);
+      var _ = dialects.of(borrowed.connection);
       watched.identify();
       return borrowed;
     } catch (SQLException | RuntimeException | Error e) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: thread-safe.
  */
+@SuppressWarnings("ReferenceEquality")
 final class ClaimSurvey {
   private static final Logger LOG = System.getLogger(ClaimSurvey.class.getName());
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -63,7 +64,7 @@ final class ClaimSurvey {
       FenceDialect dialect = dialects.of(claims);
       changePrefix = dialect.changePrefix(claims);
       if (dialect.limitsIdling()) {
-        var unused = learnReach(claims);
+        var _ = learnReach(claims);
       }
       if (config.schema().isEmpty()) {
         claimedSchema = dialect.tableSchema(claims);
@@ -127,7 +128,7 @@ final class ClaimSurvey {
     if (reach == null && config.claims() == config.writes()) {
       // Another instance made the claim. Claims use this data source, so inspect this connection.
       if (probe(writes)) {
-        var unused = learnReach(writes);
+        var _ = learnReach(writes);
       } else {
         startRefresh();
       }
@@ -214,7 +215,7 @@ final class ClaimSurvey {
   /** After a credential rotation, the old user's result would time out healthy writers. */
   private void refreshReach() {
     try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
-      var unused = learnReach(claims.connection());
+      var _ = learnReach(claims.connection());
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.DEBUG, "The connection of a claim could not be examined", e);
     } finally {

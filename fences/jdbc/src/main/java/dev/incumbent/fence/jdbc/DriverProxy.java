@@ -20,6 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A proxy that forwards calls to a driver's object. */
+@SuppressWarnings("ReferenceEquality")
 final class DriverProxy {
   static final String HIKARI = "com.zaxxer.hikari.";
 

@@ -167,7 +167,7 @@ final class DriverSession {
             "Closing a connection whose wrapper ignored the rollback of a rejected transaction",
             reason);
         // Such a wrapper may unwrap only to the driver's connection, and not to the pool's.
-        boolean unused = ApplicationPool.evict(target.getMetaData().getConnection());
+        var _ = ApplicationPool.evict(target.getMetaData().getConnection());
         discard();
       }
     } catch (SQLException | RuntimeException e) {

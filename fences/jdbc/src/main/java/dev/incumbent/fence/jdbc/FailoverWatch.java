@@ -163,7 +163,7 @@ final class FailoverWatch {
   private void start() {
     if (!running.get()) {
       // If the thread cannot start and there is no client to retry, the next call retries.
-      boolean unused = ThreadStarts.tries(() -> ThreadStarts.soon(loopStart));
+      boolean _ = ThreadStarts.tries(() -> ThreadStarts.soon(loopStart));
     }
   }
 

@@ -150,7 +150,7 @@ final class FenceTable {
     if (read(connection, ANY_SCOPE).isEmpty()) {
       return false;
     }
-    boolean unused = insert(connection, prefix, scope, space);
+    var _ = insert(connection, prefix, scope, space);
     return true;
   }
 

@@ -157,7 +157,7 @@ final class H2FenceDialect implements FenceDialect {
 
   void requireAlive(Connection connection) throws SQLException {
     try {
-      int unused = sessionId(connection);
+      var _ = sessionId(connection);
     } catch (SQLException e) {
       throw new SQLException(
           "the session ended at about the time of the commit: " + e.getMessage(),

@@ -105,7 +105,7 @@ final class JtaEnlistment {
         return null;
       }
       // The pool enlists a connection when it is used.
-      boolean unused = pooled.getAutoCommit();
+      var _ = pooled.getAutoCommit();
       return context.invoke(managed);
     } catch (ReflectiveOperationException e) {
       throw new SQLException("The fence cannot identify the connection's JTA transaction.", e);

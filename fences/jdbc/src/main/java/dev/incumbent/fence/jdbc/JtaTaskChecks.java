@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: thread-safe. Each transaction is used by one thread at a time.
  */
+@SuppressWarnings("ReferenceEquality")
 final class JtaTaskChecks {
   private final DataSource pool;
   private final ElectionRows rows;
@@ -45,7 +46,6 @@ final class JtaTaskChecks {
   }
 
   /** Atomikos ends the branch of a connection that is closed, and MySQL cannot resume it. */
-  @SuppressWarnings("ReferenceEquality") // Atomikos' handle does not equal itself.
   void beforeClose(Connection connection) throws SQLException {
     if (open.isEmpty() || !DriverProxy.isOf("com.atomikos.", connection)) {
       return;

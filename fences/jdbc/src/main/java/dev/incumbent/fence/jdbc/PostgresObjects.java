@@ -16,6 +16,7 @@ import org.postgresql.largeobject.LargeObject;
 import org.postgresql.largeobject.LargeObjectManager;
 
 /** Fenced versions of the objects of PostgreSQL's driver. Requires that driver. */
+@SuppressWarnings("ReferenceEquality")
 final class PostgresObjects {
   /** The methods of {@link PGConnection} that cannot write. */
   private static final Set<String> PERMITTED =

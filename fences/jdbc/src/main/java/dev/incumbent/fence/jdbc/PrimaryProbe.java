@@ -61,7 +61,7 @@ final class PrimaryProbe {
     Finding found = askOrDiscard(source, false);
     if (found.mayTryAnother() && !pool.isKnown()) {
       // Draining is the only way to get a new connection from an unknown pool.
-      boolean unused = pool.renew(System.nanoTime(), () -> drain(source));
+      boolean _ = pool.renew(System.nanoTime(), () -> drain(source));
     }
     return found.primary();
   }
@@ -140,7 +140,7 @@ final class PrimaryProbe {
       statements.forEach(PrimaryProbe::cancel);
     } else if (!statements.isEmpty()
         && !(session.isPresent() && kill(connection, session.get(), source))) {
-      boolean unused = DriverConnections.abort(connection);
+      var _ = DriverConnections.abort(connection);
     }
   }
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: thread-safe.
  */
+@SuppressWarnings("ReferenceEquality")
 final class ReservedConnection {
   private static final Logger LOG = System.getLogger(ReservedConnection.class.getName());
   private static final int VALIDATION_SECONDS = 1;
@@ -112,7 +113,7 @@ final class ReservedConnection {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e.getCause());
     } catch (InterruptedException e) {
-      var unused = waiter.thenAccept(this::offer);
+      var _ = waiter.thenAccept(this::offer);
       throw e;
     }
   }
@@ -219,7 +220,7 @@ final class ReservedConnection {
       return;
     }
     DriverConnections.discard(connection);
-    boolean unused = FenceDatabase.tryExecute(threads, () -> fetch(List.of()));
+    boolean _ = FenceDatabase.tryExecute(threads, () -> fetch(List.of()));
   }
 
   private void renewUntilClosed(Duration renewal) {

@@ -105,7 +105,7 @@ final class StatementCalls implements InvocationHandler {
       connection.requireFenceable(sql);
       batch.writer = batch.writer == null ? writer : writer.with(batch.writer.all());
     }
-    Object unused = connection.pass(statement, method, args);
+    var _ = connection.pass(statement, method, args);
     batch.size++;
     if (args != null) {
       batch.commands.add(sql);

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: not thread-safe. A connection has one instance.
  */
+@SuppressWarnings("ReferenceEquality")
 final class StreamedQuery {
   private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
 

@@ -117,7 +117,7 @@ final class TaskStatement {
       for (String entry : isBatch() ? commands : List.<String>of()) {
         calls.statement.addBatch(entry);
       }
-      boolean unused = tasks.note("");
+      var _ = tasks.note("");
       return runUnchecked();
     }
   }

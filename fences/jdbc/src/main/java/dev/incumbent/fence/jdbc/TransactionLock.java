@@ -141,7 +141,7 @@ final class TransactionLock {
       }
     }
     for (ElectionRow row : taken) {
-      var unused =
+      var _ =
           row.fence().hold(watched, /* mayBeReadOnly= */ false, /* isOneStatement= */ true);
       row.fence().requireClaimVisible(target);
     }

@@ -97,7 +97,7 @@ final class UnnamedStatements {
 
   private static boolean isDriverThere() {
     try {
-      Class<?> unused =
+      var _ =
           Class.forName(
               "org.postgresql.PGStatement", false, UnnamedStatements.class.getClassLoader());
       return true;

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threads: thread-safe.
  */
+@SuppressWarnings("ReferenceEquality")
 final class WriterPoolProbe {
   /** The writers' pool may be exhausted, which must not stop a takeover. */
   private static final long PATIENCE_MILLIS = 1_000;
@@ -41,14 +42,14 @@ final class WriterPoolProbe {
     if (isDue()
         && dialects.of(writes) instanceof PostgresFenceDialect
         && probe.findDetaches(writes).isEmpty()) {
-      var unused = start();
+      var _ = start();
     }
   }
 
   /** Waits briefly for the result. Call it only on PostgreSQL. */
   void await() throws InterruptedException {
     if (isDue()) {
-      boolean unused = start().await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = start().await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -66,7 +67,7 @@ final class WriterPoolProbe {
 
   private void borrowAndProbe(CountDownLatch done) {
     try (BorrowedConnection writes = BorrowedConnection.of(config.writes(), dialects, true)) {
-      var unused = probe.findDetaches(writes.connection());
+      var _ = probe.findDetaches(writes.connection());
     } catch (SQLException | RuntimeException e) {
       System.getLogger(WriterPoolProbe.class.getName())
           .log(Level.DEBUG, "The writers' data source could not be examined", e);

@@ -101,7 +101,7 @@ final class FenceTopicChange {
    * The repeated entry changes nothing, but a read that includes it cannot be out of date.
    */
   void resume(WriterIdentity holder, Opener producer) throws InterruptedException {
-    var unused =
+    var _ =
         run(
             topic -> {
               FenceTopicView view = initialize(topic, producer, requireHeld(holder, read(topic)));

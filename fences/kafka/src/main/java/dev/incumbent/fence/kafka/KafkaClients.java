@@ -53,7 +53,7 @@ final class KafkaClients {
     producer.put("enable.idempotence", true);
     producer.putAll(settings);
     try {
-      var unused = new ProducerConfig(with(producer, Map.of(TRANSACTIONAL_ID, "validation")));
+      var _ = new ProducerConfig(with(producer, Map.of(TRANSACTIONAL_ID, "validation")));
     } catch (ConfigException e) {
       throw new IllegalArgumentException("the Kafka settings are invalid: " + e.getMessage(), e);
     }

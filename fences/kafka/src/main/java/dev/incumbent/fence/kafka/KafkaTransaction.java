@@ -109,14 +109,14 @@ public final class KafkaTransaction<K, V> {
     synchronized (interrupting) {
       call = Optional.empty();
       // The work's own cleanup must not see the watch's interrupt.
-      var unused = hasInterrupted && Thread.interrupted();
+      var _ = hasInterrupted && Thread.interrupted();
     }
     requireNotAborted();
   }
 
   private void requireNotAborted() {
     if (watch.hasAborted()) {
-      var unused = writer.requireMillisLeft("the transaction was not committed");
+      var _ = writer.requireMillisLeft("the transaction was not committed");
       String message = "the transaction was not committed: a send outlasted the work's drain bound";
       throw Failure.of(FailureCode.UNAVAILABLE, message).toException();
     }
@@ -132,7 +132,7 @@ public final class KafkaTransaction<K, V> {
     requireNotAborted();
     WriteDeadline deadline = WriteDeadline.ofLease(writer.remaining());
     while (true) {
-      var unused = writer.requireMillisLeft("the transaction was not committed");
+      var _ = writer.requireMillisLeft("the transaction was not committed");
       try {
         for (var next = sent.peek(); next != null; next = sent.peek()) {
           next.get(CHECK_EVERY_MILLIS, TimeUnit.MILLISECONDS);

@@ -216,7 +216,7 @@ final class FenceDocuments {
     for (BsonArray sessions : List.of(own, others)) {
       // An empty list would mean all sessions of this user.
       if (!sessions.isEmpty()) {
-        var unused = command(new BsonDocument("killSessions", sessions), millis);
+        var _ = command(new BsonDocument("killSessions", sessions), millis);
       }
     }
   }

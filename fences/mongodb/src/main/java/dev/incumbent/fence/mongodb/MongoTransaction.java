@@ -298,6 +298,6 @@ final class MongoTransaction<T> {
   }
 
   private void requireLease() {
-    var unused = writer.requireMillisLeft("the fenced transaction was not committed");
+    var _ = writer.requireMillisLeft("the fenced transaction was not committed");
   }
 }

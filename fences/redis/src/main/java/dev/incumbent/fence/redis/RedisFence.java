@@ -116,7 +116,7 @@ public final class RedisFence implements ContentFence {
     if (value.length > MAX_CONTENT_BYTES) {
       throw new IllegalArgumentException("the content is too large: the maximum is 16 MiB");
     }
-    var unused = as(writer).call("SET", name, value);
+    var _ = as(writer).call("SET", name, value);
   }
 
   @Override
@@ -174,7 +174,7 @@ public final class RedisFence implements ContentFence {
   /** Connects, and checks that the fence exists and that the server is suitable. */
   @Override
   public void rehearse() {
-    var unused = record.requireState(read(timeout));
+    var _ = record.requireState(read(timeout));
   }
 
   @Override

@@ -136,7 +136,7 @@ final class RedisFenceRecord {
     all.addAll(identity(writer));
     Supplier<Duration> limit =
         () -> {
-          var unused = writer.requireMillisLeft("nothing was sent");
+          var _ = writer.requireMillisLeft("nothing was sent");
           return writeTimeout;
         };
     return run(

@@ -168,7 +168,7 @@ public final class S3Fence implements ContentFence {
     S3Operation operation = object.start(atMost, claimant, "the fence was not claimed");
     try {
       object.verifyServer(operation);
-      var unused =
+      var _ =
           object.change(
               Part.ALL,
               operation,
@@ -205,7 +205,7 @@ public final class S3Fence implements ContentFence {
   /** Checks that the fence exists and that the server enforces conditions, and loads the SDK. */
   @Override
   public void rehearse() {
-    var unused = object.require(Part.HEADER, object.start());
+    var _ = object.require(Part.HEADER, object.start());
     // A waiting candidate repeats this, and a probe that was denied would be repeated with it.
     if (!probed) {
       object.verifyServer(object.start());

@@ -151,7 +151,7 @@ final class FenceRequests {
   /** Gives a node its parent's ACL in the background. A failure is ignored. */
   void updateAcl(String node, boolean isPrivate) {
     ZooKeeper session = session();
-    var unused =
+    var _ =
         InheritedAcl.of(session, InheritedAcl.parent(node), isPrivate)
             .thenCompose(acl -> acl.update(session, node));
   }
@@ -188,7 +188,7 @@ final class FenceRequests {
     requireFit(operations);
     if (!session().getState().isConnected()) {
       // A write that is queued while connecting would fail with an unknown outcome.
-      var unused = read(operations.get(0).getPath(), deadline);
+      var _ = read(operations.get(0).getPath(), deadline);
       if (deadline.hasPassed()) {
         throw unavailable("connecting took too long");
       }

@@ -147,7 +147,7 @@ public final class ZooKeeperFence extends CompareAndSetFence {
   }
 
   private FenceRequests.MultiReply send(WriterIdentity writer, List<Op> operations) {
-    var unused = writer.requireMillisLeft("nothing was written");
+    var _ = writer.requireMillisLeft("nothing was written");
     List<Op> all = new ArrayList<>();
     all.add(Op.check(marker(claimedBy(writer)), -1));
     all.addAll(operations);
@@ -220,7 +220,7 @@ public final class ZooKeeperFence extends CompareAndSetFence {
       missing.add(0, path.substring(0, end));
     }
     for (String parent : missing) {
-      var unused = createNode(parent, new byte[0], List.of(), atMost);
+      var _ = createNode(parent, new byte[0], List.of(), atMost);
     }
   }
 

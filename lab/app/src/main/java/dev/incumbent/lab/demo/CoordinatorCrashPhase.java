@@ -27,7 +27,7 @@ final class CoordinatorCrashPhase implements Phase {
       throws PhaseFailedException, InterruptedException {
     Figure figure = Figure.millis();
     for (int i = 0; i < TIMES; i++) {
-      DemoCluster.Leader unused = cluster.awaitWritingLeader("L-3");
+      DemoCluster.Leader _ = cluster.awaitWritingLeader("L-3");
       int node = cluster.awaitReadyNode("L-2");
       long killed = cluster.killNode(node);
       long acknowledged = cluster.awaitWrite("L-3").atNanos();

@@ -116,7 +116,7 @@ final class DemoCandidate implements LeaderTask {
     endReported.acquire();
     long token = leadership.token().value();
     reports.elected(process, election, token);
-    var unused =
+    var _ =
         leadership
             .stopSignal()
             .asStage()
@@ -179,7 +179,7 @@ final class DemoCandidate implements LeaderTask {
         () -> {
           reports.print("held " + leadership.token());
           try {
-            String unused = resumeSignals.take();
+            String _ = resumeSignals.take();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
@@ -244,7 +244,7 @@ final class DemoCandidate implements LeaderTask {
       LedgerTable.increment(connection, leadership.token().value(), value);
       beforeCommit.run();
       connection.commit();
-      var unused =
+      var _ =
           recordWrite(
               LedgerTable.STORAGE, leadership, value, startNanos, Outcome.OK, Optional.empty());
       return new WriteResult(Outcome.OK, "accepted");
@@ -258,7 +258,7 @@ final class DemoCandidate implements LeaderTask {
     boolean notApplied =
         failure instanceof IncumbentException error && error.code().surelyNotApplied();
     Outcome outcome = notApplied ? Outcome.REFUSED : Outcome.UNKNOWN;
-    var unused = recordWrite(storeName, leadership, value, startNanos, outcome, Optional.empty());
+    var _ = recordWrite(storeName, leadership, value, startNanos, outcome, Optional.empty());
     String text =
         failure instanceof IncumbentException error
             ? error.failure().message()
@@ -299,6 +299,6 @@ final class DemoCandidate implements LeaderTask {
    */
   void run(Coordinator coordinator, CandidateName candidate) throws InterruptedException {
     coordinator.campaign(campaign(candidate), this).finished().toCompletableFuture().join();
-    var unused = endReported.tryAcquire(END_CALLBACK_SECONDS, TimeUnit.SECONDS);
+    var _ = endReported.tryAcquire(END_CALLBACK_SECONDS, TimeUnit.SECONDS);
   }
 }

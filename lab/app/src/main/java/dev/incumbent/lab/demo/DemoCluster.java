@@ -113,7 +113,7 @@ final class DemoCluster implements AutoCloseable {
   /** Starts the coordinator and the database, and starts observing the election. */
   void open() throws InterruptedException, SQLException, PhaseFailedException {
     startServers();
-    var unused = awaitReadyNode("L-2");
+    var _ = awaitReadyNode("L-2");
     String id = liveness.await("a node to report the cluster id", "L-2", views::findClusterId);
     database.ledger().create(new TokenSpace(id, ELECTION));
     coordinator.elections().observe(List.of(ELECTION), CoordinatorEventRecorder.to(history));
@@ -289,7 +289,7 @@ final class DemoCluster implements AutoCloseable {
   void awaitCampaigning(CandidateProcess candidate)
       throws InterruptedException, PhaseFailedException {
     String name = candidate.process().substring(0, candidate.process().indexOf('.'));
-    boolean unused =
+    boolean _ =
         liveness.await(
             candidate.process() + " to be the only candidate with its name",
             "L-2",
@@ -343,7 +343,7 @@ final class DemoCluster implements AutoCloseable {
   void killCandidates() throws InterruptedException {
     for (int number : candidates.keySet()) {
       if (candidate(number).child().isAlive()) {
-        var unused = killCandidate(number);
+        var _ = killCandidate(number);
       }
     }
   }
@@ -387,7 +387,7 @@ final class DemoCluster implements AutoCloseable {
     for (int i = 0; i < down.size(); i++) {
       CompletableFuture<Void> readiness = ready.get(i);
       String node = "node " + (down.get(i) + 1);
-      boolean unused =
+      boolean _ =
           liveness.await(
               node + " to become ready",
               "L-2",
@@ -402,7 +402,7 @@ final class DemoCluster implements AutoCloseable {
   /** Waits until a node has applied what is committed now. */
   void awaitCaughtUp(int node) throws InterruptedException, PhaseFailedException {
     long committed = views.lastCommitted();
-    long unused =
+    long _ =
         liveness.await(
             "node " + (node + 1) + " to catch up",
             "L-2",
@@ -469,7 +469,7 @@ final class DemoCluster implements AutoCloseable {
     alive.forEach(c -> c.child().say("end"));
     try {
       for (CandidateProcess candidate : alive) {
-        boolean unused =
+        boolean _ =
             liveness.await(
                 candidate.process() + " to exit as requested",
                 "C-1",

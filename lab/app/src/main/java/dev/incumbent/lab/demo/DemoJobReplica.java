@@ -36,7 +36,7 @@ final class DemoJobReplica implements JobListener {
         FencedDataSource.of(JdbcConnectionPool.create(arguments[1], "sa", ""));
     try (Incumbent incumbent = Incumbent.connect(arguments[0]);
         Jobs jobs = Jobs.builder(incumbent, database).build()) {
-      var unused = jobs.observe(new DemoJobReplica());
+      var _ = jobs.observe(new DemoJobReplica());
       jobs.scheduleTransactional(
           JobDefinition.onRequest(job),
           (run, connection) -> {

@@ -25,7 +25,7 @@ final class ElectPhase implements Phase {
     cluster.killCandidates();
     long before = System.nanoTime();
     for (int number = 1; number <= DemoCluster.CANDIDATES; number++) {
-      var unused = cluster.startCandidate(number);
+      var _ = cluster.startCandidate(number);
     }
     DemoCluster.Leader leader = cluster.awaitCurrentLeader("L-2");
     narrator.print("c" + leader.number() + " leads with token " + leader.token());

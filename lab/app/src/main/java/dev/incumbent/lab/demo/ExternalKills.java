@@ -17,7 +17,7 @@ final class ExternalKills {
   private final BlockingQueue<ChildProcess> killed = new LinkedBlockingQueue<>();
 
   void watch(ChildProcess child) {
-    var unused =
+    var _ =
         child
             .onEnd()
             .thenRun(

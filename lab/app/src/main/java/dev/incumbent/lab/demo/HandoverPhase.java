@@ -119,7 +119,7 @@ final class HandoverPhase implements Phase {
   private static boolean request(DemoCluster cluster, int to) throws InterruptedException {
     CandidateName successor = new CandidateName("c" + to);
     try {
-      var unused =
+      var _ =
           RetriedRequest.await(
               () ->
                   cluster

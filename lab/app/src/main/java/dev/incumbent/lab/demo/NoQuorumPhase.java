@@ -83,7 +83,7 @@ final class NoQuorumPhase implements Phase {
     List<Integer> down = new ArrayList<>();
     for (int node = 0; node < cluster.cluster().size(); node++) {
       if (node != survivor) {
-        var unused = cluster.killNode(node);
+        var _ = cluster.killNode(node);
         down.add(node);
       }
     }
@@ -92,7 +92,7 @@ final class NoQuorumPhase implements Phase {
 
   private static void requireOnlyStaleReads(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
-    boolean unused =
+    boolean _ =
         cluster
             .liveness()
             .await(

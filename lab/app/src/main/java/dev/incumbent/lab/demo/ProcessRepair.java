@@ -54,7 +54,7 @@ final class ProcessRepair {
         child.signal("CONT");
         child.say("go");
       } else {
-        var unused = cluster.startCandidate(number);
+        var _ = cluster.startCandidate(number);
       }
     }
   }

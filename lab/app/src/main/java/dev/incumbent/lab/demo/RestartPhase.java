@@ -26,14 +26,14 @@ final class RestartPhase implements Phase {
     cluster.startServers();
     long ready = System.nanoTime();
     for (int number = 1; number <= DemoCluster.CANDIDATES; number++) {
-      var unused = cluster.startCandidate(number);
+      var _ = cluster.startCandidate(number);
     }
     // Any token ends the wait, so that a smaller one is reported as a violation, not as a timeout.
     DemoCluster.Leader next = cluster.awaitAnyLeader("S-1");
     if (next.token() <= old.token()) {
       throw new PhaseFailedException("S-1", next + " was elected after " + old);
     }
-    DemoCluster.Leader unused = cluster.awaitWritingLeader("L-2");
+    DemoCluster.Leader _ = cluster.awaitWritingLeader("L-2");
     narrator.print("c" + next.number() + " leads with token " + next.token());
     SortedMap<String, Figure> figures = new TreeMap<>();
     figures.put("startToNodesReady", Figure.millis(ready - startNanos));
@@ -44,7 +44,7 @@ final class RestartPhase implements Phase {
   private static void stopEverything(DemoCluster cluster) throws InterruptedException {
     cluster.killCandidates();
     for (int node = 0; node < cluster.cluster().size(); node++) {
-      var unused = cluster.killNode(node);
+      var _ = cluster.killNode(node);
     }
     cluster.database().stop();
     cluster.allDown();

@@ -130,6 +130,7 @@ final class TimelineCanvas {
     shapes.append(format(template, values)).append('\n');
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on this module's class path.
   static String format(String template, Object... values) {
     return String.format(Locale.ROOT, template, values);
   }

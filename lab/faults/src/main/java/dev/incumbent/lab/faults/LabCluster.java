@@ -238,7 +238,7 @@ public final class LabCluster {
 
   /** Waits, with a timeout, until a command is running. */
   void awaitCommand() throws InterruptedException {
-    LabProcess unused = runner();
+    var _ = runner();
   }
 
   private long lastHeartbeatNanos(LabProcess runner) {

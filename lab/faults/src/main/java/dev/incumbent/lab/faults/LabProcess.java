@@ -147,7 +147,7 @@ public final class LabProcess {
 
   /** Kills the process and returns its exit code. */
   public int crash() throws InterruptedException {
-    var unused = process.crash();
+    var _ = process.crash();
     if (!process.awaitEnd(KILL_TIMEOUT)) {
       throw new IllegalStateException(host + " has not ended after SIGKILL");
     }
@@ -180,7 +180,7 @@ public final class LabProcess {
   private void recordExit() {
     String name = incarnationName();
     recorder.killed(name);
-    var unused = process.onSilence().thenRun(() -> recorder.outputClosed(name));
+    var _ = process.onSilence().thenRun(() -> recorder.outputClosed(name));
   }
 
   /** Error messages quote this, because the log is deleted with the run's directory. */

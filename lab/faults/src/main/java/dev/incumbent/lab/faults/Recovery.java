@@ -48,7 +48,7 @@ record Recovery(RunRecorder recorder, Duration ttl) {
 
   /** Waits for the first write of a run. */
   void awaitFirstWrite() throws InterruptedException {
-    long unused = awaitWrite(LabProcess.START_TIMEOUT);
+    var _ = awaitWrite(LabProcess.START_TIMEOUT);
   }
 
   /**

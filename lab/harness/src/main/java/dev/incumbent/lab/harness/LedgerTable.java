@@ -61,7 +61,7 @@ public final class LedgerTable {
               + " (n BIGINT NOT NULL, token BIGINT NOT NULL, label VARCHAR(100) NOT NULL)");
     }
     fence.create();
-    var unused = fence.createScope(space);
+    var _ = fence.createScope(space);
   }
 
   /** Opens a connection without auto-commit. The caller ends the transaction. */

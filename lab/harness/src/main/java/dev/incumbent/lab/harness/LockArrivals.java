@@ -53,7 +53,7 @@ final class LockArrivals {
           }
           completed.addAndGet(isNowBetween(fromNanos, endNanos) ? 1 : 0);
         };
-    var unused = BusyClients.run(threads, WAIT.toMillis() + millis, it -> work);
+    var _ = BusyClients.run(threads, WAIT.toMillis() + millis, it -> work);
     return "did " + completed + " " + (endNanos - fromNanos);
   }
 
@@ -109,7 +109,7 @@ final class LockArrivals {
     for (long left = (endNanos - System.nanoTime()) * rate / SECOND; left > 0; left--) {
       long dueNanos = endNanos - left * SECOND / rate;
       TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
-      var unused =
+      var _ =
           threads.submit(
               () -> {
                 call(WAIT);

@@ -82,7 +82,7 @@ final class EtcdCandidate {
   /** A failure is only logged, because whatever is not released expires with its lease. */
   private static void awaitRelease(CompletableFuture<?> response) throws InterruptedException {
     try {
-      var unused = response.get();
+      var _ = response.get();
     } catch (ExecutionException e) {
       System.err.println("it is not given back: " + e.getCause());
     }
@@ -99,7 +99,7 @@ final class EtcdCandidate {
     Election election = client.getElectionClient();
     CompletableFuture<CampaignResponse> won = election.campaign(electionName, lease, name);
     // etcd also reports a win to a candidate whose lease expired while it waited.
-    var unused = CompletableFuture.anyOf(won, keepAlive.ended).get();
+    var _ = CompletableFuture.anyOf(won, keepAlive.ended).get();
     if (keepAlive.lost) {
       var unusedRevocation = client.getLeaseClient().revoke(lease);
       return true;
@@ -125,13 +125,13 @@ final class EtcdCandidate {
             () -> {
               // Without a timeout, a write that was in flight when its server died may never
               // return.
-              var unused = store.put(bytes("written/" + writer), value).get(1, TimeUnit.SECONDS);
+              var _ = store.put(bytes("written/" + writer), value).get(1, TimeUnit.SECONDS);
             },
         "cycle",
         number ->
             () -> {
               ByteSequence ownElection = bytes("cycle-" + number);
-              var unused =
+              var _ =
                   election
                       .resign(election.campaign(ownElection, lease, name).get().getLeader())
                       .get();

@@ -60,14 +60,14 @@ final class EtcdMass implements MassCommands.Campaign {
       CloseableClient keepAlive = client.getLeaseClient().keepAlive(lease, new KeepAliveListener());
       MassCommands.read(events -> new EtcdMass(client, lease, args[1], events));
       keepAlive.close();
-      var unused = client.getLeaseClient().revoke(lease).get();
+      var _ = client.getLeaseClient().revoke(lease).get();
     }
   }
 
   @Override
   public void start() throws InterruptedException {
     WatchOption deletions = WatchOption.builder().isPrefix(true).withNoPut(true).build();
-    var unused =
+    var _ =
         client.getWatchClient().watch(bytes(reporter.prefix()), deletions, this::onWatchEvents);
     for (int i = 0; i < reporter.count(); i++) {
       firstAttempts.add(attempt(reporter.prefix() + i));
@@ -85,7 +85,7 @@ final class EtcdMass implements MassCommands.Campaign {
 
   /** Bypasses the window, because the watch thread must not block. */
   private void retry(String election) {
-    var unused = commit(election).thenAccept(result -> onResult(election, result));
+    var _ = commit(election).thenAccept(result -> onResult(election, result));
   }
 
   private CompletableFuture<Void> attempt(String election) throws InterruptedException {

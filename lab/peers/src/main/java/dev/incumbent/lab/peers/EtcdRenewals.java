@@ -53,7 +53,7 @@ final class EtcdRenewals {
       EtcdRenewals renewals = new EtcdRenewals(client, channel, Long.parseLong(args[2]));
       StdinCommands.read(renewals::execute);
       renewals.stopping = true;
-      var unused = channel.shutdownNow();
+      var _ = channel.shutdownNow();
     }
   }
 

@@ -45,7 +45,7 @@ public final class ShedLockReplica {
       // Spring does not pass the scheduled instant to a task, and may start it a little early.
       Runnable work =
           () -> JobWorkload.run(pool, job, job.instantAt(Instant.now().plusMillis(100)));
-      var unused =
+      var _ =
           scheduler.schedule(
               () ->
                   locks.executeWithLock(

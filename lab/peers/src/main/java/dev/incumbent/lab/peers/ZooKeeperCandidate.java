@@ -88,9 +88,9 @@ final class ZooKeeperCandidate {
   /** The first write creates the znode. */
   private static void write(CuratorFramework client, String node) throws Exception {
     try {
-      var unused = client.setData().forPath(node, VALUE);
+      var _ = client.setData().forPath(node, VALUE);
     } catch (KeeperException.NoNodeException e) {
-      var unused = client.create().creatingParentsIfNeeded().forPath(node, VALUE);
+      var _ = client.create().creatingParentsIfNeeded().forPath(node, VALUE);
     }
   }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: an instance sees only the thread that created it.
  */
+@SuppressWarnings("ReferenceEquality")
 final class BodyEntities {
   private static final ThreadLocal<@Nullable BodyEntities> INNERMOST = new ThreadLocal<>();
 

@@ -21,6 +21,7 @@ import org.hibernate.service.spi.SessionFactoryServiceRegistryBuilder;
  * <p>A session's cache mode would not do. Frameworks open sessions that no hook of ours sees before
  * their first query, and Hibernate ignores the mode for natural ids and while it cascades a delete.
  */
+@SuppressWarnings("ReferenceEquality")
 public final class CacheBypass implements SessionFactoryServiceContributor {
   @Override
   public void contribute(SessionFactoryServiceRegistryBuilder services) {

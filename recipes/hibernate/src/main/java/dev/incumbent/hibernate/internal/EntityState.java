@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * What a session knows about one stored entity, at one moment. Attributes are identified by their
  * index. No method runs a statement.
  */
+@SuppressWarnings("ReferenceEquality")
 final class EntityState {
   final Object entity;
   final EntityEntry entry;

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Copies attribute values into a form that compares across sessions. Later changes to a value do
  * not affect its <i>fingerprint</i>, which refers to no entity. No method runs a statement.
  */
+@SuppressWarnings("ReferenceEquality")
 record Fingerprints(SessionFactoryImplementor factory) {
   /** Of a value that has not been loaded. It matches every other. */
   static final Object UNLOADED = LazyPropertyInitializer.UNFETCHED_PROPERTY;

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What a shared session last knew of each entity's row. A rollback or {@code clear} detaches the
  * entities, so that they can no longer be read again, and a merge would write all their old values.
  */
+@SuppressWarnings("ReferenceEquality")
 final class LastKnownRows {
   private record KnownRow(EntityPersister type, Object id, Map<Integer, @Nullable Object> values) {}
 

@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A collection is one attribute. It is replaced instead of changed, because the request may be
  * iterating over it.
  */
+@SuppressWarnings("ReferenceEquality")
 final class SessionRefresh {
   private static final String CONFLICT =
       "Another writer has changed %s since this request read it. Try the request again. If"

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: used by one thread at a time, like the session.
  */
-@SuppressWarnings("serial")
+@SuppressWarnings({"serial", "ReferenceEquality"})
 final class SharedSession implements SessionEventListener {
   private static final String PROPERTY = "incumbent.shared";
   private static final String UNCHECKED =

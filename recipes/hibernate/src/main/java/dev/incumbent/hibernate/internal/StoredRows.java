@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Reads rows as they are stored now, in a temporary session. That borrows another session's
  * connection, because waiting for a second one could exhaust the pool.
  */
+@SuppressWarnings("ReferenceEquality")
 final class StoredRows {
   /** How many collections of one kind a query loads. */
   private static final int BATCH_SIZE = 100;

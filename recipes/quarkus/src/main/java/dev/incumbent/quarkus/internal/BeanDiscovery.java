@@ -166,7 +166,7 @@ public final class BeanDiscovery implements BuildCompatibleExtension {
                   .formatted(type.name(), method.name()));
         } else if (method.hasAnnotation(ClusterJob.class)) {
           jobs.add(type.name());
-          var unused = invokers.createInvoker(bean, method).withInstanceLookup().build();
+          var _ = invokers.createInvoker(bean, method).withInstanceLookup().build();
         }
       }
       for (ClassInfo it = type; it != null; it = it.superClassDeclaration()) {

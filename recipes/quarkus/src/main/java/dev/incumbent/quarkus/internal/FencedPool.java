@@ -21,6 +21,7 @@ import javax.sql.DataSource;
  * Only this class names Agroal, which an application may lack.
  */
 @Singleton
+@SuppressWarnings("ReferenceEquality")
 final class FencedPool {
   /**
    * Its priority is low, so that it never silently displaces an application's own alternative. It

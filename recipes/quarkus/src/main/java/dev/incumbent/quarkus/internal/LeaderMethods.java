@@ -69,7 +69,7 @@ final class LeaderMethods {
               own.equals(fences.computeIfAbsent(name, any -> own)),
               "Another method of its election names other fences. Name the same ones in both.");
           LeadOptions options = settings.leadOptions(database.fences(own)).surviveOutages(outages);
-          List<Fence> unused = options.fences(); // validates the options
+          var _ = options.fences(); // validates the options
           elections.computeIfAbsent(name, any -> new StandingCandidate(incumbent, name, options));
           candidates.put(it.method(), elections.get(name));
         });

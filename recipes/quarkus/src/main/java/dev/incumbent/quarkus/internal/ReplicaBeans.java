@@ -61,7 +61,7 @@ final class ReplicaBeans {
                 Jobs.builder(incumbent, database.fenced()).maxConcurrentRuns(database.budget()))
             .build();
     if (!settings.campaigns()) {
-      var unused = jobs.drain();
+      var _ = jobs.drain();
     }
     return jobs;
   }

@@ -42,7 +42,7 @@ final class ReplicaLifecycle {
       Provider<Jobs> jobBeans)
       throws SQLException {
     database.requireFenceWon();
-    int unused = database.budget();
+    var _ = database.budget();
     settings
         .names("incumbent\\.(max[-.]failures|shards\\..*)")
         .forEach(it -> LOG.log(Level.WARNING, it + " has no effect in Quarkus. Remove it."));

@@ -62,7 +62,7 @@ final class StandingCandidate implements AsyncLeaderTask {
   void campaign(String candidate, Duration startupWait) {
     answered = new CountDownLatch(1);
     candidacy = Optional.of(incumbent.leadAsync(election.value(), options, this));
-    var unused = candidacy.get().finished().whenComplete((end, failure) -> answered.countDown());
+    var _ = candidacy.get().finished().whenComplete((end, failure) -> answered.countDown());
     long deadlineNanos = System.nanoTime() + startupWait.toNanos();
     Daemon.start("incumbent-startup-wait", () -> awaitAnswer(candidate, deadlineNanos));
   }

@@ -46,7 +46,7 @@ abstract class CallbackChecks extends EndChecks {
     CompletableFuture<StopSignal.Cause> stopped = new CompletableFuture<>();
     Contender.Work work =
         leadership -> {
-          var unused = leadership.stopSignal().asStage().thenAccept(stopped::complete);
+          var _ = leadership.stopSignal().asStage().thenAccept(stopped::complete);
           end.run(leadership);
         };
 
@@ -251,7 +251,7 @@ abstract class CallbackChecks extends EndChecks {
   private void probeFromAnotherThread(CompletableFuture<Void> probed, Step apiCall) {
     CompletableFuture<Boolean> finished = runAsync(apiCall);
     if (becomesTrue(underTest().patience().dividedBy(2), finished::isDone)) {
-      CompletableFuture<Boolean> unused = finished.whenComplete((done, t) -> complete(probed, t));
+      CompletableFuture<Boolean> _ = finished.whenComplete((done, t) -> complete(probed, t));
     } else {
       probed.completeExceptionally(
           new AssertionError("another thread was blocked during the callback"));

@@ -46,7 +46,7 @@ abstract class KitWaits {
   }
 
   final void watchFor(Duration window, BooleanSupplier violation) {
-    boolean unused = becomesTrue(window, violation);
+    var _ = becomesTrue(window, violation);
   }
 
   /** Returns whether the condition becomes true before the time is up or the clock stalls. */

@@ -36,7 +36,7 @@ public record QuiescenceProbe(Coordinator client, Duration renewal, Duration pat
   public boolean isQuiescent(ElectionName election) {
     long index = index(election);
     for (int i = 0; i < RENEWALS; i++) {
-      boolean unused = new Patience(renewal).sees(() -> false);
+      boolean _ = new Patience(renewal).sees(() -> false);
       if (index(election) != index) {
         return false;
       }
@@ -66,7 +66,7 @@ public record QuiescenceProbe(Coordinator client, Duration renewal, Duration pat
         if (end - System.nanoTime() < 0) {
           throw e;
         }
-        boolean unused = new Patience(renewal).sees(() -> false);
+        boolean _ = new Patience(renewal).sees(() -> false);
       }
     }
   }

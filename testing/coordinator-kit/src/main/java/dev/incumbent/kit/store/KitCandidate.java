@@ -46,7 +46,7 @@ final class KitCandidate implements LeaderTask {
   void campaign() {
     if (!closed) {
       Candidacy candidacy = client.campaign(config, this);
-      CompletionStage<?> unused =
+      CompletionStage<?> _ =
           candidacy.finished().whenCompleteAsync((reason, failure) -> campaign());
     }
   }

@@ -75,7 +75,7 @@ final class KitElection implements AutoCloseable {
   /** Waits until any candidate leads, and returns its leadership. */
   SampledLeadership awaitLeader() {
     long longAgo = Long.MIN_VALUE / 2 + System.nanoTime();
-    var unused = await("a leader is elected", longAgo);
+    var _ = await("a leader is elected", longAgo);
     awaitQuiescence();
     return await("a leader is elected", longAgo);
   }
@@ -131,7 +131,7 @@ final class KitElection implements AutoCloseable {
   /** Lets the election run for the given number of leases. */
   void runForLeases(double leases) {
     Duration time = Duration.ofNanos((long) (underTest.lease().toNanos() * leases));
-    boolean unused = new Patience(time).sees(() -> false);
+    boolean _ = new Patience(time).sees(() -> false);
   }
 
   /**

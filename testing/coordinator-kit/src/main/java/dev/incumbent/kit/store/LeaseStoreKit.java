@@ -553,7 +553,7 @@ public abstract class LeaseStoreKit {
       return false;
     } catch (OutcomeUnknownException e) {
       // On a busy machine, the write may be applied after the call has timed out.
-      boolean unused = new Patience(SHORT_CALL).sees(() -> direct.version(ORDERS) > version);
+      boolean _ = new Patience(SHORT_CALL).sees(() -> direct.version(ORDERS) > version);
       return false;
     }
   }

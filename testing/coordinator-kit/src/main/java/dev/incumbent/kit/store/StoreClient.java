@@ -126,7 +126,7 @@ final class StoreClient implements AutoCloseable {
 
   @Override
   public void close() {
-    boolean unused =
+    boolean _ =
         call(
             "the call to close()",
             () -> {

@@ -54,7 +54,7 @@ public final class TestClaims {
   public static CompletableFuture<Leadership> lead(
       Coordinator coordinator, String candidate, Fence... fences) {
     CompletableFuture<Leadership> promoted = new CompletableFuture<>();
-    var unused =
+    var _ =
         coordinator.campaign(
             CampaignConfig.of(SPACE.election(), new CandidateName(candidate))
                 .fencedBy(fences)

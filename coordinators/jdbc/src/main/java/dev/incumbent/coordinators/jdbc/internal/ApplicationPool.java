@@ -26,6 +26,7 @@ import javax.sql.XAConnection;
  *
  * <p>Threads: thread-safe.
  */
+@SuppressWarnings("ReferenceEquality")
 public final class ApplicationPool {
   private static final Logger LOG = System.getLogger(ApplicationPool.class.getName());
   private static final String HIKARI_CONNECTION = "com.zaxxer.hikari.pool.ProxyConnection";

@@ -21,6 +21,7 @@ import javax.net.ssl.SSLSocket;
  *
  * <p>Threads: only the borrower may call {@link #discard}. No method throws an exception.
  */
+@SuppressWarnings("ReferenceEquality")
 public final class DriverConnections {
   public static final String TWO_DRIVERS =
       "PostgreSQL's driver is in both the container and the application";
@@ -155,7 +156,7 @@ public final class DriverConnections {
       return false;
     }
     socket.ifPresent(it -> quietly(() -> close(it)));
-    boolean unused = ApplicationPool.evict(connection);
+    var _ = ApplicationPool.evict(connection);
     return quietly(() -> closeDriver(physical)) || socket.isPresent();
   }
 

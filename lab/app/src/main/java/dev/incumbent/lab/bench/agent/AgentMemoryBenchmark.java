@@ -88,7 +88,7 @@ public final class AgentMemoryBenchmark implements BenchmarkProcedure {
     }
 
     private void send(String election, HttpRequest.Builder request) {
-      var unused =
+      var _ =
           http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
               .whenComplete(
                   (response, failure) -> {

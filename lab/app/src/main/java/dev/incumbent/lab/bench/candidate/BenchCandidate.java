@@ -107,7 +107,7 @@ public final class BenchCandidate implements LeaderTask {
    * called.
    */
   private void awaitEndReported() throws InterruptedException {
-    var unused = endReported.tryAcquire(END_CALLBACK_SECONDS, TimeUnit.SECONDS);
+    var _ = endReported.tryAcquire(END_CALLBACK_SECONDS, TimeUnit.SECONDS);
   }
 
   private void shutDown() {

@@ -157,7 +157,7 @@ public final class FencedCounter {
     for (int i = 0; i < BATCH; i++) {
       try (Connection connection = sharedConnection.getConnection()) {
         connection.setAutoCommit(false);
-        var unused = work.run(connection);
+        var _ = work.run(connection);
         connection.commit();
         connection.setAutoCommit(true);
       }
@@ -166,7 +166,7 @@ public final class FencedCounter {
 
   private void runFencedBatch(Leadership leadership, String update) throws SQLException {
     for (int i = 0; i < BATCH; i++) {
-      var unused = fence.transaction(leadership, connection -> increment(connection, update));
+      var _ = fence.transaction(leadership, connection -> increment(connection, update));
     }
   }
 

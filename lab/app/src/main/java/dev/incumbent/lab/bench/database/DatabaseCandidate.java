@@ -60,7 +60,7 @@ public final class DatabaseCandidate {
         Coordinator coordinator =
             Coordinators.connect(
                 new BenchSchema(url, schema).coordinatorUrl(), ClientConfig.ofThisProcess())) {
-      Candidacy unused =
+      Candidacy _ =
           coordinator.campaign(
               (system == DatabaseSystem.FAST_FAILOVER ? config.fastFailover() : config).build(),
               leadership -> {

@@ -80,7 +80,7 @@ abstract class RecordingDeployment implements Deployment {
     for (int slot = 0; slot < BenchProcesses.CANDIDATES; slot++) {
       candidates.add(startCandidate(slot, 1));
     }
-    var unused = candidates.awaitLeader(0);
+    var _ = candidates.awaitLeader(0);
     nodeMonitor = Optional.of(new NodeMonitor(uri, history));
   }
 
@@ -136,7 +136,7 @@ abstract class RecordingDeployment implements Deployment {
     String election = BenchCandidate.ELECTION.value();
     history.add(new HistoryEvent.HandoverAsked(election, System.nanoTime()));
     CandidateName next = new CandidateName(name((leader.slot() + 1) % candidates.slots()));
-    var unused =
+    var _ =
         RetriedRequest.await(
             () -> coordinator.elections().requestHandover(BenchCandidate.ELECTION, next));
   }

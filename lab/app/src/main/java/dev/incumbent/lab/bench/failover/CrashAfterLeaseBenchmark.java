@@ -48,7 +48,7 @@ public final class CrashAfterLeaseBenchmark implements Workload {
         Coordinators.connect(deployment.endpoints(), ClientConfig.of("bench-lease"))) {
       for (int i = 0; i < times; i++) {
         Candidates.Leader old = deployment.candidates().awaitLeader(0);
-        var unused = deployment.kill(old);
+        var _ = deployment.kill(old);
         long end = awaitLeaseEnd(coordinator.elections(), deployment.candidates(), old.token());
         measured.addNanos(deployment.candidates().awaitLeader(old.token()).electedNanos() - end);
         deployment.replaceCandidate(old.slot());

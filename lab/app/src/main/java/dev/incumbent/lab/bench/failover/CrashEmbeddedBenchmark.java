@@ -47,7 +47,7 @@ public final class CrashEmbeddedBenchmark implements Workload {
     Candidates.Leader leader = deployment.candidates().awaitLeader(0);
     while (leader.slot() != deployment.awaitLeadingServer()) {
       tryHandOver(deployment, leader);
-      var unused = deployment.candidates().awaitLeader(leader.token());
+      var _ = deployment.candidates().awaitLeader(leader.token());
       Thread.sleep(SETTLE_MILLIS);
       leader = deployment.candidates().awaitLeader(0);
     }

@@ -59,7 +59,7 @@ final class SyncDelay {
    */
   void detach() throws InterruptedException {
     // Process.destroy would also close the pipe, before the trace is read.
-    var unused = strace.toHandle().destroy();
+    var _ = strace.toHandle().destroy();
     try {
       if (delayedSyncs.get(DETACH_SECONDS, TimeUnit.SECONDS) == 0) {
         throw new IllegalStateException("the server did not sync while its disk was slow");

@@ -232,7 +232,7 @@ public final class BurstBenchmark implements AutoCloseable {
           break;
         }
         proxy.delay(burst.latency());
-        boolean unused = await(counting, () -> false);
+        boolean _ = await(counting, () -> false);
         rounds.add(measure(rounds.size() + 1, workload, proxy));
       }
       return rounds;
@@ -244,7 +244,7 @@ public final class BurstBenchmark implements AutoCloseable {
       DatabaseLoad before = server.load(database);
       long roundTrips = proxy.roundTrips();
       Instant deadline = workload.jobs().get(burst.count() - 1).due().plus(limit);
-      boolean unused = await(deadline, () -> ended.size() == burst.count());
+      boolean _ = await(deadline, () -> ended.size() == burst.count());
       DatabaseLoad after;
       do {
         Thread.sleep(AFTER.toMillis());
@@ -320,7 +320,7 @@ public final class BurstBenchmark implements AutoCloseable {
     void kill() throws InterruptedException {
       for (ChildProcess replica : replicas) {
         replica.crash();
-        boolean unused = replica.awaitEnd(TIMEOUT);
+        boolean _ = replica.awaitEnd(TIMEOUT);
       }
       replicas.clear();
     }

@@ -238,7 +238,7 @@ public final class JobsBenchmark implements AutoCloseable {
     server.restart();
     try {
       for (Future<Boolean> injection : running) {
-        boolean unused = injection.get();
+        boolean _ = injection.get();
       }
     } catch (ExecutionException e) {
       throw new IllegalStateException("a fault could not be injected: " + e.getCause(), e);

@@ -62,7 +62,7 @@ public final class JobsReplica {
         System.out.println("step");
       }
       new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.SECONDS).join();
-      boolean unused = Thread.interrupted();
+      boolean _ = Thread.interrupted();
       writeStep(database.unfenced(), false, token);
       writeStep(database, true, token);
     }

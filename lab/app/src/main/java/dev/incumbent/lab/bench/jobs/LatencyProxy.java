@@ -87,7 +87,7 @@ final class LatencyProxy implements AutoCloseable {
   /** Keeps the order, also if the delay has just been lowered. */
   private void runAfterDelay(ExecutorService writer, Closeable action) {
     long dueNanos = System.nanoTime() + oneWayNanos;
-    var unused =
+    var _ =
         writer.submit(
             () -> {
               while (dueNanos - System.nanoTime() > 0) {

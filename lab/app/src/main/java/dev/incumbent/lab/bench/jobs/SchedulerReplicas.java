@@ -204,7 +204,7 @@ final class SchedulerReplicas {
   void kill() throws InterruptedException {
     replicas.forEach(it -> it.process().crash());
     for (Replica replica : replicas) {
-      boolean unused = replica.process().awaitEnd(TIMEOUT);
+      boolean _ = replica.process().awaitEnd(TIMEOUT);
     }
   }
 }

@@ -65,7 +65,7 @@ public final class IncumbentLockClient {
   private static void hold(Locks locks, int key, Duration wait, BusyClients.Work body)
       throws Exception {
     try {
-      var unused =
+      var _ =
           locks.call(
               key,
               wait,

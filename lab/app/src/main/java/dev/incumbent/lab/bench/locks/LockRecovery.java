@@ -37,7 +37,7 @@ record LockRecovery(
 
   static LockRecovery measure(LockClientProcess system) throws InterruptedException {
     // Without latency, there are enough calls for the optimizing compiler.
-    var unused = system.ask("saturate 32 25000 0");
+    var _ = system.ask("saturate 32 25000 0");
     double before = bestRate(system);
     if (before == 0) {
       throw new IllegalStateException(system.name() + " completed no call before the stall");

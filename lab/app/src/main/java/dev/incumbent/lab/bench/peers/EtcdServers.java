@@ -135,7 +135,7 @@ public final class EtcdServers implements PeerServers {
   /** Transfers etcd's leadership to that server, and returns when it leads. */
   public void moveLeader(int server) throws InterruptedException {
     int leader = awaitLeader();
-    var unused =
+    var _ =
         status(server)
             .map(it -> "{\"targetID\":" + it.getAsJsonObject("header").get("member_id") + "}")
             .flatMap(target -> request(leader, "/v3/maintenance/transfer-leadership", target));

@@ -67,7 +67,7 @@ final class PeerDeployment implements Deployment {
     for (int slot = 0; slot < BenchProcesses.CANDIDATES; slot++) {
       candidates.add(startCandidate(slot, 1));
     }
-    var unused = candidates.awaitLeader(0);
+    var _ = candidates.awaitLeader(0);
   }
 
   private CandidateProcess startCandidate(int slot, int incarnation) {

@@ -77,7 +77,7 @@ public final class PeerSystems {
         systems.add(tuned(name, jar, jvmOptions));
       }
     }
-    return systems;
+    return List.copyOf(systems);
   }
 
   /** ZooKeeper at its default settings. */

@@ -136,7 +136,7 @@ abstract class RegionalSystem {
     Candidates.Leader leader = candidates.awaitLeader(0);
     if (leader.slot() != 0) {
       leader.candidate().child().say("end");
-      var unused = candidates.awaitLeader(leader.token());
+      var _ = candidates.awaitLeader(leader.token());
       candidates.replace(1, startCandidate(1, "bench"));
     }
     Thread.sleep(SETTLE_MILLIS);
@@ -239,7 +239,7 @@ abstract class RegionalSystem {
 
     @Override
     void moveRaftLeaderToPrimary() throws InterruptedException {
-      var unused = ClusterMembers.of(cluster.uri()).moveLeader(cluster.address(0));
+      var _ = ClusterMembers.of(cluster.uri()).moveLeader(cluster.address(0));
     }
 
     @Override

@@ -102,7 +102,7 @@ public final class RegionsBenchmark {
   }
 
   public BenchmarkResult run(Map<String, String> environment) throws InterruptedException {
-    var unused = PeerSystems.require(BENCHMARK, List.of("etcd"), environment, PeerSystems.jar());
+    var _ = PeerSystems.require(BENCHMARK, List.of("etcd"), environment, PeerSystems.jar());
     Optional<String> missing = LabRequirement.PACKET_QUEUE.missing();
     if (missing.isPresent()) {
       throw CommandFailedException.badInput("NO LAB: " + missing.get());
@@ -178,7 +178,7 @@ public final class RegionsBenchmark {
     try {
       for (int i = 0; i < results.size(); i++) {
         try {
-          var unused = results.get(i).get();
+          var _ = results.get(i).get();
         } catch (ExecutionException e) {
           throw BenchmarkErrors.unfinished(
               systems.get(i).result().system(), new IllegalStateException(e.getMessage(), e));
@@ -195,7 +195,7 @@ public final class RegionsBenchmark {
     while (!threads.isTerminated()) {
       threads.shutdownNow();
       try {
-        var unused = threads.awaitTermination(1, TimeUnit.SECONDS);
+        var _ = threads.awaitTermination(1, TimeUnit.SECONDS);
       } catch (InterruptedException e) {
         interrupted = true;
       }

@@ -102,7 +102,7 @@ final class ManyElections implements AutoCloseable {
   void leave(CandidateProcess candidate) throws InterruptedException {
     long from = System.nanoTime();
     candidate.child().say("leave");
-    var unused = require(candidate, "gone");
+    var _ = require(candidate, "gone");
     candidates.left(from);
   }
 

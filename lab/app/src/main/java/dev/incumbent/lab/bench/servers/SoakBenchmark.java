@@ -66,7 +66,7 @@ public final class SoakBenchmark implements Workload {
         IntStream.range(0, BenchProcesses.SERVERS).mapToObj(deployment::server).toList();
     for (int i = 0; i < times; i++) {
       for (String command : List.of("write", "cycle")) {
-        var unused = OperationRate.runOnce(leader.candidate(), command, CLIENTS);
+        var _ = OperationRate.runOnce(leader.candidate(), command, CLIENTS);
         Thread.sleep(OperationRate.RUN_MILLIS);
       }
       sample(ServerFootprint.of(servers, directory), measured);

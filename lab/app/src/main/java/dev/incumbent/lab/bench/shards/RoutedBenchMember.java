@@ -70,7 +70,7 @@ public final class RoutedBenchMember {
     pool.setJdbcUrl(Objects.requireNonNull(input.readLine(), "URL"));
     FencedDataSource database = FencedDataSource.of(pool);
     database.create();
-    var unused = database.reserveClaimConnections();
+    var _ = database.reserveClaimConnections();
     Incumbent incumbent = Incumbent.connect(pool, ClientConfig.ofThisProcess().withTtl(TTL));
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);

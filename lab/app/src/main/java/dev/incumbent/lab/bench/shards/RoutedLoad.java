@@ -33,7 +33,7 @@ final class RoutedLoad implements AutoCloseable {
    * @param ready the load balancer's addresses, which the caller changes
    */
   RoutedLoad(List<String> ready) {
-    var unused =
+    var _ =
         timer.scheduleAtFixedRate(
             () -> send(List.copyOf(ready)), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -61,7 +61,7 @@ final class RoutedLoad implements AutoCloseable {
   /** Stops sending, and waits for the answers. */
   void finish() throws InterruptedException {
     timer.shutdown();
-    var unused = timer.awaitTermination(1, TimeUnit.MINUTES);
+    var _ = timer.awaitTermination(1, TimeUnit.MINUTES);
     sent.forEach(CompletableFuture::join);
   }
 

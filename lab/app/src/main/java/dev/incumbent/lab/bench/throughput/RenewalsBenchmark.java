@@ -44,7 +44,7 @@ public record RenewalsBenchmark(int processes, int sessions, long ttlMillis)
       }
     }
     for (CandidateProcess candidate : workers) {
-      var unused = awaitNext(candidate, "opened", 0);
+      var _ = awaitNext(candidate, "opened", 0);
     }
   }
 

@@ -76,18 +76,18 @@ final class NodeConnections implements AutoCloseable {
   /** Runs a task once, after a delay. */
   void schedule(long millis, Runnable task) {
     if (!closed) {
-      var unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
   }
 
   /** Runs a task repeatedly, with a fixed delay. */
   void repeat(long millis, Runnable task) {
-    var unused = timer.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Opens a stream without a session, on which the node reports the leader. */
   private void watchLeader(String address) {
-    var unused = open(address, new LeaderWatch(address));
+    var _ = open(address, new LeaderWatch(address));
   }
 
   private void updateLeader(Leader reported) {

@@ -3,6 +3,7 @@ package dev.incumbent.lab.bench.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.incumbent.election.Revocation;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.Benchmarks;
@@ -56,7 +57,7 @@ class PeersBenchTest {
 
     try (Deployment deployment = tunedPeer(peer).open(directory)) {
       Candidates.Leader first = deployment.candidates().awaitLeader(0);
-      new PauseBenchmark().run(deployment, 1, figure);
+      new PauseBenchmark(Revocation.ON_SUSPICION).run(deployment, 1, figure);
       Candidates.Leader second = deployment.candidates().awaitLeader(first.token());
       deployment.handOver(second);
       deployment.handOver(deployment.candidates().awaitLeader(second.token()));

@@ -7,6 +7,7 @@ import java.util.Random;
 
 /** Selects the processes that a fault targets. */
 @FunctionalInterface
+@SuppressWarnings("ReferenceEquality")
 interface FaultTargets {
   List<LabProcess> choose(LabCluster cluster, Random random) throws InterruptedException;
 

@@ -67,7 +67,7 @@ record MemberChangeFault(Disruption disruption, Phase phase) implements DiskFaul
             : cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     long jointBefore = count(cluster.nodes(), ENTERED_JOINT);
     cluster.nodes().forEach(node -> node.shim().delaySyncs(SYNC_MILLIS));
-    var unused = HostTraffic.clearFilters(subject.host());
+    var _ = HostTraffic.clearFilters(subject.host());
     if (change == Change.ADD) {
       awaitWaitingToJoin(subject);
     }

@@ -44,7 +44,7 @@ public final class PacketDelay {
   /** Delays one sender's packets like {@link #at}, and drops a fraction, until the lab closes. */
   public static void from(Host sender, Host host, Duration base, Duration jitter, double loss) {
     String queue = sender.address().substring(sender.address().lastIndexOf('.') + 1);
-    var unused = start(host, queue, base, jitter);
+    var _ = start(host, queue, base, jitter);
     HostTraffic.queue(host, sender, loss, queue);
   }
 
@@ -61,13 +61,13 @@ public final class PacketDelay {
             Map.of(),
             host.registry().folder().resolve(host.name() + ".delay.log"),
             line -> (line.equals("holding") ? ready : counts).complete(line));
-    var unused = ready.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    var _ = ready.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     return new PacketDelay(host, process, counts);
   }
 
   /** Releases all queued packets and stops delaying. */
   public Counts end() {
-    var unused = HostTraffic.clearFilters(host);
+    var _ = HostTraffic.clearFilters(host);
     process.closeInput();
     String[] words = counts.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join().split(" ", 2);
     return new Counts(Long.parseLong(words[0]), Long.parseLong(words[1]));

@@ -36,7 +36,7 @@ public final class CandidateMain {
       LedgerTask ledgerTask = new LedgerTask(args[2], WitnessMain.ledger(args[4]), channel);
       campaign(coordinator, ledgerTask.campaign(candidate), ledgerTask);
     }
-    var unused = coordinator.elections().observe(List.of(), new EventWatcher(channel));
+    var _ = coordinator.elections().observe(List.of(), new EventWatcher(channel));
     new CounterReader(coordinator.store(), channel).start();
     while (!channel.nextCommand().equals("end")) {
       // A candidate has no other commands.
@@ -69,7 +69,7 @@ public final class CandidateMain {
             () -> {
               while (true) {
                 try {
-                  var unused =
+                  var _ =
                       coordinator
                           .campaign(config, ENDS.track(task))
                           .finished()

@@ -47,7 +47,7 @@ record HandoverRequester(
   private void request(ElectionName election, CandidateName to) {
     channel.report("handing-over", election);
     try {
-      var unused = elections.requestHandover(election, to).join();
+      var _ = elections.requestHandover(election, to).join();
     } catch (CompletionException e) {
       // The election is vacant, the candidate is not in it, or the coordinator is unavailable. The
       // next request may succeed.

@@ -53,7 +53,7 @@ final class RecorderChannel {
     boolean interrupted = false;
     while (true) {
       try {
-        String unused = acks.take();
+        var _ = acks.take();
         break;
       } catch (InterruptedException e) {
         interrupted = true;

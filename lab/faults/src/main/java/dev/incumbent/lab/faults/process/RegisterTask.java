@@ -62,7 +62,7 @@ final class RegisterTask implements LeaderTask {
     Random readerRandom = new Random();
     try {
       while (true) {
-        var unused = registers.read(randomRegister(readerRandom));
+        var _ = registers.read(randomRegister(readerRandom));
         Thread.sleep(PAUSE_MILLIS);
       }
     } catch (InterruptedException e) {

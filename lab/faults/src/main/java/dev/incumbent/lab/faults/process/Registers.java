@@ -60,7 +60,7 @@ record Registers(FencedStore store, RecorderChannel channel) {
   private String put(
       FencedStore.Writer writer, String register, String value, OptionalLong ifVersion) {
     try {
-      var unused = store.put(writer, register, Bytes.utf8(value), ifVersion).join();
+      var _ = store.put(writer, register, Bytes.utf8(value), ifVersion).join();
       return "OK";
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof IncumbentException refusal)) {

@@ -44,7 +44,7 @@ public final class WitnessMain {
       create(ledger.get(), coordinator);
     }
     channel.ready();
-    var unused = coordinator.elections().observe(List.of(), grants(channel));
+    var _ = coordinator.elections().observe(List.of(), grants(channel));
     coordinator.elections().observe(List.of(), new EventWatcher(channel));
     Thread nodes = new Thread(() -> watchNodes(coordinator, channel), "faults-nodes");
     nodes.setDaemon(true);

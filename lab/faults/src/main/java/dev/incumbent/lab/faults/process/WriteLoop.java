@@ -16,7 +16,7 @@ record WriteLoop(ElectionName election, RecorderChannel channel, long pauseMilli
 
   void lead(Leadership leadership, Step step) throws InterruptedException {
     channel.report("elected", election, leadership.token());
-    var unused =
+    var _ =
         leadership
             .stopSignal()
             .asStage()

@@ -69,7 +69,7 @@ final class SimCredentials {
 
   private void probe(SimNode node) {
     node.deliver(new HostEvent.StreamOpened(--streamId, STRANGER));
-    var unused = send(node, new ClientMessage.Hello(WireFormat.VERSION, Optional.empty()));
+    var _ = send(node, new ClientMessage.Hello(WireFormat.VERSION, Optional.empty()));
     requireDenied(node, new ClientMessage.Read(1, new Query.Backup(), true));
     SessionId ownSession = new SessionOwner(STRANGER.name()).newSession(random);
     Operation pause =

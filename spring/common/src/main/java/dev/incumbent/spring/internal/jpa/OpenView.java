@@ -72,7 +72,7 @@ public final class OpenView implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = clearMyBatisCaches();
+    var _ = clearMyBatisCaches();
     if (sessions != null) {
       sessions.close();
       // The body's connection belongs to its leadership.
