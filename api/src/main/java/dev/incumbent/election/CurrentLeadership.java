@@ -95,11 +95,10 @@ public final class CurrentLeadership {
     try (lineage) {
       Runnable marked =
           () ->
-              ParallelStreams.runMarked(
-                  () -> {
-                    work.run();
-                    return work;
-                  });
+              ParallelStreams.runMarked(() -> {
+                work.run();
+                return work;
+              });
       bind(null, marked).run();
     }
   }

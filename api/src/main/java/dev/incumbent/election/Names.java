@@ -80,14 +80,13 @@ public final class Names {
   private static String printable(String name) {
     StringBuilder text = new StringBuilder();
     name.codePoints()
-        .forEach(
-            c -> {
-              if (isForbidden(c)) {
-                text.append(String.format("\\u%04x", c));
-              } else {
-                text.appendCodePoint(c);
-              }
-            });
+        .forEach(c -> {
+          if (isForbidden(c)) {
+            text.append(String.format("\\u%04x", c));
+          } else {
+            text.appendCodePoint(c);
+          }
+        });
     return text.toString();
   }
 }

@@ -20,17 +20,15 @@ public final class FencedCall {
    * write runs one, use {@link Leadership#call} and {@link WriterIdentity#rejected} instead.
    */
   public static <T> T run(Leadership leadership, Callable<T> write) throws Exception {
-    return leadership.call(
-        () -> {
-          try {
-            return write.call();
-          } catch (LeadershipLostException e) {
-            if (leadership.stopSignal().cause().isEmpty()
-                && leadership.remaining().toMillis() > 0) {
-              leadership.giveUp(String.valueOf(e.getMessage()));
-            }
-            throw e;
-          }
-        });
+    return leadership.call(() -> {
+      try {
+        return write.call();
+      } catch (LeadershipLostException e) {
+        if (leadership.stopSignal().cause().isEmpty() && leadership.remaining().toMillis() > 0) {
+          leadership.giveUp(String.valueOf(e.getMessage()));
+        }
+        throw e;
+      }
+    });
   }
 }

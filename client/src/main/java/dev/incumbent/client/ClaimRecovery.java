@@ -65,12 +65,11 @@ final class ClaimRecovery {
     } else if (candidacy.isWaiting() && !run.mayFailOnlyHere()) {
       var _ =
           hasSuccessor(run.leadership())
-              .thenAccept(
-                  has -> {
-                    if (has) {
-                      clear.run();
-                    }
-                  });
+              .thenAccept(has -> {
+                if (has) {
+                  clear.run();
+                }
+              });
     }
     again(candidacy, fails);
   }
@@ -80,10 +79,9 @@ final class ClaimRecovery {
     Query query = new Query.Election(failed.election());
     return calls
         .read(call -> new ClientEvent.Ask(call, query, true, Optional.empty()))
-        .thenApply(
-            answer ->
-                ReplyMapping.page(answer).elections().stream()
-                    .flatMap(it -> it.view().holder().stream())
-                    .anyMatch(it -> it.promoted() && it.token().value() > failed.token().value()));
+        .thenApply(answer ->
+            ReplyMapping.page(answer).elections().stream()
+                .flatMap(it -> it.view().holder().stream())
+                .anyMatch(it -> it.promoted() && it.token().value() > failed.token().value()));
   }
 }

@@ -111,11 +111,8 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
 
   private void publish() {
     var _ =
-        result.handle(
-            (last, failure) ->
-                failure == null
-                    ? finished.complete(last)
-                    : finished.completeExceptionally(failure));
+        result.handle((last, failure) ->
+            failure == null ? finished.complete(last) : finished.completeExceptionally(failure));
   }
 
   /** Whether it is campaigning and has never been granted the election. */

@@ -160,14 +160,13 @@ final class ClientProblems {
     all.addAll(MissingHooks.problems());
     claims.values().forEach(it -> all.add(it.problem()));
     outlived.values().forEach(it -> all.add(it.problem()));
-    stale.forEach(
-        (election, ends) -> {
-          if (ends.count() >= STALE_ENDS_REPORTED
-              && nanos.getAsLong() - ends.atNanos() <= STALE_LASTS_NANOS) {
-            String cause = STALE.formatted(ends.count(), ends.why());
-            all.add(new WorkProblem(Kind.FAILING, election.value(), cause));
-          }
-        });
+    stale.forEach((election, ends) -> {
+      if (ends.count() >= STALE_ENDS_REPORTED
+          && nanos.getAsLong() - ends.atNanos() <= STALE_LASTS_NANOS) {
+        String cause = STALE.formatted(ends.count(), ends.why());
+        all.add(new WorkProblem(Kind.FAILING, election.value(), cause));
+      }
+    });
     for (Map.Entry<Leadership, Collection<Fence>> entry : working.entrySet()) {
       Leadership leadership = entry.getKey();
       String name = leadership.election().value();

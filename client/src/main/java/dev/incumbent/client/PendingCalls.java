@@ -115,11 +115,10 @@ final class PendingCalls {
 
   /** Removes each call last, so that an attempt without memory can be repeated. */
   private static <A> void failAll(Map<Long, CallFuture<A, ?>> pending, Failure failure) {
-    pending.forEach(
-        (call, answer) -> {
-          answer.failed(failure);
-          pending.remove(call);
-        });
+    pending.forEach((call, answer) -> {
+      answer.failed(failure);
+      pending.remove(call);
+    });
   }
 
   static Failure closedFailure() {

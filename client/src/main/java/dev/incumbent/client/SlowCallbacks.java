@@ -45,17 +45,16 @@ final class SlowCallbacks {
     long now = System.nanoTime();
     running
         .entrySet()
-        .removeIf(
-            entry -> {
-              boolean slow = now - entry.getValue().sinceNanos >= SLOW_NANOS;
-              if (slow) {
-                LOG.log(
-                    Level.WARNING,
-                    "slow callback: {0} has been running for {1} ms",
-                    entry.getValue().what,
-                    (now - entry.getValue().sinceNanos) / 1_000_000);
-              }
-              return slow;
-            });
+        .removeIf(entry -> {
+          boolean slow = now - entry.getValue().sinceNanos >= SLOW_NANOS;
+          if (slow) {
+            LOG.log(
+                Level.WARNING,
+                "slow callback: {0} has been running for {1} ms",
+                entry.getValue().what,
+                (now - entry.getValue().sinceNanos) / 1_000_000);
+          }
+          return slow;
+        });
   }
 }

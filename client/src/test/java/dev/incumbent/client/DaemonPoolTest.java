@@ -53,20 +53,19 @@ final class DaemonPoolTest {
     ThreadPoolExecutor pool = Daemon.pool(8, Thread::new);
     ThreadFactory threads = pool.getThreadFactory();
     Thread overtaken = new Thread(() -> pool.execute(task));
-    pool.setThreadFactory(
-        work ->
-            new Thread(work) {
-              @Override
-              public State getState() {
-                pool.setThreadFactory(threads);
-                overtaken.start();
-                while (overtaken.getState() != State.WAITING) {
-                  Thread.yield();
-                }
-                pool.execute(task);
-                return super.getState();
-              }
-            });
+    pool.setThreadFactory(work ->
+        new Thread(work) {
+          @Override
+          public State getState() {
+            pool.setThreadFactory(threads);
+            overtaken.start();
+            while (overtaken.getState() != State.WAITING) {
+              Thread.yield();
+            }
+            pool.execute(task);
+            return super.getState();
+          }
+        });
 
     pool.execute(task);
 

@@ -19,12 +19,11 @@ class DaemonTest {
     Thread thread =
         Daemon.thread(
             "test-lasting",
-            Daemon.lasting(
-                () -> {
-                  if (begun.incrementAndGet() < 3) {
-                    throw new OutOfMemoryError("made up");
-                  }
-                }));
+            Daemon.lasting(() -> {
+              if (begun.incrementAndGet() < 3) {
+                throw new OutOfMemoryError("made up");
+              }
+            }));
     thread.start();
     thread.join();
     assertThat(begun).hasValue(3);
@@ -72,11 +71,10 @@ class DaemonTest {
   void aReadyTimerHasItsThreadBeforeItIsNeeded() {
     AtomicInteger threads = new AtomicInteger();
     var timer =
-        Daemon.readyTimer(
-            work -> {
-              threads.incrementAndGet();
-              return Daemon.thread("test-timer", work);
-            });
+        Daemon.readyTimer(work -> {
+          threads.incrementAndGet();
+          return Daemon.thread("test-timer", work);
+        });
     assertThat(threads).hasValue(1);
     timer.shutdownNow();
   }

@@ -244,12 +244,11 @@ class HeldLeadershipTest {
     List<Runnable> wrapped = new ArrayList<>();
     List<Optional<Leadership>> seen = new ArrayList<>();
 
-    held.call(
-        () -> {
-          seen.add(CurrentLeadership.find());
-          wrapped.add(CurrentLeadership.wrap(() -> seen.add(CurrentLeadership.find())));
-          return seen;
-        });
+    held.call(() -> {
+      seen.add(CurrentLeadership.find());
+      wrapped.add(CurrentLeadership.wrap(() -> seen.add(CurrentLeadership.find())));
+      return seen;
+    });
     seen.add(CurrentLeadership.find());
     wrapped.get(0).run();
     seen.add(CurrentLeadership.find());

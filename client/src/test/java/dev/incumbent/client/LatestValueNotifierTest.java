@@ -43,11 +43,10 @@ class LatestValueNotifierTest {
   @Test
   void deliversTheNextValueAfterAThreadCouldNotBeStarted() {
     TaskExecutor executor =
-        new TaskExecutor(
-            thread -> {
-              failOnce();
-              thread.start();
-            });
+        new TaskExecutor(thread -> {
+          failOnce();
+          thread.start();
+        });
     var notifier = new LatestValueNotifier<>(executor, "test", "", received::add);
 
     notifier.set("first");

@@ -58,18 +58,17 @@ class ObserverThreadTest {
 
   private static List<ElectionEvent> events(long from, long to) {
     return LongStream.rangeClosed(from, to)
-        .mapToObj(
-            index ->
-                new ElectionEvent(
-                    new ElectionEvent.Position(index, 0),
-                    new ElectionName("e"),
-                    ElectionEvent.Kind.JOINED,
-                    new CandidateName("a"),
-                    new SessionId(1, 1),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Bytes.EMPTY))
+        .mapToObj(index ->
+            new ElectionEvent(
+                new ElectionEvent.Position(index, 0),
+                new ElectionName("e"),
+                ElectionEvent.Kind.JOINED,
+                new CandidateName("a"),
+                new SessionId(1, 1),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Bytes.EMPTY))
         .toList();
   }
 
@@ -133,19 +132,16 @@ class ObserverThreadTest {
     Await.until(entered);
     CompletableFuture<Boolean> flag = new CompletableFuture<>();
     Thread closing =
-        new Thread(
-            () -> {
-              Thread.currentThread().interrupt();
-              thread.close();
-              flag.complete(Thread.interrupted());
-            });
+        new Thread(() -> {
+          Thread.currentThread().interrupt();
+          thread.close();
+          flag.complete(Thread.interrupted());
+        });
 
     closing.start();
 
-    Await.until(
-        () ->
-            flag.isDone()
-                || (closing.getState() == Thread.State.WAITING && !closing.isInterrupted()));
+    Await.until(() ->
+        flag.isDone() || (closing.getState() == Thread.State.WAITING && !closing.isInterrupted()));
     assertThat(flag).isNotDone();
     gate.countDown();
     assertThat(Await.answer(flag)).isTrue();

@@ -27,11 +27,10 @@ class SerialExecutorTest {
 
     for (int i = 0; i < MANY; i++) {
       int number = i;
-      executor.execute(
-          () -> {
-            ran.add(running.incrementAndGet() == 1 ? number : -1);
-            running.decrementAndGet();
-          });
+      executor.execute(() -> {
+        ran.add(running.incrementAndGet() == 1 ? number : -1);
+        running.decrementAndGet();
+      });
     }
     executor.execute(() -> last.complete(null));
     last.orTimeout(30, TimeUnit.SECONDS).join();
@@ -55,11 +54,10 @@ class SerialExecutorTest {
   void aTaskThatKeepsItsTurnResumesBeforeOtherTasks() throws Exception {
     List<String> ran = new CopyOnWriteArrayList<>();
     CompletableFuture<Thread> kept = new CompletableFuture<>();
-    executor.execute(
-        () -> {
-          executor.keep();
-          kept.complete(Thread.currentThread());
-        });
+    executor.execute(() -> {
+      executor.keep();
+      kept.complete(Thread.currentThread());
+    });
     executor.execute(() -> ran.add("next"));
     Thread keeper = Await.answer(kept);
     Await.until("its thread is free", () -> !isRunning(keeper));
@@ -74,12 +72,11 @@ class SerialExecutorTest {
   @Test
   void aTaskResumedBeforeItReturnsKeepsItsThread() {
     List<String> ran = new CopyOnWriteArrayList<>();
-    executor.execute(
-        () -> {
-          executor.keep();
-          executor.resume(() -> ran.add("rest on " + Thread.currentThread().getName()));
-          ran.add("first");
-        });
+    executor.execute(() -> {
+      executor.keep();
+      executor.resume(() -> ran.add("rest on " + Thread.currentThread().getName()));
+      ran.add("first");
+    });
 
     Await.until("both have run", () -> !executor.isBusy() && ran.size() == 2);
     assertThat(ran).containsExactly("first", "rest on test");

@@ -47,13 +47,12 @@ class TaskExecutorTest {
   void runsWorkForWhichNoThreadCouldBeHadOnceOneCan() {
     AtomicInteger tries = new AtomicInteger();
     TaskExecutor scarce =
-        new TaskExecutor(
-            thread -> {
-              if (tries.incrementAndGet() == 1) {
-                throw new OutOfMemoryError("made up");
-              }
-              thread.start();
-            });
+        new TaskExecutor(thread -> {
+          if (tries.incrementAndGet() == 1) {
+            throw new OutOfMemoryError("made up");
+          }
+          thread.start();
+        });
     CompletableFuture<Void> ran = new CompletableFuture<>();
 
     scarce.execute("test-scarce", () -> ran.complete(null));

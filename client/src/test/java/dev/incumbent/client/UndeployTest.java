@@ -54,10 +54,8 @@ final class UndeployTest {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
         .filter(it -> LOADER.equals(it.getClassLoaderName()))
-        .anyMatch(
-            it ->
-                it.getClassName().endsWith("$WarmUpCoordinator")
-                    && it.getMethodName().equals("run"));
+        .anyMatch(it ->
+            it.getClassName().endsWith("$WarmUpCoordinator") && it.getMethodName().equals("run"));
   }
 
   /** A candidate that waits, because its coordinator never responds. */

@@ -58,11 +58,10 @@ class CredentialPrefixTest {
     try (Shards shards =
         Shards.of(incumbent, "orders")
             .count(4)
-            .start(
-                shard -> {
-                  served.countDown();
-                  shard.stopSignal().await();
-                })) {
+            .start(shard -> {
+              served.countDown();
+              shard.stopSignal().await();
+            })) {
       Await.until(served);
       assertThat(shards.name()).isEqualTo("orders");
     }

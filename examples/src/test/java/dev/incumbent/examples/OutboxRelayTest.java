@@ -87,13 +87,12 @@ final class OutboxRelayTest {
     execute("INSERT INTO outbox (payload) VALUES ('a'), ('b'), ('c')");
     CountDownLatch stalled = new CountDownLatch(1);
     CountDownLatch resumed = new CountDownLatch(1);
-    start(
-        message -> {
-          CurrentLeadership.find().orElseThrow().giveUp("stalled"); // as if its lease had expired
-          stalled.countDown();
-          Await.until(resumed);
-          published.add("late " + message.payload());
-        });
+    start(message -> {
+      CurrentLeadership.find().orElseThrow().giveUp("stalled"); // as if its lease had expired
+      stalled.countDown();
+      Await.until(resumed);
+      published.add("late " + message.payload());
+    });
     Await.until(stalled);
     start(message -> published.add(message.payload()));
     awaitEmptyOutbox();

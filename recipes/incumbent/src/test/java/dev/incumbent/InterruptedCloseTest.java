@@ -69,11 +69,10 @@ final class InterruptedCloseTest {
     var observation =
         owner
             .coordinator()
-            .observeHealth(
-                health -> {
-                  started.countDown();
-                  Await.until(() -> mayReturn.getCount() == 0);
-                });
+            .observeHealth(health -> {
+              started.countDown();
+              Await.until(() -> mayReturn.getCount() == 0);
+            });
     Await.until(started);
 
     assertWaits(observation::close);
@@ -84,10 +83,8 @@ final class InterruptedCloseTest {
     Thread closing = new Thread(() -> flag.complete(runInterrupted(close)));
     closing.start();
     // A thread whose flag is set cannot stay in a wait.
-    Await.until(
-        () ->
-            flag.isDone()
-                || (closing.getState() == Thread.State.WAITING && !closing.isInterrupted()));
+    Await.until(() ->
+        flag.isDone() || (closing.getState() == Thread.State.WAITING && !closing.isInterrupted()));
     assertThat(flag).isNotDone();
     mayReturn.countDown();
     assertThat(Await.answer(flag)).isTrue();

@@ -97,9 +97,8 @@ final class ObstaclesTest {
 
     fence.made = true;
 
-    Await.until(
-        () ->
-            standby.coordinator().health().canLead() && standby.coordinator().problems().isEmpty());
+    Await.until(() ->
+        standby.coordinator().health().canLead() && standby.coordinator().problems().isEmpty());
   }
 
   @Test
@@ -218,17 +217,16 @@ final class ObstaclesTest {
     try (ServerSocket hangsUp = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String place = "127.0.0.1:" + hangsUp.getLocalPort();
       Thread server =
-          new Thread(
-              () -> {
-                try {
-                  while (true) {
-                    hangsUp.accept().close();
-                    calls.incrementAndGet();
-                  }
-                } catch (IOException closed) {
-                  calls.incrementAndGet();
-                }
-              });
+          new Thread(() -> {
+            try {
+              while (true) {
+                hangsUp.accept().close();
+                calls.incrementAndGet();
+              }
+            } catch (IOException closed) {
+              calls.incrementAndGet();
+            }
+          });
       server.start();
       try (Incumbent replica = Incumbent.connect("jdbc:h2:tcp://" + place + "/./obstructed")) {
         replica.lead("mail", leadership -> {});

@@ -103,14 +103,13 @@ final class StandbyRecoveryTest {
   private void assertReportedDuring(int moreChecks) {
     for (int i = 0; i < moreChecks; i++) {
       int before = checks.get();
-      Await.until(
-          () -> {
-            assertThat(client.health().why()).contains("read-only");
-            assertThat(client.problems())
-                .extracting(WorkProblem::kind)
-                .contains(WorkProblem.Kind.CANNOT_CLAIM);
-            return checks.get() > before;
-          });
+      Await.until(() -> {
+        assertThat(client.health().why()).contains("read-only");
+        assertThat(client.problems())
+            .extracting(WorkProblem::kind)
+            .contains(WorkProblem.Kind.CANNOT_CLAIM);
+        return checks.get() > before;
+      });
     }
   }
 

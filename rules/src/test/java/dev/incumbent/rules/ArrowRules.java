@@ -66,12 +66,11 @@ final class ArrowRules {
     addTools(arrows);
     List.of(Module.MICROMETER, Module.SPRING, Module.QUARKUS, Module.EXAMPLES)
         .forEach(user -> arrows.get(user).add(Module.LOCKS));
-    arrows.forEach(
-        (user, used) -> {
-          if (user != Module.CORE && used.contains(Module.API)) {
-            used.add(Module.THREADS);
-          }
-        });
+    arrows.forEach((user, used) -> {
+      if (user != Module.CORE && used.contains(Module.API)) {
+        used.add(Module.THREADS);
+      }
+    });
     List.of(Module.RECIPES, Module.JOBS, Module.SHARDS, Module.SPRING, Module.QUARKUS, Module.CLI)
         .forEach(user -> arrows.get(user).add(Module.PERIODIC));
     return arrows;

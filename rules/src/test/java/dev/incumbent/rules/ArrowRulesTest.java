@@ -20,10 +20,9 @@ class ArrowRulesTest {
   @Test
   void seesTheRealClassesAndNotTheirBrokenTwins() {
     assertThat(Classes.PROJECT.get("dev.incumbent.core.machine.GrantNumbers").getSource())
-        .hasValueSatisfying(
-            source ->
-                assertThat(source.getUri().toString())
-                    .containsPattern("/core/target/|/incumbent-core/"));
+        .hasValueSatisfying(source ->
+            assertThat(source.getUri().toString())
+                .containsPattern("/core/target/|/incumbent-core/"));
   }
 
   @Test

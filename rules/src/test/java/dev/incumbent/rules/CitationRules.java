@@ -39,9 +39,8 @@ final class CitationRules {
             .collect(Collectors.toSet());
     return rules(page).stream()
         .filter(rule -> !cited.contains(prefix(rule)))
-        .map(
-            rule ->
-                "No test cites %s. Start its test's name with %s_".formatted(rule, prefix(rule)))
+        .map(rule ->
+            "No test cites %s. Start its test's name with %s_".formatted(rule, prefix(rule)))
         .toList();
   }
 

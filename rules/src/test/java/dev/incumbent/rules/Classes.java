@@ -52,12 +52,9 @@ final class Classes {
   static Set<String> offenders(ArchRule rule, JavaClasses classes) {
     Set<String> names = new TreeSet<>();
     rule.evaluate(classes)
-        .handleViolations(
-            (Collection<JavaClass> types, String message) ->
-                names.addAll(
-                    types.stream()
-                        .map(JavaClass::getSimpleName)
-                        .collect(toCollection(TreeSet::new))));
+        .handleViolations((Collection<JavaClass> types, String message) ->
+            names.addAll(
+                types.stream().map(JavaClass::getSimpleName).collect(toCollection(TreeSet::new))));
     return names;
   }
 }

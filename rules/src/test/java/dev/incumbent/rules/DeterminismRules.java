@@ -99,10 +99,8 @@ final class DeterminismRules {
 
   private static Stream<String> bannedTypes(JavaClass type) {
     return type.getDirectDependenciesFromSelf().stream()
-        .filter(
-            dependency ->
-                DeterminismBans.bansType(
-                    dependency.getTargetClass().getBaseComponentType().getName()))
+        .filter(dependency ->
+            DeterminismBans.bansType(dependency.getTargetClass().getBaseComponentType().getName()))
         .map(Dependency::getDescription);
   }
 

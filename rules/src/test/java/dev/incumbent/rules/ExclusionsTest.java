@@ -25,11 +25,10 @@ final class ExclusionsTest {
   @Test
   void publishedModulesExcludeNothingThatAnApplicationCouldLose() {
     assertThat(ArtifactsTest.publishedModules())
-        .flatMap(
-            it ->
-                exclusions(ProjectFiles.read(it + "/pom.xml")).stream()
-                    .map(name -> it + ": " + name)
-                    .toList())
+        .flatMap(it ->
+            exclusions(ProjectFiles.read(it + "/pom.xml")).stream()
+                .map(name -> it + ": " + name)
+                .toList())
         .containsExactlyInAnyOrder(
             "coordinators/etcd: netty-codec-base",
             "coordinators/s3: apache5-client",

@@ -54,12 +54,11 @@ final class HttpApi {
         LABEL
             .matcher(line)
             .results()
-            .forEach(
-                label ->
-                    lines.add(
-                        sample.group(1)
-                            + " has the label "
-                            + (label.group(1).equals("reason") ? label.group() : label.group(1))));
+            .forEach(label ->
+                lines.add(
+                    sample.group(1)
+                        + " has the label "
+                        + (label.group(1).equals("reason") ? label.group() : label.group(1))));
       }
     }
     return lines;

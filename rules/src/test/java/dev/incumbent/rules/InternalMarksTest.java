@@ -72,10 +72,8 @@ class InternalMarksTest {
                 .map(it -> it.replace("*", "[^.]+"))
                 .collect(joining("|")));
     return Classes.PROJECT.stream()
-        .filter(
-            it ->
-                InternalMarks.isInMarkedPackage(it)
-                    != excluded.matcher(it.getPackageName()).matches())
+        .filter(it ->
+            InternalMarks.isInMarkedPackage(it) != excluded.matcher(it.getPackageName()).matches())
         .map(JavaClass::getPackageName)
         .distinct()
         .toList();

@@ -147,16 +147,15 @@ final class JavaApi {
         Stream.concat(
             Stream.ofNullable(from.getGenericSuperclass()), Stream.of(from.getGenericInterfaces()));
     all.filter(parent -> parent != Object.class)
-        .forEach(
-            parent -> {
-              Class<?> erased = erased(parent);
-              if (isVisible(erased)) {
-                lines.add("is a " + parent.getTypeName());
-              }
-              if (!isOfJava(erased)) {
-                addSupertypes(erased);
-              }
-            });
+        .forEach(parent -> {
+          Class<?> erased = erased(parent);
+          if (isVisible(erased)) {
+            lines.add("is a " + parent.getTypeName());
+          }
+          if (!isOfJava(erased)) {
+            addSupertypes(erased);
+          }
+        });
   }
 
   private static Class<?> erased(Type type) {
@@ -299,11 +298,10 @@ final class JavaApi {
   private static String thrown(Executable executable) {
     Type[] checked =
         Stream.of(executable.getGenericExceptionTypes())
-            .filter(
-                one ->
-                    !(one instanceof Class<?> c
-                        && (RuntimeException.class.isAssignableFrom(c)
-                            || Error.class.isAssignableFrom(c))))
+            .filter(one ->
+                !(one instanceof Class<?> c
+                    && (RuntimeException.class.isAssignableFrom(c)
+                        || Error.class.isAssignableFrom(c))))
             .toArray(Type[]::new);
     return checked.length == 0 ? "" : " throws " + names(checked);
   }

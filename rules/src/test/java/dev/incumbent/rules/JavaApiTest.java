@@ -89,7 +89,8 @@ class JavaApiTest {
       These types are not listed as API:
       %s
       Make each one package-private, or mark it or its package @ApiStatus.Internal and keep it out of the API's signatures.
-      If users need it in order to follow the docs, add its name to %s, with the indented line "unreleased" below it.""";
+      If users need it in order to follow the docs, add its name to %s, with the indented line "unreleased" below it.\
+      """;
 
   private static final List<String> FILES = ProjectFiles.list();
 

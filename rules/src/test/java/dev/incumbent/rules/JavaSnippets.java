@@ -51,12 +51,11 @@ final class JavaSnippets {
   /** The compiler's errors, each with the page and the first line of its block. */
   static List<String> faults(Map<String, String> pages, Path classes) throws IOException {
     List<Source> sources = new ArrayList<>();
-    pages.forEach(
-        (page, text) ->
-            BLOCK
-                .matcher(text)
-                .results()
-                .forEach(block -> sources.addAll(sources(page, text, block, sources.size()))));
+    pages.forEach((page, text) ->
+        BLOCK
+            .matcher(text)
+            .results()
+            .forEach(block -> sources.addAll(sources(page, text, block, sources.size()))));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
     List<String> options = List.of("-proc:none", "-d", classes.toString());

@@ -73,10 +73,9 @@ final class ManualTest {
   void theSiteHasEveryPage() {
     assertThat(PAGES.keySet())
         .filteredOn(page -> page.startsWith("docs/") && !page.equals("docs/SUMMARY.md"))
-        .allSatisfy(
-            page ->
-                assertThat(PAGES.get("docs/SUMMARY.md"))
-                    .contains("](" + page.substring("docs/".length()) + ")"));
+        .allSatisfy(page ->
+            assertThat(PAGES.get("docs/SUMMARY.md"))
+                .contains("](" + page.substring("docs/".length()) + ")"));
   }
 
   @Test

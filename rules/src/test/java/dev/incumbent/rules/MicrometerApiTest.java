@@ -36,12 +36,11 @@ class MicrometerApiTest {
     CountDownLatch ended = new CountDownLatch(1);
     registry
         .config()
-        .onMeterAdded(
-            meter -> {
-              if (meter.getId().getName().equals(IncumbentMetrics.ENDS)) {
-                ended.countDown();
-              }
-            });
+        .onMeterAdded(meter -> {
+          if (meter.getId().getName().equals(IncumbentMetrics.ENDS)) {
+            ended.countDown();
+          }
+        });
     new RefusedWrites().bindTo(registry);
     try (TestCoordinator coordinator = TestCoordinator.start();
         Incumbent incumbent = coordinator.connect();
@@ -88,11 +87,10 @@ class MicrometerApiTest {
   @Test
   void acceptsNewMetersAndTags() {
     assertThat(
-            broken(
-                it -> {
-                  gauge("left").tag("zone", "b").register(it);
-                  gauge("more").register(it);
-                }))
+            broken(it -> {
+              gauge("left").tag("zone", "b").register(it);
+              gauge("more").register(it);
+            }))
         .isEmpty();
   }
 

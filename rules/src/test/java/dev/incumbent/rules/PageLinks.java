@@ -59,11 +59,8 @@ final class PageLinks {
         .matcher(text)
         .results()
         .map(link -> link.group(1))
-        .filter(
-            id ->
-                RULE.matcher(prose("docs/spec.md"))
-                    .results()
-                    .noneMatch(it -> it.group(1).equals(id)))
+        .filter(id ->
+            RULE.matcher(prose("docs/spec.md")).results().noneMatch(it -> it.group(1).equals(id)))
         .map(id -> file + " links to the unknown rule " + id)
         .toList();
   }

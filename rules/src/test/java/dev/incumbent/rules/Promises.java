@@ -65,22 +65,21 @@ final class Promises {
   /** What those who rely on these promises would find broken. */
   List<String> brokenBy(Promises actual) {
     List<String> faults = new ArrayList<>();
-    subjects.forEach(
-        (subject, lines) -> {
-          if (!actual.has(subject)) {
-            faults.add(subject + " is gone");
-            return;
-          }
-          if (lines.equals(Set.of(UNRELEASED))) {
-            return;
-          }
-          lines.stream()
-              .filter(line -> !line.startsWith(DEMAND) && !actual.of(subject).contains(line))
-              .forEach(line -> faults.add(subject + " no longer has: " + line));
-          actual.of(subject).stream()
-              .filter(line -> line.startsWith(DEMAND) && !lines.contains(line))
-              .forEach(line -> faults.add(subject + " has a new demand: " + line));
-        });
+    subjects.forEach((subject, lines) -> {
+      if (!actual.has(subject)) {
+        faults.add(subject + " is gone");
+        return;
+      }
+      if (lines.equals(Set.of(UNRELEASED))) {
+        return;
+      }
+      lines.stream()
+          .filter(line -> !line.startsWith(DEMAND) && !actual.of(subject).contains(line))
+          .forEach(line -> faults.add(subject + " no longer has: " + line));
+      actual.of(subject).stream()
+          .filter(line -> line.startsWith(DEMAND) && !lines.contains(line))
+          .forEach(line -> faults.add(subject + " has a new demand: " + line));
+    });
     return faults;
   }
 
@@ -116,11 +115,10 @@ final class Promises {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    subjects.forEach(
-        (subject, lines) -> {
-          text.append('\n').append(subject).append('\n');
-          lines.forEach(line -> text.append(INDENT).append(line).append('\n'));
-        });
+    subjects.forEach((subject, lines) -> {
+      text.append('\n').append(subject).append('\n');
+      lines.forEach(line -> text.append(INDENT).append(line).append('\n'));
+    });
     return text.toString();
   }
 }

@@ -53,10 +53,9 @@ final class ShippedJar {
     try (JarFile jar = open(shipped)) {
       Set<String> used = usedHostsTypes(jar);
       return jar.stream()
-          .filter(
-              entry ->
-                  LAB_ENTRY.matcher(entry.getName()).matches()
-                      || hostsType(entry).filter(type -> !used.contains(type)).isPresent())
+          .filter(entry ->
+              LAB_ENTRY.matcher(entry.getName()).matches()
+                  || hostsType(entry).filter(type -> !used.contains(type)).isPresent())
           .map(JarEntry::getName)
           .toList();
     } catch (IOException e) {

@@ -167,12 +167,11 @@ public final class StartedTasks {
     synchronized (this) {
       all = Map.copyOf(commits);
     }
-    all.forEach(
-        (commit, isOver) -> {
-          if (isOver.getAsBoolean()) {
-            endCommit(commit);
-          }
-        });
+    all.forEach((commit, isOver) -> {
+      if (isOver.getAsBoolean()) {
+        endCommit(commit);
+      }
+    });
     return !all.isEmpty();
   }
 }

@@ -61,16 +61,15 @@ final class AgentCandidacies {
 
   private AgentJobs jobs(JobRequest job) {
     String database = job.database();
-    jobsByDatabase.forEach(
-        (other, jobs) -> {
-          if (!other.equals(database) && jobs.has(job.name())) {
-            throw new ApiException(
-                409,
-                "conflict",
-                "database '%s' has a job of this name, which would share its election; rename one"
-                    .formatted(other));
-          }
-        });
+    jobsByDatabase.forEach((other, jobs) -> {
+      if (!other.equals(database) && jobs.has(job.name())) {
+        throw new ApiException(
+            409,
+            "conflict",
+            "database '%s' has a job of this name, which would share its election; rename one"
+                .formatted(other));
+      }
+    });
     return jobsByDatabase.computeIfAbsent(
         database, it -> new AgentJobs(agent, fences.openJobs(it, agent.coordinator())));
   }

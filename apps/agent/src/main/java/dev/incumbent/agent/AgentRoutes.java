@@ -83,14 +83,13 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     return ok(
         candidacies
             .get(request.parameter())
-            .call(
-                remote -> {
-                  if (token > remote.reportedToken()) {
-                    throw new ApiException(
-                        409, "conflict", "this candidacy was never given token " + token);
-                  }
-                  change.accept(remote, token);
-                }));
+            .call(remote -> {
+              if (token > remote.reportedToken()) {
+                throw new ApiException(
+                    409, "conflict", "this candidacy was never given token " + token);
+              }
+              change.accept(remote, token);
+            }));
   }
 
   private HttpPage stopped(ApiRequest request) {

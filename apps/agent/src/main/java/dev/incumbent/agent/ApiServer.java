@@ -81,15 +81,14 @@ public final class ApiServer implements AutoCloseable {
           var _ =
               CompletableFuture.completedFuture(body)
                   .thenCompose(it -> route(routes, exchange, it))
-                  .exceptionally(
-                      failure -> {
-                        ApiException error = errorOf(failure);
-                        HttpPage page = error.page(redactor);
-                        if (page.status() == 401 && exchange.getRequestMethod().equals("POST")) {
-                          onUnauthorized.accept(String.valueOf(error.getMessage()));
-                        }
-                        return page;
-                      })
+                  .exceptionally(failure -> {
+                    ApiException error = errorOf(failure);
+                    HttpPage page = error.page(redactor);
+                    if (page.status() == 401 && exchange.getRequestMethod().equals("POST")) {
+                      onUnauthorized.accept(String.valueOf(error.getMessage()));
+                    }
+                    return page;
+                  })
                   .thenAccept(page -> send(exchange, page));
         });
     server.setExecutor(threads);

@@ -32,10 +32,9 @@ final class IdleLimits {
     Optional<String> warning =
         fence
             .findIdleLimitCause()
-            .map(
-                it ->
-                    "PostgreSQL ends a transaction of fence '%s' that is idle for a lease, because %s Then restart the agent."
-                        .formatted(name, it.replaceAll("\\p{Cc}+", " ")));
+            .map(it ->
+                "PostgreSQL ends a transaction of fence '%s' that is idle for a lease, because %s Then restart the agent."
+                    .formatted(name, it.replaceAll("\\p{Cc}+", " ")));
     if (warning.isPresent() && warned.add(name)) {
       output.warn(warning.get());
     }

@@ -103,14 +103,13 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
       var _ = announce().thenRun(remote::reveal);
     }
     refresh();
-    return work.thenAccept(
-        result -> {
-          Duration led = Duration.ofNanos(System.nanoTime() - startNanos);
-          result.error().ifPresent(it -> ServiceErrors.annotateEnd(leadership, led, it));
-          if (remote.findReason().equals(Optional.of(Reason.NOT_FETCHED))) {
-            leadership.annotateEnd(("the application did not fetch the grant " + mark).strip());
-          }
-        });
+    return work.thenAccept(result -> {
+      Duration led = Duration.ofNanos(System.nanoTime() - startNanos);
+      result.error().ifPresent(it -> ServiceErrors.annotateEnd(leadership, led, it));
+      if (remote.findReason().equals(Optional.of(Reason.NOT_FETCHED))) {
+        leadership.annotateEnd(("the application did not fetch the grant " + mark).strip());
+      }
+    });
   }
 
   /** Keeps the client from rejoining after a hand-over. On this thread, closing does not wait. */

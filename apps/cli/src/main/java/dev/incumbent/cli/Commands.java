@@ -91,10 +91,9 @@ final class Commands {
         .limit(1)
         .filter(LAB::contains)
         .findFirst()
-        .map(
-            name ->
-                "command '%s' is available only in a source checkout: run ./incumbent %s there"
-                    .formatted(name, name));
+        .map(name ->
+            "command '%s' is available only in a source checkout: run ./incumbent %s there"
+                .formatted(name, name));
   }
 
   /** The built-in commands, and those that other jars add. */

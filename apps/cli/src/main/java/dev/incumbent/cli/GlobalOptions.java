@@ -186,11 +186,8 @@ public final class GlobalOptions {
   private static String absolute(String credential) {
     String files =
         Stream.of(credential.split(",", -1))
-            .map(
-                name ->
-                    name.isBlank()
-                        ? name
-                        : ProcessText.path(name.strip()).toAbsolutePath().toString())
+            .map(name ->
+                name.isBlank() ? name : ProcessText.path(name.strip()).toAbsolutePath().toString())
             .collect(Collectors.joining(","));
     return URLEncoder.encode(files, StandardCharsets.UTF_8).replace("+", "%20");
   }

@@ -34,12 +34,11 @@ public final class Halt {
 
   /** From now on, halts if the heap runs out. Only for a command that has its own process. */
   static void whenOutOfHeap() {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, error) -> {
-          ifOutOfHeap(error);
-          System.err.print("Exception in thread \"" + thread.getName() + "\" ");
-          error.printStackTrace(System.err);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+      ifOutOfHeap(error);
+      System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+      error.printStackTrace(System.err);
+    });
     Logger.getLogger("")
         .addHandler(
             new StreamHandler() {

@@ -80,9 +80,8 @@ public final class LogLine extends Formatter {
   private static String frames(Throwable cause) {
     return Arrays.stream(cause.getStackTrace())
         .limit(FRAMES)
-        .map(
-            frame ->
-                frame.getClassName() + "." + frame.getMethodName() + ":" + frame.getLineNumber())
+        .map(frame ->
+            frame.getClassName() + "." + frame.getMethodName() + ":" + frame.getLineNumber())
         .collect(Collectors.joining(", ", " at ", ""));
   }
 }

@@ -78,14 +78,12 @@ public final class Main {
     LogLine.redactWith(new Redactor(surroundings.environment(), arguments));
     CommandLine top = commandLine(surroundings, Commands.neededFor(arguments), arguments);
     IExecutionStrategy strategy = top.getExecutionStrategy();
-    top.setExecutionStrategy(
-        parsed -> {
-          if (parsed.hasSubcommand()
-              && HALTING.contains(parsed.subcommand().commandSpec().name())) {
-            Halt.whenOutOfHeap();
-          }
-          return strategy.execute(parsed);
-        });
+    top.setExecutionStrategy(parsed -> {
+      if (parsed.hasSubcommand() && HALTING.contains(parsed.subcommand().commandSpec().name())) {
+        Halt.whenOutOfHeap();
+      }
+      return strategy.execute(parsed);
+    });
     int code = top.execute(arguments);
     if (surroundings.out().checkError()) {
       code = LostResult.report(top.getParseResult(), code, top.<Main>getCommand().options.output());

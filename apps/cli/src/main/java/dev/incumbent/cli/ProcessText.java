@@ -167,12 +167,11 @@ public final class ProcessText {
         .filter(it -> !caller.containsKey(it))
         .forEach(builder.environment()::remove);
     // Setting an unchanged variable again would lose its bytes that are not UTF-8.
-    caller.forEach(
-        (name, value) -> {
-          if (!value.equals(own.get(name))) {
-            builder.environment().put(name, value);
-          }
-        });
+    caller.forEach((name, value) -> {
+      if (!value.equals(own.get(name))) {
+        builder.environment().put(name, value);
+      }
+    });
     return builder;
   }
 }

@@ -16,10 +16,8 @@ final class Suggestions {
     return command.getUnmatchedArguments().stream()
         .findFirst()
         .map(it -> it.replaceFirst("(?s)=.*", ""))
-        .flatMap(
-            it ->
-                closest(
-                    it, (it.startsWith("-") ? spec.optionsMap() : spec.subcommands()).keySet()));
+        .flatMap(it ->
+            closest(it, (it.startsWith("-") ? spec.optionsMap() : spec.subcommands()).keySet()));
   }
 
   private static Optional<String> closest(String typed, Set<String> names) {

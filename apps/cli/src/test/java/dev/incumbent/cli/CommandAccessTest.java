@@ -180,10 +180,9 @@ class CommandAccessTest {
 
     assertThat(leaves(Main.commandLine(Surroundings.ofProcess()), ""))
         .isNotEmpty()
-        .allMatch(
-            command ->
-                covered.stream().anyMatch(line -> (line + " ").startsWith(command))
-                    || WITHOUT_CLUSTER.stream().anyMatch(it -> command.startsWith(it + " ")));
+        .allMatch(command ->
+            covered.stream().anyMatch(line -> (line + " ").startsWith(command))
+                || WITHOUT_CLUSTER.stream().anyMatch(it -> command.startsWith(it + " ")));
   }
 
   private static List<String> leaves(CommandLine parent, String path) {
@@ -200,21 +199,20 @@ class CommandAccessTest {
     SoftAssertions softly = new SoftAssertions();
     String timeout = ALL.contains(name) ? "" : "--timeout 10s ";
     commands(name)
-        .forEach(
-            (line, allowed) -> {
-              CommandLineRun run = CommandLineRun.at(nodes.uri(name), (timeout + line).split(" "));
-              String said = run.out() + run.err();
-              String what = name + ": " + line + ": " + run;
-              if (allowed.contains(name)) {
-                softly.assertThat(said).as(what).doesNotContain("permission denied");
-                softly.assertThat(run.out()).as(what).doesNotContainPattern("FAIL +write");
-                softly.assertThat(run.exitCode()).as(what).isLessThan(ExitCode.UNREACHABLE);
-              } else {
-                softly.assertThat(said).as(what).containsPattern(cause(name));
-                softly.assertThat(run.exitCode()).as(what).isIn(failureCodes(name, line));
-                softly.assertThat(run.out()).as(what).doesNotContain("Use the primary");
-              }
-            });
+        .forEach((line, allowed) -> {
+          CommandLineRun run = CommandLineRun.at(nodes.uri(name), (timeout + line).split(" "));
+          String said = run.out() + run.err();
+          String what = name + ": " + line + ": " + run;
+          if (allowed.contains(name)) {
+            softly.assertThat(said).as(what).doesNotContain("permission denied");
+            softly.assertThat(run.out()).as(what).doesNotContainPattern("FAIL +write");
+            softly.assertThat(run.exitCode()).as(what).isLessThan(ExitCode.UNREACHABLE);
+          } else {
+            softly.assertThat(said).as(what).containsPattern(cause(name));
+            softly.assertThat(run.exitCode()).as(what).isIn(failureCodes(name, line));
+            softly.assertThat(run.out()).as(what).doesNotContain("Use the primary");
+          }
+        });
     softly.assertAll();
   }
 

@@ -20,14 +20,14 @@ final class GlobalOptionsTest {
       delimiter = '|',
       textBlock =
           """
-    jdbc:postgresql://a/db           | 5s  | 10
-    jdbc:postgresql://a/db?x=1,2     | 5s  | 10
-    jdbc:postgresql://a,b,c/db       | 5s  | 5
-    jdbc:postgresql://a,b,c/db       | 12s | 12
-    jdbc:postgresql://a/db           | 1s  | 5
-    jdbc:postgresql://a/db           | 1h  | 20
-    incumbent://a                    | 1h  | 5
-    """)
+          jdbc:postgresql://a/db           | 5s  | 10
+          jdbc:postgresql://a/db?x=1,2     | 5s  | 10
+          jdbc:postgresql://a,b,c/db       | 5s  | 5
+          jdbc:postgresql://a,b,c/db       | 12s | 12
+          jdbc:postgresql://a/db           | 1s  | 5
+          jdbc:postgresql://a/db           | 1h  | 20
+          incumbent://a                    | 1h  | 5
+          """)
   void dividesTheTimeoutAmongAStoresHosts(String uri, String timeout, int ttlSeconds) {
     GlobalOptions options =
         CommandLine.populateCommand(

@@ -35,13 +35,12 @@ class HelpTest {
 
   @Test
   void everyExampleIsShownAndParses() {
-    HelpLayout.EXAMPLES.forEach(
-        (command, example) -> {
-          assertThat(example).startsWith(command);
-          assertThat(CommandLineRun.of((command + " --help").strip().split(" ")).out())
-              .contains("\n  incumbent " + example + "\n");
-          Main.commandLine(Surroundings.ofProcess()).parseArgs(example.split(" "));
-        });
+    HelpLayout.EXAMPLES.forEach((command, example) -> {
+      assertThat(example).startsWith(command);
+      assertThat(CommandLineRun.of((command + " --help").strip().split(" ")).out())
+          .contains("\n  incumbent " + example + "\n");
+      Main.commandLine(Surroundings.ofProcess()).parseArgs(example.split(" "));
+    });
   }
 
   @ParameterizedTest

@@ -90,11 +90,10 @@ final class PlantedPasswordTest {
   @Test
   void everyCommandHidesThePasswordOfAnUnreachableOrMalformedUri() {
     everyCommand()
-        .forEach(
-            line -> {
-              assertHidden(run("postgres://app:Sesame@" + nobody + "/db", line + " --json"));
-              assertHidden(run("postgres://app:Xyzzy/Sesame@" + nobody + "/db", line));
-            });
+        .forEach(line -> {
+          assertHidden(run("postgres://app:Sesame@" + nobody + "/db", line + " --json"));
+          assertHidden(run("postgres://app:Xyzzy/Sesame@" + nobody + "/db", line));
+        });
   }
 
   @ParameterizedTest

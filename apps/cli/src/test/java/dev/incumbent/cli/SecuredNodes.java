@@ -88,9 +88,8 @@ final class SecuredNodes implements AutoCloseable {
               leadership.stopSignal().await();
             })
         .finished()
-        .whenComplete(
-            (end, failure) ->
-                leading.completeExceptionally(failure != null ? failure : new AssertionError(end)));
+        .whenComplete((end, failure) ->
+            leading.completeExceptionally(failure != null ? failure : new AssertionError(end)));
     return leading;
   }
 

@@ -170,11 +170,10 @@ public final class GameDay {
     context
         .cutter()
         .heal()
-        .ifPresent(
-            dropped -> {
-              String detail = "rolled back: partition healed; " + dropped + " packets were dropped";
-              var _ = timeline.add(TimelineEvent.Kind.HEALED, "", 0, detail);
-            });
+        .ifPresent(dropped -> {
+          String detail = "rolled back: partition healed; " + dropped + " packets were dropped";
+          var _ = timeline.add(TimelineEvent.Kind.HEALED, "", 0, detail);
+        });
     int resumed = context.stopper().resumeAll();
     if (resumed > 0) {
       timeline.leaderUp(plan.initial().holder().token().value());

@@ -118,10 +118,8 @@ public record GameDayReport(
         long until =
             events.stream()
                 .filter(m -> m.token() == grant.token())
-                .filter(
-                    m ->
-                        m.kind() == TimelineEvent.Kind.PROMOTED
-                            || m.kind() == TimelineEvent.Kind.ENDED)
+                .filter(m ->
+                    m.kind() == TimelineEvent.Kind.PROMOTED || m.kind() == TimelineEvent.Kind.ENDED)
                 .mapToLong(TimelineEvent::atNanos)
                 .findFirst()
                 .orElse(endNanos);

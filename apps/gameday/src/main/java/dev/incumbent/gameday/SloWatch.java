@@ -42,14 +42,9 @@ final class SloWatch implements Runnable {
         .stream()
         .filter(Slos.Outcome::broken)
         .findFirst()
-        .ifPresent(
-            slo ->
-                abort.abort(
-                    "the "
-                        + slo.name()
-                        + " SLO of "
-                        + slo.allowed().toMillis()
-                        + " ms was violated",
-                    AbortCause.SLO_VIOLATED));
+        .ifPresent(slo ->
+            abort.abort(
+                "the " + slo.name() + " SLO of " + slo.allowed().toMillis() + " ms was violated",
+                AbortCause.SLO_VIOLATED));
   }
 }

@@ -66,8 +66,7 @@ final class BorrowedLocks {
       owner.unavailable(Secrets.mask(String.valueOf(e.getMessage())));
     } catch (RuntimeException | OutOfMemoryError e) {
       long nextMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
-      var _ =
-          calls.schedule(() -> open(opener, nextMillis), retryMillis, TimeUnit.MILLISECONDS);
+      var _ = calls.schedule(() -> open(opener, nextMillis), retryMillis, TimeUnit.MILLISECONDS);
       LOG.log(
           retryMillis == FIRST_RETRY_MILLIS && !lender.isDone() ? Level.WARNING : Level.DEBUG,
           Secrets.mask("Fast failover is off until its database is reachable: " + e.getMessage()));

@@ -94,13 +94,12 @@ public final class HttpCalls {
         };
     Future<?> alarm = timer.schedule(expire, within.toNanos(), TimeUnit.NANOSECONDS);
     var _ =
-        result.whenComplete(
-            (response, failure) -> {
-              alarm.cancel(false);
-              if (result.isCancelled()) {
-                task.cancel(true);
-              }
-            });
+        result.whenComplete((response, failure) -> {
+          alarm.cancel(false);
+          if (result.isCancelled()) {
+            task.cancel(true);
+          }
+        });
     return result;
   }
 
@@ -180,11 +179,10 @@ public final class HttpCalls {
       return;
     }
     Future<?> task =
-        callers.submit(
-            () -> {
-              discardIdle(example);
-              return example;
-            });
+        callers.submit(() -> {
+          discardIdle(example);
+          return example;
+        });
     try {
       task.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

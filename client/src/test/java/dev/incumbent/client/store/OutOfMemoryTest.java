@@ -105,10 +105,8 @@ final class OutOfMemoryTest {
 
   private static boolean isIn(String method) {
     return StackWalker.getInstance()
-        .walk(
-            all ->
-                all.anyMatch(
-                    it -> (it.getClassName() + "." + it.getMethodName()).endsWith(method)));
+        .walk(all ->
+            all.anyMatch(it -> (it.getClassName() + "." + it.getMethodName()).endsWith(method)));
   }
 
   @AfterEach

@@ -155,14 +155,10 @@ final class StoreCoordinatorTest {
         .hasCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("fence your own database or store");
     Leadership held = lead(coordinator, "a").join();
-    assertThatThrownBy(
-            () ->
-                within(
-                    store.put(
-                        FencedStore.Writer.of(held),
-                        "key",
-                        Bytes.utf8("value"),
-                        OptionalLong.empty())))
+    assertThatThrownBy(() ->
+            within(
+                store.put(
+                    FencedStore.Writer.of(held), "key", Bytes.utf8("value"), OptionalLong.empty())))
         .hasCauseInstanceOf(RejectedException.class);
   }
 
@@ -182,11 +178,10 @@ final class StoreCoordinatorTest {
     within(coordinator.elections().find(ELECTION, Freshness.LINEARIZABLE));
     assertThat(coordinator.nodes())
         .singleElement()
-        .satisfies(
-            report -> {
-              assertThat(report.address()).isEqualTo("memory");
-              assertThat(report.view().orElseThrow().cluster()).isEqualTo(records.clusterId());
-            });
+        .satisfies(report -> {
+          assertThat(report.address()).isEqualTo("memory");
+          assertThat(report.view().orElseThrow().cluster()).isEqualTo(records.clusterId());
+        });
   }
 
   @Test

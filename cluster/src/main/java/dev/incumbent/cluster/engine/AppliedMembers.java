@@ -115,13 +115,12 @@ record AppliedMembers(
    * configuration in the part of the log that the snapshot replaces, committed or not.
    */
   Optional<LogEntryProto> entryAt(long snapshotIndex) {
-    return configuration.map(
-        it ->
-            LogEntryProto.newBuilder()
-                .setTerm(NO_TERM)
-                .setIndex(snapshotIndex)
-                .setConfigurationEntry(it)
-                .build());
+    return configuration.map(it ->
+        LogEntryProto.newBuilder()
+            .setTerm(NO_TERM)
+            .setIndex(snapshotIndex)
+            .setConfigurationEntry(it)
+            .build());
   }
 
   void writeHeader(OutputStream stream) throws IOException {

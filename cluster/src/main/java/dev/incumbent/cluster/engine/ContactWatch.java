@@ -90,12 +90,11 @@ final class ContactWatch {
 
   private long ageNanos(String id) {
     return find(id)
-        .map(
-            follower ->
-                follower
-                    .getLastRespondedAppendEntriesSendTime()
-                    .elapsedTime()
-                    .toLong(TimeUnit.NANOSECONDS))
+        .map(follower ->
+            follower
+                .getLastRespondedAppendEntriesSendTime()
+                .elapsedTime()
+                .toLong(TimeUnit.NANOSECONDS))
         .orElse(Long.MAX_VALUE);
   }
 

@@ -44,13 +44,12 @@ final class ControlRequests {
   CompletableFuture<Boolean> transfer(String target, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     return request(Optional.of(RaftPeerId.valueOf(target)), timeout)
-        .thenApply(
-            done -> {
-              if (!done && System.nanoTime() - deadline < 0 && node.getInfo().isLeader()) {
-                var _ = request(Optional.empty(), timeout);
-              }
-              return done;
-            });
+        .thenApply(done -> {
+          if (!done && System.nanoTime() - deadline < 0 && node.getInfo().isLeader()) {
+            var _ = request(Optional.empty(), timeout);
+          }
+          return done;
+        });
   }
 
   /** Asks Ratis to transfer leadership to the target, or to step down if there is none. */

@@ -188,12 +188,11 @@ final class MachineAdapter extends BaseStateMachine {
     return wiring
         .snapshots()
         .newest()
-        .map(
-            snapshot ->
-                new SingleFileSnapshotInfo(
-                    new FileInfo(snapshot.file(), snapshot.digest()),
-                    snapshot.term(),
-                    snapshot.index()))
+        .map(snapshot ->
+            new SingleFileSnapshotInfo(
+                new FileInfo(snapshot.file(), snapshot.digest()),
+                snapshot.term(),
+                snapshot.index()))
         .orElse(null);
   }
 

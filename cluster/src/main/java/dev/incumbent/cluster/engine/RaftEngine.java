@@ -355,15 +355,14 @@ public final class RaftEngine implements Engine {
   }
 
   private void onLeader(Optional<String> leader, long term) {
-    running.ifPresent(
-        parts ->
-            parts
-                .line()
-                .follow(
-                    leader
-                        .filter(id -> !id.equals(nodeId()))
-                        .map(parts.status().voters()::get)
-                        .map(peer -> LeaderProcessWatch.Leader.of(peer, term))));
+    running.ifPresent(parts ->
+        parts
+            .line()
+            .follow(
+                leader
+                    .filter(id -> !id.equals(nodeId()))
+                    .map(parts.status().voters()::get)
+                    .map(peer -> LeaderProcessWatch.Leader.of(peer, term))));
   }
 
   private void fail(Throwable why) {

@@ -10,13 +10,12 @@ final class RatisPeers {
 
   static List<RaftPeer> of(List<EnginePeer> peers) {
     return peers.stream()
-        .map(
-            peer ->
-                RaftPeer.newBuilder()
-                    .setId(peer.nodeId())
-                    .setAddress(peer.raftAddress().toString())
-                    .setClientAddress(peer.frontAddress().toString())
-                    .build())
+        .map(peer ->
+            RaftPeer.newBuilder()
+                .setId(peer.nodeId())
+                .setAddress(peer.raftAddress().toString())
+                .setClientAddress(peer.frontAddress().toString())
+                .build())
         .toList();
   }
 

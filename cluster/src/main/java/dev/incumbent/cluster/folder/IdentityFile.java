@@ -90,10 +90,8 @@ final class IdentityFile {
     if (isRevised(group)) {
       lines.add("revision " + group.revision().level() + " " + group.revision().version());
     }
-    admission.ifPresent(
-        it ->
-            lines.add(
-                "joined " + it.self().front() + " " + it.self().raft() + " " + it.baseIndex()));
+    admission.ifPresent(it ->
+        lines.add("joined " + it.self().front() + " " + it.self().raft() + " " + it.baseIndex()));
     for (Member member : group.members()) {
       lines.add("member " + member.node() + " " + member.front() + " " + member.raft());
     }

@@ -268,11 +268,10 @@ final class Formation {
         group
             .member(self.node())
             .map(member -> "which lists the node at " + member.front() + " and " + member.raft())
-            .or(
-                () ->
-                    group
-                        .memberAt(self.front())
-                        .map(m -> "which has node " + m.node() + " at this address"))
+            .or(() ->
+                group
+                    .memberAt(self.front())
+                    .map(m -> "which has node " + m.node() + " at this address"))
             .orElse("which has no node at this address");
     return StartRefusals.failure(
         "node "

@@ -52,16 +52,15 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
             CALL_MILLIS,
             TimeUnit.MILLISECONDS);
     var _ =
-        reply.whenComplete(
-            (message, error) -> {
-              bound.cancel(false);
-              stream.close();
-              if (error == null) {
-                answer.replied(message);
-              } else {
-                answer.failed(why(error));
-              }
-            });
+        reply.whenComplete((message, error) -> {
+          bound.cancel(false);
+          stream.close();
+          if (error == null) {
+            answer.replied(message);
+          } else {
+            answer.failed(why(error));
+          }
+        });
   }
 
   private static String why(Throwable error) {

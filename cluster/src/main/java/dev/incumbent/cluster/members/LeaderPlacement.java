@@ -86,10 +86,8 @@ final class LeaderPlacement {
             .filter(it -> host.isPreferredLeader() && it.isCaughtUp() && !it.isDiskTooSlow())
             .map(Engine::status)
             .filter(it -> it.role() == EngineStatus.Role.FOLLOWER)
-            .filter(
-                it ->
-                    it.contact().ageNanos().orElse(Long.MAX_VALUE)
-                        < host.electionTimeout().toNanos());
+            .filter(it ->
+                it.contact().ageNanos().orElse(Long.MAX_VALUE) < host.electionTimeout().toNanos());
     Optional<Member> leader =
         following
             .flatMap(EngineStatus::leaderId)

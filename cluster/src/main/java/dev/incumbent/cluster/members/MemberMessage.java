@@ -35,10 +35,8 @@ sealed interface MemberMessage {
     boolean waitsFor(FormedCluster cluster) {
       return cluster.member(self.node()).isEmpty()
           && group
-              .map(
-                  it ->
-                      it.formation().equals(cluster.formation())
-                          && it.member(self.node()).isEmpty())
+              .map(it ->
+                  it.formation().equals(cluster.formation()) && it.member(self.node()).isEmpty())
               .orElse(joins);
     }
   }

@@ -48,15 +48,14 @@ final class MemberSurvey {
                 .formatted(address));
       }
       List<MemberList.Member> members = new ArrayList<>();
-      health.forEach(
-          (it, state) ->
-              members.add(
-                  new MemberList.Member(
-                      it.node().toString(),
-                      it.front().toString(),
-                      it.raft().toString(),
-                      it.equals(leader),
-                      state)));
+      health.forEach((it, state) ->
+          members.add(
+              new MemberList.Member(
+                  it.node().toString(),
+                  it.front().toString(),
+                  it.raft().toString(),
+                  it.equals(leader),
+                  state)));
       return new MemberList(
           group.cluster().toString(), group.revision().level(), members, warnings);
     }

@@ -164,13 +164,12 @@ final class ClientStreams implements StreamListener {
 
   @Override
   public void closed(WireStream stream, boolean byOtherSide) {
-    loop.execute(
-        () -> {
-          deliverIfKnown(
-              stream, new HostEvent.StreamClosed(stream.id(), byOtherSide, stream.isDenied()));
-          streams.remove(stream.id());
-          audit.closed(stream.id());
-        });
+    loop.execute(() -> {
+      deliverIfKnown(
+          stream, new HostEvent.StreamClosed(stream.id(), byOtherSide, stream.isDenied()));
+      streams.remove(stream.id());
+      audit.closed(stream.id());
+    });
   }
 
   private void deliverIfKnown(WireStream stream, HostEvent event) {
@@ -227,14 +226,13 @@ final class ClientStreams implements StreamListener {
                 .filter(it -> it.id() > afterId)
                 .sorted(Comparator.comparingLong(WireStream::id))
                 .limit(PAGE)
-                .map(
-                    it ->
-                        new ConnectedClient(
-                            it.id(),
-                            it.principal().name(),
-                            it.peer(),
-                            Optional.ofNullable(expiries.get(it.principal())),
-                            session(it)))
+                .map(it ->
+                    new ConnectedClient(
+                        it.id(),
+                        it.principal().name(),
+                        it.peer(),
+                        Optional.ofNullable(expiries.get(it.principal())),
+                        session(it)))
                 .toList(),
         loop::execute);
   }
@@ -242,10 +240,8 @@ final class ClientStreams implements StreamListener {
   private Optional<ConnectedClient.OpenSession> session(WireStream stream) {
     return audit
         .session(stream)
-        .flatMap(
-            id ->
-                host.map(
-                    driver -> new ConnectedClient.OpenSession(id.toString(), driver.label(id))));
+        .flatMap(id ->
+            host.map(driver -> new ConnectedClient.OpenSession(id.toString(), driver.label(id))));
   }
 
   int count() {

@@ -88,14 +88,13 @@ final class EngineBridge implements EngineListener {
 
   @Override
   public void onLeaderReady(long term) {
-    loop.execute(
-        () -> {
-          host.deliverNow(new HostEvent.BecameReady(term));
-          // A majority has just committed, so the host assumes a quorum.
-          quorum.contact(loop.now());
-          quorumReported = true;
-          services.status().quorum(true);
-        });
+    loop.execute(() -> {
+      host.deliverNow(new HostEvent.BecameReady(term));
+      // A majority has just committed, so the host assumes a quorum.
+      quorum.contact(loop.now());
+      quorumReported = true;
+      services.status().quorum(true);
+    });
   }
 
   @Override
@@ -106,12 +105,11 @@ final class EngineBridge implements EngineListener {
 
   @Override
   public void onLeaderChanged(Optional<String> leaderNodeId, long term) {
-    loop.execute(
-        () -> {
-          leaderId = leaderNodeId;
-          leaderTerm = term;
-          reportLeader();
-        });
+    loop.execute(() -> {
+      leaderId = leaderNodeId;
+      leaderTerm = term;
+      reportLeader();
+    });
   }
 
   private void reportLeader() {
@@ -125,11 +123,10 @@ final class EngineBridge implements EngineListener {
 
   /** Handles a change of the stored member list, which may have lacked the leader's address. */
   void membersChanged() {
-    loop.execute(
-        () -> {
-          host.deliverNow(NodeServices.members(services.status().self().group()));
-          reportLeader();
-        });
+    loop.execute(() -> {
+      host.deliverNow(NodeServices.members(services.status().self().group()));
+      reportLeader();
+    });
   }
 
   @Override

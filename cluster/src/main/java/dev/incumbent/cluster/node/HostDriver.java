@@ -86,10 +86,8 @@ final class HostDriver {
             applied -> Optional.empty(),
             refused -> Optional.of(true),
             unknown -> Optional.of(false))
-        .ifPresent(
-            surelyNot ->
-                deliver(
-                    new HostEvent.SubmitFailed(entry.randomHigh(), entry.randomLow(), surelyNot)));
+        .ifPresent(surelyNot ->
+            deliver(new HostEvent.SubmitFailed(entry.randomHigh(), entry.randomLow(), surelyNot)));
   }
 
   private final class Actions implements HostAction.Cases {

@@ -146,12 +146,11 @@ final class LeaderLink {
     private void onLoop(Runnable task) {
       parts
           .loop()
-          .execute(
-              () -> {
-                if (!ended) {
-                  task.run();
-                }
-              });
+          .execute(() -> {
+            if (!ended) {
+              task.run();
+            }
+          });
     }
 
     private void take(byte[] message) {

@@ -91,11 +91,10 @@ final class ReplicatedCoordinator implements ReplicatedMachine {
 
   private void deliver(HostEvent event) {
     unreported.acquireUninterruptibly();
-    loop.arrived(
-        () -> {
-          host.deliverNow(event);
-          unreported.release();
-        });
+    loop.arrived(() -> {
+      host.deliverNow(event);
+      unreported.release();
+    });
   }
 
   /** Unblocks the apply thread permanently, because the loop has stopped. */

@@ -94,11 +94,10 @@ public final class HandshakeGate implements AutoCloseable {
     return most.stream()
         .filter(ticket -> ticket.isIdle(now))
         .findFirst()
-        .or(
-            () ->
-                most.size() > own.size() + 1
-                    ? Optional.of(most.get(most.size() - 1))
-                    : Optional.empty());
+        .or(() ->
+            most.size() > own.size() + 1
+                ? Optional.of(most.get(most.size() - 1))
+                : Optional.empty());
   }
 
   private synchronized Optional<Step> nextStep() {

@@ -139,20 +139,18 @@ public final class WireClient implements AutoCloseable {
   private TlsChannel secure(
       WireLoop running, WireStream stream, StreamListener owner, SocketChannel channel)
       throws IOException {
-    running.execute(
-        () -> {
-          if (!stream.isOver()) {
-            owner.handshaking(stream);
-          }
-        });
+    running.execute(() -> {
+      if (!stream.isOver()) {
+        owner.handshaking(stream);
+      }
+    });
     return security.connect(channel, stream::deny);
   }
 
   private static void fail(
       WireLoop running, WireStream stream, String host, int port, Throwable why) {
-    running.execute(
-        () ->
-            stream.lost(false, "cannot connect to " + host + ":" + port + ": " + why.getMessage()));
+    running.execute(() ->
+        stream.lost(false, "cannot connect to " + host + ":" + port + ": " + why.getMessage()));
   }
 
   private static InetSocketAddress address(String host, int port) throws IOException {

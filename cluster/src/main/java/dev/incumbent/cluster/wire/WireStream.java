@@ -193,14 +193,13 @@ public final class WireStream {
       flush();
       over = true;
       why = reason;
-      loop.execute(
-          () -> {
-            try {
-              owner.ifPresent(it -> it.closed(this, byOtherSide));
-            } finally {
-              connection.ifPresent(SocketConnection::finish);
-            }
-          });
+      loop.execute(() -> {
+        try {
+          owner.ifPresent(it -> it.closed(this, byOtherSide));
+        } finally {
+          connection.ifPresent(SocketConnection::finish);
+        }
+      });
     }
   }
 

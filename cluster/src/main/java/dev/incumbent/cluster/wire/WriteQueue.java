@@ -111,11 +111,10 @@ final class WriteQueue {
     bytes = 0;
     first
         .filter(frame -> frame.position() > 0)
-        .ifPresent(
-            frame -> {
-              waiting.add(frame);
-              bytes = weight(frame);
-            });
+        .ifPresent(frame -> {
+          waiting.add(frame);
+          bytes = weight(frame);
+        });
   }
 
   private static long weight(ByteBuffer frame) {

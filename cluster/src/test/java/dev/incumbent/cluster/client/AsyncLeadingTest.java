@@ -45,10 +45,9 @@ class AsyncLeadingTest extends ScriptedCoordinator {
   void aStageThatFailsIsReleasedAndFinishesWithItsFailure() {
     AsyncLeaderTask task =
         held ->
-            CompletableFuture.runAsync(
-                () -> {
-                  throw new IllegalStateException("no disk");
-                });
+            CompletableFuture.runAsync(() -> {
+              throw new IllegalStateException("no disk");
+            });
     assertFinishesWith(IllegalStateException.class, task);
   }
 

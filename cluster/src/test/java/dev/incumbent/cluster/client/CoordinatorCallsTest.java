@@ -106,12 +106,11 @@ class CoordinatorCallsTest extends ScriptedCoordinator {
             new dev.incumbent.fencing.FencingToken(1),
             new dev.incumbent.fencing.GrantId(1, 1));
 
-    assertThatThrownBy(
-            () ->
-                Await.answer(
-                    coordinator
-                        .store()
-                        .put(writer, "k", Bytes.copyOf(new byte[65_537]), OptionalLong.empty())))
+    assertThatThrownBy(() ->
+            Await.answer(
+                coordinator
+                    .store()
+                    .put(writer, "k", Bytes.copyOf(new byte[65_537]), OptionalLong.empty())))
         .hasCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("65537");
     assertThat(node.received(ClientMessage.Request.class)).isEmpty();
@@ -196,12 +195,9 @@ class CoordinatorCallsTest extends ScriptedCoordinator {
             new ClientConfig(
                 LeaseTimings.defaults(), "nobody", Optional.of(Duration.ofMillis(300))))) {
 
-      assertThatThrownBy(
-              () ->
-                  Await.answer(
-                      nobody
-                          .elections()
-                          .revoke(ELECTION, new dev.incumbent.fencing.FencingToken(1))))
+      assertThatThrownBy(() ->
+              Await.answer(
+                  nobody.elections().revoke(ELECTION, new dev.incumbent.fencing.FencingToken(1))))
           .cause()
           .isInstanceOfSatisfying(
               IncumbentException.class,

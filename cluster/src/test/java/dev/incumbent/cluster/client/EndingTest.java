@@ -23,19 +23,17 @@ import org.junit.jupiter.api.Test;
 class EndingTest extends ScriptedCoordinator {
   private static CompletableFuture<Integer> callThatWaits(
       Leadership held, CountDownLatch inside, CountDownLatch let) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return held.call(
-                () -> {
-                  inside.countDown();
-                  let.await();
-                  return 7;
-                });
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return held.call(() -> {
+          inside.countDown();
+          let.await();
+          return 7;
         });
+      } catch (Exception e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 
   /** Work that goes on until it is let go, whatever it is told. */

@@ -61,13 +61,12 @@ class HealthTest extends ScriptedCoordinator {
     CountDownLatch let = new CountDownLatch(1);
     AtomicBoolean hang = new AtomicBoolean();
     HealthConfig config =
-        checkedBy(
-            () -> {
-              threads.add(Thread.currentThread().getName());
-              if (hang.get()) {
-                let.await();
-              }
-            });
+        checkedBy(() -> {
+          threads.add(Thread.currentThread().getName());
+          if (hang.get()) {
+            let.await();
+          }
+        });
     UntilStopped task = new UntilStopped();
     coordinator.campaign(config().health(config).build(), task);
     Await.until(task.leads);
@@ -146,18 +145,16 @@ class HealthTest extends ScriptedCoordinator {
   @Test
   void c2_aSlowOrThrowingHealthObserverBlocksNothingElse() throws Exception {
     CountDownLatch let = new CountDownLatch(1);
-    coordinator.observeHealth(
-        health -> {
-          throw new IllegalStateException("on purpose");
-        });
-    coordinator.observeHealth(
-        health -> {
-          try {
-            let.await();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    coordinator.observeHealth(health -> {
+      throw new IllegalStateException("on purpose");
+    });
+    coordinator.observeHealth(health -> {
+      try {
+        let.await();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    });
     UntilStopped task = new UntilStopped();
 
     coordinator.campaign(config().build(), task);

@@ -86,12 +86,11 @@ class EarlyAnswerTest {
       MessageProxy toOther = leader.id().equals("n2") ? divided.toThird : divided.toSecond;
       AtomicInteger soundings = new AtomicInteger();
       AtomicInteger elections = new AtomicInteger();
-      toOther.rule(
-          message -> {
-            soundings.addAndGet(message.isVote() && message.isAnswer() ? 1 : 0);
-            elections.addAndGet(message.isElection() ? 1 : 0);
-            return true;
-          });
+      toOther.rule(message -> {
+        soundings.addAndGet(message.isVote() && message.isAnswer() ? 1 : 0);
+        elections.addAndGet(message.isElection() ? 1 : 0);
+        return true;
+      });
       toOther.mend();
       divided.toFirst.rule(message -> !message.isVote());
       cluster.stop(leader.id());

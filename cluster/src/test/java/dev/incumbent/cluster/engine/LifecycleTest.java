@@ -186,11 +186,10 @@ class LifecycleTest {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch waitedFor = new CountDownLatch(1);
     node.machine()
-        .beforeApply(
-            () -> {
-              begun.countDown();
-              await(waitedFor);
-            });
+        .beforeApply(() -> {
+          begun.countDown();
+          await(waitedFor);
+        });
     submit(node, line, 1);
     await(begun);
     return waitedFor;

@@ -108,11 +108,10 @@ class ReplacedLogTest {
       leader.machine().beforeApply(() -> await(applied));
       var last = leader.engine().submit("d".getBytes(StandardCharsets.UTF_8));
       AtomicBoolean taken = new AtomicBoolean();
-      proxy.rule(
-          message -> {
-            taken.compareAndSet(false, message.hasEntries() && message.isSuccess());
-            return !taken.get();
-          });
+      proxy.rule(message -> {
+        taken.compareAndSet(false, message.hasEntries() && message.isSuccess());
+        return !taken.get();
+      });
       long reached = cluster.start("n3").engine().status().log().last();
       assertThat(reached).isLessThan(snapshot);
       Await.until("it has all entries, and the leader no answer", taken::get);
@@ -123,11 +122,10 @@ class ReplacedLogTest {
           "the beginning of the log is deleted", () -> leader.engine().status().log().first() > 0);
 
       AtomicBoolean sent = new AtomicBoolean();
-      proxy.rule(
-          message -> {
-            sent.compareAndSet(false, message.isLastPiece());
-            return true;
-          });
+      proxy.rule(message -> {
+        sent.compareAndSet(false, message.isLastPiece());
+        return true;
+      });
       Node back = cluster.start("n3");
       Await.until("it is sent the snapshot", sent::get);
       writeToAll(cluster, "e");

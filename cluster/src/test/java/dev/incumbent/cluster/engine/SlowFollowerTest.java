@@ -58,9 +58,8 @@ class SlowFollowerTest {
   @Test
   void aSnapshotWhoseLastAnswerIsLostCountsAsInstalled() throws IOException {
     Node follower = fallenBehind();
-    proxy.rule(
-        message ->
-            !(message.isLastPiece() && message.isAnswer() && lost.compareAndSet(false, true)));
+    proxy.rule(message ->
+        !(message.isLastPiece() && message.isAnswer() && lost.compareAndSet(false, true)));
     proxy.mend();
     cluster.write("b");
     Await.until(
@@ -89,14 +88,13 @@ class SlowFollowerTest {
       Node follower, Predicate<MessageProxy.Message> fails, int maxAttempts) {
     Map<Long, Integer> attemptsByTerm = new ConcurrentHashMap<>();
     try (NodeLogLines log = new NodeLogLines()) {
-      proxy.rule(
-          message -> {
-            if (!fails.test(message)) {
-              return count(message);
-            }
-            attemptsByTerm.merge(message.term(), 1, Integer::sum);
-            return false;
-          });
+      proxy.rule(message -> {
+        if (!fails.test(message)) {
+          return count(message);
+        }
+        attemptsByTerm.merge(message.term(), 1, Integer::sum);
+        return false;
+      });
       proxy.mend();
       cluster.write("b");
       log.await("WARNING sending data to 127.0.0.1:" + proxy.port() + " keeps failing");

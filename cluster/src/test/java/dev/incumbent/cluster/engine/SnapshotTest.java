@@ -103,10 +103,9 @@ class SnapshotTest {
       Node node = cluster.leader();
       cluster.write("a");
       node.machine()
-          .beforeWrite(
-              () -> {
-                throw new IOException("disk full");
-              });
+          .beforeWrite(() -> {
+            throw new IOException("disk full");
+          });
       CompletableFuture<Long> snapshot = node.engine().snapshot().toCompletableFuture();
       assertThatThrownBy(snapshot::join).hasMessageContaining("disk full");
       assertThat(node.engine().status().log().snapshot()).isEqualTo(-1);

@@ -87,11 +87,10 @@ class VotersTest {
         MessageProxy proxy = new MessageProxy(cluster.raftPort("n2"))) {
       cluster.reachedBy("n2", proxy.port());
       AtomicBoolean withheld = new AtomicBoolean();
-      proxy.rule(
-          message -> {
-            withheld.compareAndSet(false, message.hasConfiguration(2, 0));
-            return !withheld.get();
-          });
+      proxy.rule(message -> {
+        withheld.compareAndSet(false, message.hasConfiguration(2, 0));
+        return !withheld.get();
+      });
       cluster.startAll().write("before");
       var unused = begin(cluster, cluster.peers("n1"), cluster.peers("n1", "n2"));
       Await.until("only the leader has the new configuration", withheld::get);
@@ -112,11 +111,10 @@ class VotersTest {
         MessageProxy proxy = new MessageProxy(cluster.raftPort("n2"))) {
       cluster.reachedBy("n2", proxy.port());
       AtomicBoolean cut = new AtomicBoolean();
-      proxy.rule(
-          message -> {
-            cut.compareAndSet(false, message.hasConfiguration(2, 1));
-            return !cut.get();
-          });
+      proxy.rule(message -> {
+        cut.compareAndSet(false, message.hasConfiguration(2, 1));
+        return !cut.get();
+      });
       Engine first = cluster.startAll().leader().engine();
       Await.answer(first.voters().announce(Optional.empty()));
       Await.answer(first.snapshot());
@@ -144,11 +142,10 @@ class VotersTest {
       cluster.startAll();
       lead(cluster, "n1");
       AtomicBoolean cut = new AtomicBoolean();
-      proxy.rule(
-          message -> {
-            cut.compareAndSet(false, message.isAnswer() && message.hasConfiguration(1, 2));
-            return !cut.get();
-          });
+      proxy.rule(message -> {
+        cut.compareAndSet(false, message.isAnswer() && message.hasConfiguration(1, 2));
+        return !cut.get();
+      });
       assertThat(begin(cluster, cluster.peers("n1", "n2"), cluster.peers("n1")).get())
           .isEqualTo(Voters.Outcome.UNKNOWN);
       Await.until(

@@ -20,13 +20,12 @@ class WatchedSyncTest {
     WatchedSync sync = new WatchedSync();
     sync.sync(directory);
     FutureTask<Path> renames =
-        new FutureTask<>(
-            () -> {
-              for (int i = 0; i < RENAMES; i++) {
-                Files.move(Files.move(open, closed), open);
-              }
-              return Files.move(open, closed);
-            });
+        new FutureTask<>(() -> {
+          for (int i = 0; i < RENAMES; i++) {
+            Files.move(Files.move(open, closed), open);
+          }
+          return Files.move(open, closed);
+        });
     new Thread(renames, "renames").start();
     try {
       while (!renames.isDone()) {

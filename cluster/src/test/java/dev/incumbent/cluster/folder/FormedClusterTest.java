@@ -45,10 +45,8 @@ class FormedClusterTest {
   void hasNoAddressTwice() {
     FormedCluster.Member twin =
         new FormedCluster.Member(new RandomId(9, 9), member(1).front(), member(2).raft());
-    assertThatThrownBy(
-            () ->
-                new FormedCluster(
-                    new RandomId(1, 1), SETTINGS, List.of(member(0), member(1), twin)))
+    assertThatThrownBy(() ->
+            new FormedCluster(new RandomId(1, 1), SETTINGS, List.of(member(0), member(1), twin)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -73,12 +73,11 @@ class FormationExplorationTest {
   void formsOneGroupWhenTheWriteItselfIsLost(int lostWrite) {
     FormationWorld world = new FormationWorld(3, 1);
     int[] writes = {0};
-    world.beforeWrite(
-        () -> {
-          if (++writes[0] == lostWrite) {
-            world.nodes.forEach(FormationWorld.SimulatedNode::crash);
-          }
-        });
+    world.beforeWrite(() -> {
+      if (++writes[0] == lostWrite) {
+        world.nodes.forEach(FormationWorld.SimulatedNode::crash);
+      }
+    });
     world.startAll();
     while (writes[0] < lostWrite && world.stepInOrder()) {}
     assertThat(writes[0]).isEqualTo(lostWrite);

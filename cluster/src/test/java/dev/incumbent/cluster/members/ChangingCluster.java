@@ -33,13 +33,10 @@ final class ChangingCluster implements AutoCloseable {
 
   ChangingCluster form(int size) throws InterruptedException {
     IntStream.range(0, size)
-        .forEach(
-            it ->
-                start(
-                    it,
-                    config(it)
-                        .bootstrap(true)
-                        .peers(addresses(IntStream.range(0, size).toArray()))));
+        .forEach(it ->
+            start(
+                it,
+                config(it).bootstrap(true).peers(addresses(IntStream.range(0, size).toArray()))));
     awaitReady(IntStream.range(0, size).toArray());
     return this;
   }

@@ -163,19 +163,18 @@ class MemberChangesTest {
       Node successor = cluster.join(3);
       List<String> members = Stream.of(0, 1, 2).map(it -> cluster.node(it).id()).toList();
       // The successor fails when it has caught up, before it acknowledges the joint configuration.
-      voting.setFilter(
-          line -> {
-            String thread = Thread.currentThread().getName();
-            if (thread.contains(successor.id())) {
-              new Thread(successor::close).start();
-              failing.complete(null);
-              checked.join();
-            } else if (members.stream().anyMatch(thread::contains)) {
-              // Otherwise the successor can receive the joint and the final one in a single batch.
-              failing.join();
-            }
-            return true;
-          });
+      voting.setFilter(line -> {
+        String thread = Thread.currentThread().getName();
+        if (thread.contains(successor.id())) {
+          new Thread(successor::close).start();
+          failing.complete(null);
+          checked.join();
+        } else if (members.stream().anyMatch(thread::contains)) {
+          // Otherwise the successor can receive the joint and the final one in a single batch.
+          failing.join();
+        }
+        return true;
+      });
 
       assertThatThrownBy(() -> cluster.members().replace(cluster.address(2), cluster.address(3)))
           .isInstanceOf(OutcomeUnknownException.class);

@@ -48,13 +48,12 @@ class BackupPiecesTest {
     byte[] chunk = new byte[BackupPieces.PIECE_BYTES];
     int[] written = {0};
     BackupPieces pieces =
-        BackupPieces.of(
-            out -> {
-              for (int i = 0; i < 100; i++) {
-                out.write(chunk);
-                written[0] = i;
-              }
-            });
+        BackupPieces.of(out -> {
+          for (int i = 0; i < 100; i++) {
+            out.write(chunk);
+            written[0] = i;
+          }
+        });
     pieces.next();
     while (written[0] < BackupPieces.AHEAD) {
       Thread.onSpinWait();
@@ -69,10 +68,9 @@ class BackupPiecesTest {
   @Test
   void reportsThatASnapshotCannotBeWritten() {
     BackupPieces pieces =
-        BackupPieces.of(
-            out -> {
-              throw new IOException("no more");
-            });
+        BackupPieces.of(out -> {
+          throw new IOException("no more");
+        });
     assertThatThrownBy(pieces::hasNext)
         .isInstanceOf(IllegalStateException.class)
         .hasRootCauseMessage("no more");

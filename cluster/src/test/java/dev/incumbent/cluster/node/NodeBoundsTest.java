@@ -150,13 +150,12 @@ class NodeBoundsTest {
             EMPTY, Optional.empty(), StateConfig.defaults(), loop, services.host());
     AtomicInteger applied = new AtomicInteger();
     Thread applier =
-        new Thread(
-            () -> {
-              for (int index = 1; index <= ReplicatedCoordinator.MAX_UNREPORTED + 10; index++) {
-                replica.apply(1, index, noop(index));
-                applied.incrementAndGet();
-              }
-            });
+        new Thread(() -> {
+          for (int index = 1; index <= ReplicatedCoordinator.MAX_UNREPORTED + 10; index++) {
+            replica.apply(1, index, noop(index));
+            applied.incrementAndGet();
+          }
+        });
     applier.start();
     while (applier.getState() != Thread.State.WAITING) {
       Thread.onSpinWait();

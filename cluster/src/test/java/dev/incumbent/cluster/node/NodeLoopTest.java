@@ -51,14 +51,13 @@ class NodeLoopTest {
   void runsTimersByTheirTimeAndNotTheCancelledOnes() throws Exception {
     List<String> ran = new CopyOnWriteArrayList<>();
     CountDownLatch last = new CountDownLatch(1);
-    loop.execute(
-        () -> {
-          long now = loop.now();
-          loop.at(now + 30_000_000, last::countDown);
-          loop.at(now + 20_000_000, () -> ran.add("second"));
-          loop.at(now + 10_000_000, () -> ran.add("first"));
-          loop.cancel(loop.at(now + 15_000_000, () -> ran.add("cancelled")));
-        });
+    loop.execute(() -> {
+      long now = loop.now();
+      loop.at(now + 30_000_000, last::countDown);
+      loop.at(now + 20_000_000, () -> ran.add("second"));
+      loop.at(now + 10_000_000, () -> ran.add("first"));
+      loop.cancel(loop.at(now + 15_000_000, () -> ran.add("cancelled")));
+    });
     loop.start();
     assertThat(last.await(20, TimeUnit.SECONDS)).isTrue();
     assertThat(ran).containsExactly("first", "second");
@@ -79,10 +78,9 @@ class NodeLoopTest {
   @Test
   void endsAndReportsWhenATaskThrows() throws Exception {
     IllegalStateException thrown = new IllegalStateException("x");
-    loop.execute(
-        () -> {
-          throw thrown;
-        });
+    loop.execute(() -> {
+      throw thrown;
+    });
     loop.start();
     assertThat(failure.get(20, TimeUnit.SECONDS)).isSameAs(thrown);
     loop.execute(() -> {});
@@ -151,11 +149,10 @@ class NodeLoopTest {
   @Test
   void canBeClosedByItsOwnTask() throws Exception {
     CountDownLatch closed = new CountDownLatch(1);
-    loop.execute(
-        () -> {
-          loop.close();
-          closed.countDown();
-        });
+    loop.execute(() -> {
+      loop.close();
+      closed.countDown();
+    });
     loop.start();
     assertThat(closed.await(20, TimeUnit.SECONDS)).isTrue();
   }

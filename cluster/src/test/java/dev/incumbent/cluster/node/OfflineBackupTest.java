@@ -112,15 +112,14 @@ class OfflineBackupTest {
 
   /** Closing a node is bounded, so it can hold its directory a little longer. */
   private static OfflineBackup readOnceReleased(Path data) {
-    Await.until(
-        () -> {
-          try {
-            return OfflineBackup.read(data).index() >= 0;
-          } catch (RejectedException e) {
-            assertThat(e).hasMessageContaining("is in use");
-            return false;
-          }
-        });
+    Await.until(() -> {
+      try {
+        return OfflineBackup.read(data).index() >= 0;
+      } catch (RejectedException e) {
+        assertThat(e).hasMessageContaining("is in use");
+        return false;
+      }
+    });
     return OfflineBackup.read(data);
   }
 

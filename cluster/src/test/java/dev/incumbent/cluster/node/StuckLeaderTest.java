@@ -109,13 +109,12 @@ class StuckLeaderTest {
     var unused =
         leader
             .status()
-            .thenRun(
-                () -> {
-                  started.complete(!caller.equals(Thread.currentThread()));
-                  if (started.join()) {
-                    task.run();
-                  }
-                });
+            .thenRun(() -> {
+              started.complete(!caller.equals(Thread.currentThread()));
+              if (started.join()) {
+                task.run();
+              }
+            });
     if (!Await.answer(started)) {
       onLoop(task);
     }

@@ -119,12 +119,11 @@ class UnreachableLeaderTest {
   private void assertKeepsItsRole(Await.Condition meanwhile) throws Exception {
     long term = view(0).term();
     long endNanos = System.nanoTime() + OBSERVED.toNanos();
-    Await.until(
-        () -> {
-          assertThat(view(0).term()).isEqualTo(term);
-          Await.until(meanwhile);
-          return System.nanoTime() - endNanos > 0;
-        });
+    Await.until(() -> {
+      assertThat(view(0).term()).isEqualTo(term);
+      Await.until(meanwhile);
+      return System.nanoTime() - endNanos > 0;
+    });
     assertThat(view(0).ready()).isTrue();
   }
 

@@ -76,10 +76,9 @@ class HandshakeGateTest {
   private CompletableFuture<Void> submit(Optional<HandshakeGate.Ticket> ticket, String name) {
     return ticket
         .orElseThrow()
-        .submit(
-            () -> {
-              worked.add(name);
-              unblock.join();
-            });
+        .submit(() -> {
+          worked.add(name);
+          unblock.join();
+        });
   }
 }

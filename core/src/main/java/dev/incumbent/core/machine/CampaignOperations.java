@@ -52,10 +52,9 @@ final class CampaignOperations {
     ElectionRecord election =
         transaction
             .election(name)
-            .orElseGet(
-                () ->
-                    ElectionRecord.unknown(name)
-                        .withDeletedVersion(transaction.totals().removedVersion()));
+            .orElseGet(() ->
+                ElectionRecord.unknown(name)
+                    .withDeletedVersion(transaction.totals().removedVersion()));
     if (ifVacant && !leaderships.isOpenTo(election, session)) {
       return RefusedResults.failed(
           FailureCode.UNAVAILABLE,
@@ -71,10 +70,9 @@ final class CampaignOperations {
     Optional<Campaign> waiting =
         transaction
             .session(id)
-            .flatMap(
-                s ->
-                    s.candidacies()
-                        .find(new Campaign.CandidacyKey(cancel.election(), cancel.candidate())))
+            .flatMap(s ->
+                s.candidacies()
+                    .find(new Campaign.CandidacyKey(cancel.election(), cancel.candidate())))
             .filter(c -> election.filter(e -> e.queue().containsKey(c.place())).isPresent());
     waiting.ifPresent(candidate -> leaderships.leave(election.orElseThrow(), candidate));
     return new OperationResult.Done();

@@ -82,9 +82,8 @@ public final class CoordinatorState implements StateView {
   public Optional<SessionSummary> summary(SessionId session) {
     return tables
         .session(session)
-        .map(
-            s ->
-                new SessionSummary(s.ttlMillis(), s.change(), s.presentTerm(), s.replies().size()));
+        .map(s ->
+            new SessionSummary(s.ttlMillis(), s.change(), s.presentTerm(), s.replies().size()));
   }
 
   @Override
@@ -301,14 +300,13 @@ public final class CoordinatorState implements StateView {
       List<Conditions.Predecessor> known =
           predecessors.known().stream()
               .limit(MAX_PREDECESSORS)
-              .map(
-                  one ->
-                      new Conditions.Predecessor(
-                          one.predecessor().token(),
-                          one.predecessor().session(),
-                          one.predecessor().candidate(),
-                          one.predecessor().incarnation(),
-                          one.fences()))
+              .map(one ->
+                  new Conditions.Predecessor(
+                      one.predecessor().token(),
+                      one.predecessor().session(),
+                      one.predecessor().candidate(),
+                      one.predecessor().incarnation(),
+                      one.fences()))
               .toList();
       return new Conditions.Inherited(
           known, predecessors.known().size(), predecessors.mergedFences());

@@ -74,10 +74,9 @@ final class DelayExpiry {
       ElectionConditions conditions = tables.election(name).orElseThrow().conditions();
       conditions
           .lockDelay()
-          .ifPresent(
-              lock ->
-                  running.add(
-                      new Delay.Running(Delay.lock(name, lock.token().value()), lock.millis())));
+          .ifPresent(lock ->
+              running.add(
+                  new Delay.Running(Delay.lock(name, lock.token().value()), lock.millis())));
       for (long token : conditions.raises()) {
         running.add(new Delay.Running(Delay.raise(name, token), TokenFloor.RAISE_COUNTS_MILLIS));
       }

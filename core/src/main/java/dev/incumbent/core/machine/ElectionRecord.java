@@ -59,11 +59,10 @@ record ElectionRecord(
    */
   static Iterable<ElectionRecord> from(
       PersistentMap<ElectionName, ElectionRecord> elections, String prefix, String after) {
-    return elections.valuesFrom(
-        name -> {
-          String text = name.value();
-          return text.compareTo(after) > 0 && text.compareTo(prefix) >= 0;
-        });
+    return elections.valuesFrom(name -> {
+      String text = name.value();
+      return text.compareTo(after) > 0 && text.compareTo(prefix) >= 0;
+    });
   }
 
   /**

@@ -48,14 +48,13 @@ public record Heartbeat(long epoch, long count, long wakeUps, long atMillis, boo
         .filter(it -> !record.wasElection())
         .map(it -> TEXT.matcher(it.client()))
         .filter(Matcher::matches)
-        .map(
-            it ->
-                new Heartbeat(
-                    Long.parseUnsignedLong(it.group(1), 16),
-                    Long.parseLong(it.group(2)),
-                    Long.parseLong(it.group(3)),
-                    Long.parseLong(it.group(4)),
-                    it.group(5).equals("ended")));
+        .map(it ->
+            new Heartbeat(
+                Long.parseUnsignedLong(it.group(1), 16),
+                Long.parseLong(it.group(2)),
+                Long.parseLong(it.group(3)),
+                Long.parseLong(it.group(4)),
+                it.group(5).equals("ended")));
   }
 
   /** The body of the heartbeat record. */

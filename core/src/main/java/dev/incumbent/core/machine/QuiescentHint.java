@@ -39,12 +39,11 @@ public record QuiescentHint(int slot, long epoch, long ttlMillis) {
     return HolderHints.read(session, NAME)
         .map(TEXT::matcher)
         .filter(Matcher::matches)
-        .map(
-            it ->
-                new QuiescentHint(
-                    Integer.parseInt(it.group(1)),
-                    Long.parseUnsignedLong(it.group(2), 16),
-                    Long.parseLong(it.group(3))))
+        .map(it ->
+            new QuiescentHint(
+                Integer.parseInt(it.group(1)),
+                Long.parseUnsignedLong(it.group(2), 16),
+                Long.parseLong(it.group(3))))
         .filter(it -> it.ttlMillis >= LeaseTimings.MIN_TTL.toMillis())
         .filter(it -> it.ttlMillis <= session.ttlMillis());
   }

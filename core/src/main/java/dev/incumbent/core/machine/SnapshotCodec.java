@@ -300,11 +300,10 @@ public final class SnapshotCodec {
     }
 
     private void closeElection() {
-      open.ifPresent(
-          election -> {
-            List<String> merged = election.predecessors().mergedFences();
-            tables = tables.with(election.withPredecessors(new Predecessors(predecessors, merged)));
-          });
+      open.ifPresent(election -> {
+        List<String> merged = election.predecessors().mergedFences();
+        tables = tables.with(election.withPredecessors(new Predecessors(predecessors, merged)));
+      });
       open = Optional.empty();
       predecessors.clear();
     }

@@ -60,12 +60,11 @@ final class BackupStreams {
       return;
     }
     new TreeMap<>(transfers)
-        .forEach(
-            (key, backup) -> {
-              if (isFlowing(key)) {
-                send(key, backup);
-              }
-            });
+        .forEach((key, backup) -> {
+          if (isFlowing(key)) {
+            send(key, backup);
+          }
+        });
   }
 
   private void send(StreamKey key, Transfer backup) {

@@ -143,10 +143,9 @@ final class LogEventHandler {
 
   private void deliver(ApplyResult.SessionChange emitted) {
     OptionalLong stream = roles.attachments.mainStream(emitted.session());
-    stream.ifPresent(
-        id ->
-            roles.actions.send(
-                id, new ServerMessage.Event(emitted.session(), emitted.change(), emitted.event())));
+    stream.ifPresent(id ->
+        roles.actions.send(
+            id, new ServerMessage.Event(emitted.session(), emitted.change(), emitted.event())));
     roles.withdrawals.applied(emitted);
     roles.silences.applied(emitted);
     if (emitted.event() instanceof SessionEvent.Granted) {

@@ -59,9 +59,8 @@ final class PeerReports {
 
   /** Reports an attachment that was opened or closed at this node. */
   void changed(Attachment attachment) {
-    reportedTo.ifPresent(
-        leader ->
-            actions.sendPeer(leader.node(), new PeerMessage.Attachments(List.of(attachment))));
+    reportedTo.ifPresent(leader ->
+        actions.sendPeer(leader.node(), new PeerMessage.Attachments(List.of(attachment))));
   }
 
   /** Sends a new leader the full report, and a probe when one is due. */

@@ -212,9 +212,8 @@ final class RequestTable {
 
   private void refuse(SessionId session, long sequence, Failure failure) {
     attachments.stream(session)
-        .ifPresent(
-            stream ->
-                actions.send(stream, new ServerMessage.RequestRefused(session, sequence, failure)));
+        .ifPresent(stream ->
+            actions.send(stream, new ServerMessage.RequestRefused(session, sequence, failure)));
   }
 
   /** Rejects a request that was definitely not submitted or not appended. */

@@ -79,12 +79,11 @@ final class SessionLifecycle {
       return;
     }
     attachments.makeMain(attach.session());
-    session.ifPresent(
-        view ->
-            actions.send(
-                stream,
-                new ServerMessage.SessionState(
-                    view.session(), view.change(), view.held(), view.queued())));
+    session.ifPresent(view ->
+        actions.send(
+            stream,
+            new ServerMessage.SessionState(
+                view.session(), view.change(), view.held(), view.queued())));
   }
 
   /** An open arrived at the leader, on the session's main attachment. */
@@ -143,12 +142,11 @@ final class SessionLifecycle {
     state
         .state()
         .summary(session)
-        .ifPresent(
-            view ->
-                sendOnMain(
-                    session,
-                    new ServerMessage.Opened(
-                        session, open.renewal(), view.ttlMillis(), view.change())));
+        .ifPresent(view ->
+            sendOnMain(
+                session,
+                new ServerMessage.Opened(
+                    session, open.renewal(), view.ttlMillis(), view.change())));
   }
 
   /** A close was applied, whether or not there was a session. */

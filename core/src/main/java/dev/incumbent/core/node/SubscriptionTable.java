@@ -111,11 +111,10 @@ final class SubscriptionTable {
         concerned.computeIfAbsent(one, s -> new ArrayList<>()).add(event);
       }
     }
-    concerned.forEach(
-        (subscription, some) -> {
-          subscription.events(some, isFlowing(subscription), actions);
-          noteIfNotLive(subscription);
-        });
+    concerned.forEach((subscription, some) -> {
+      subscription.events(some, isFlowing(subscription), actions);
+      noteIfNotLive(subscription);
+    });
   }
 
   /** Resyncs all subscriptions, because an installed snapshot has skipped events. */

@@ -63,10 +63,9 @@ final class ViewPages implements Iterator<ElectionView> {
     }
     List<ElectionView.Waiting> names =
         view.queue().stream()
-            .map(
-                one ->
-                    new ElectionView.Waiting(
-                        one.session(), one.candidate(), "", Bytes.EMPTY, one.priority()))
+            .map(one ->
+                new ElectionView.Waiting(
+                    one.session(), one.candidate(), "", Bytes.EMPTY, one.priority()))
             .toList();
     return new ElectionView(
         view.election(),
@@ -92,10 +91,9 @@ final class ViewPages implements Iterator<ElectionView> {
   private static Conditions fitting(Conditions full) {
     List<Conditions.Predecessor> names =
         full.inherited().known().stream()
-            .map(
-                one ->
-                    new Conditions.Predecessor(
-                        one.token(), one.session(), one.candidate(), "", List.of()))
+            .map(one ->
+                new Conditions.Predecessor(
+                    one.token(), one.session(), one.candidate(), "", List.of()))
             .toList();
     List<String> merged = full.inherited().mergedFences();
     return new Conditions(

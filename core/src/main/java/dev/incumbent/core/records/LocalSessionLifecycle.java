@@ -41,11 +41,10 @@ final class LocalSessionLifecycle {
 
   void attach(long connection, ClientMessage.Attach message) {
     find(message.session())
-        .ifPresent(
-            it -> {
-              it.attach(connection);
-              it.send(stateOf(it));
-            });
+        .ifPresent(it -> {
+          it.attach(connection);
+          it.send(stateOf(it));
+        });
   }
 
   void open(long connection, ClientMessage.Open message) {

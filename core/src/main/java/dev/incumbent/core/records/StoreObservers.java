@@ -283,11 +283,10 @@ final class StoreObservers {
           .orElseThrow()
           .find(name)
           .flatMap(RecordSync::state)
-          .ifPresent(
-              state -> {
-                one.delivered.put(name, Place.of(state));
-                state.view().ifPresent(views::add);
-              });
+          .ifPresent(state -> {
+            one.delivered.put(name, Place.of(state));
+            state.view().ifPresent(views::add);
+          });
     }
     step.send(one.key.connection(), new ServerMessage.Resync(one.key.id(), next(), views, true));
   }

@@ -126,11 +126,10 @@ final class AvailabilityTracker {
       case CLOSED -> "the client is closed";
       case DEGRADED ->
           storeDenial()
-              .orElseGet(
-                  () ->
-                      links.main().isPresent()
-                          ? "recent renewals have not been acknowledged"
-                          : links.unreachable().message());
+              .orElseGet(() ->
+                  links.main().isPresent()
+                      ? "recent renewals have not been acknowledged"
+                      : links.unreachable().message());
       case UNREACHABLE -> denial().orElseGet(() -> links.unreachable().message());
     };
   }

@@ -277,11 +277,10 @@ final class ClientReads {
     } else {
       link = ask.stale() ? links.mainOrAnyUp() : links.forChanges();
     }
-    link.ifPresent(
-        to -> {
-          read.askedOf = link;
-          step.send(to, new ClientMessage.Read(read.id, read.query, ask.stale()));
-        });
+    link.ifPresent(to -> {
+      read.askedOf = link;
+      step.send(to, new ClientMessage.Read(read.id, read.query, ask.stale()));
+    });
   }
 
   private void startTimeout(Pending read) {

@@ -66,17 +66,15 @@ final class ClusterCensus {
   Optional<String> objection() {
     return adopted
         .filter(own -> !own.confirmed())
-        .flatMap(
-            own ->
-                byAddress.values().stream()
-                    .map(NodeClaim::cluster)
-                    .filter(other -> !other.equals(own.id()) && isMajority(outsiders(other)))
-                    .findFirst()
-                    .map(
-                        other ->
-                            ("this client does not lead: it connected to cluster %s at %s, but most of its addresses belong to cluster %s."
-                                    + " Stop the nodes that were bootstrapped by mistake, or correct the URI, and then restart this client")
-                                .formatted(own.id(), members, other)));
+        .flatMap(own ->
+            byAddress.values().stream()
+                .map(NodeClaim::cluster)
+                .filter(other -> !other.equals(own.id()) && isMajority(outsiders(other)))
+                .findFirst()
+                .map(other ->
+                    ("this client does not lead: it connected to cluster %s at %s, but most of its addresses belong to cluster %s."
+                            + " Stop the nodes that were bootstrapped by mistake, or correct the URI, and then restart this client")
+                        .formatted(own.id(), members, other)));
   }
 
   private Stream<NodeClaim> naming(String cluster) {

@@ -21,17 +21,16 @@ final class GoldenBytesTest {
   @TestFactory
   Stream<DynamicTest> keepsTheBytesOfEachCommand() {
     return Samples.commands().entrySet().stream()
-        .map(
-            sample ->
-                DynamicTest.dynamicTest(
-                    sample.getKey(),
-                    () -> {
-                      String file = "entry/" + sample.getKey() + ".hex";
-                      Command command = sample.getValue();
-                      Golden.assertBytes(file, LogEntryCodec.encode(Samples.entry(command)));
-                      assertThat(LogEntryCodec.decode(Golden.readBytes(file)))
-                          .isEqualTo(Samples.entry(command));
-                    }));
+        .map(sample ->
+            DynamicTest.dynamicTest(
+                sample.getKey(),
+                () -> {
+                  String file = "entry/" + sample.getKey() + ".hex";
+                  Command command = sample.getValue();
+                  Golden.assertBytes(file, LogEntryCodec.encode(Samples.entry(command)));
+                  assertThat(LogEntryCodec.decode(Golden.readBytes(file)))
+                      .isEqualTo(Samples.entry(command));
+                }));
   }
 
   @TestFactory
@@ -95,17 +94,16 @@ final class GoldenBytesTest {
       Function<ByteReader, T> read,
       Class<T> type) {
     return samples.entrySet().stream()
-        .map(
-            sample ->
-                DynamicTest.dynamicTest(
-                    type.getSimpleName() + " " + sample.getKey(),
-                    () -> {
-                      String file = folder + "/" + sample.getKey() + ".hex";
-                      byte[] bytes = write.apply(new ByteWriter(), sample.getValue()).toArray();
-                      Golden.assertBytes(file, bytes);
-                      ByteReader in = new ByteReader(Golden.readBytes(file));
-                      assertThat(read.apply(in)).isEqualTo(sample.getValue());
-                      in.expectEnd();
-                    }));
+        .map(sample ->
+            DynamicTest.dynamicTest(
+                type.getSimpleName() + " " + sample.getKey(),
+                () -> {
+                  String file = folder + "/" + sample.getKey() + ".hex";
+                  byte[] bytes = write.apply(new ByteWriter(), sample.getValue()).toArray();
+                  Golden.assertBytes(file, bytes);
+                  ByteReader in = new ByteReader(Golden.readBytes(file));
+                  assertThat(read.apply(in)).isEqualTo(sample.getValue());
+                  in.expectEnd();
+                }));
   }
 }

@@ -156,10 +156,9 @@ final class Invariants {
     assertThat(conditions.notes()).hasSizeLessThanOrEqualTo(historyKept);
     boolean granted =
         applied.electionEvents().stream()
-            .anyMatch(
-                event ->
-                    event.kind() == ElectionEvent.Kind.GRANTED
-                        && event.election().equals(view.election()));
+            .anyMatch(event ->
+                event.kind() == ElectionEvent.Kind.GRANTED
+                    && event.election().equals(view.election()));
     assertThat(granted && isKept(conditions)).as("granted though kept: %s", conditions).isFalse();
     assertThat(conditions.lockDelay().isPresent() && view.holder().isPresent()).isFalse();
     conditions.lockDelay().ifPresent(delay -> assertUnclean(view, delay));

@@ -48,10 +48,9 @@ final class OperatorMutationsTest {
     ApplyResult granted = ask(campaign(E0, ANNA));
     CoordinatorState after = machine.state();
 
-    assertThatThrownBy(
-            () ->
-                invariants.check(
-                    before, granted, with(after, after.totals().withHeldOff(true), E0, u -> u)))
+    assertThatThrownBy(() ->
+            invariants.check(
+                before, granted, with(after, after.totals().withHeldOff(true), E0, u -> u)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("granted though kept");
   }
@@ -83,10 +82,9 @@ final class OperatorMutationsTest {
     CoordinatorState before = machine.state();
     ApplyResult raised = ask(raiseFloor(E0, token(1), 7));
 
-    assertThatThrownBy(
-            () ->
-                invariants.check(
-                    before, raised, counted(machine.state(), before.lastToken() + (1L << 33))))
+    assertThatThrownBy(() ->
+            invariants.check(
+                before, raised, counted(machine.state(), before.lastToken() + (1L << 33))))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("how far one raise goes");
   }

@@ -201,11 +201,10 @@ final class TokenFloorTest {
     long last = FencingToken.MAX_VALUE - 1;
 
     assertThat(state.refuses(S2, raiseAbove(last, false)))
-        .hasValueSatisfying(
-            failure ->
-                assertThat(failure.message())
-                    .startsWith("floor of election 'orders' '9007199254740990' is rejected")
-                    .contains("expected 1 to " + highest, "RaiseFloor.forced"));
+        .hasValueSatisfying(failure ->
+            assertThat(failure.message())
+                .startsWith("floor of election 'orders' '9007199254740990' is rejected")
+                .contains("expected 1 to " + highest, "RaiseFloor.forced"));
     assertThat(state.refuses(S2, raiseAbove(highest + 1, false))).isPresent();
     assertThat(state.refuses(S2, raiseAbove(highest, false))).isEmpty();
     assertThat(state.refuses(S2, raiseAbove(last, true))).isEmpty();

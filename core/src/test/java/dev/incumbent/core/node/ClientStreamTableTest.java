@@ -21,11 +21,10 @@ class ClientStreamTableTest {
   private void assertRefused(long stream, String... named) {
     assertThat(node.take(stream, ServerMessage.Refused.class))
         .singleElement()
-        .satisfies(
-            refused -> {
-              assertThat(refused.failure().code()).isEqualTo(FailureCode.REJECTED);
-              assertThat(refused.failure().message()).contains(named);
-            });
+        .satisfies(refused -> {
+          assertThat(refused.failure().code()).isEqualTo(FailureCode.REJECTED);
+          assertThat(refused.failure().message()).contains(named);
+        });
     assertThat(node.closedStreams()).contains(stream);
   }
 

@@ -195,11 +195,10 @@ class NodeReadsTest extends Reading {
 
     assertThat(small.take(1, ReadFailed.class))
         .singleElement()
-        .satisfies(
-            failed -> {
-              assertThat(failed.id()).isEqualTo(3);
-              assertThat(failed.failure().code()).isEqualTo(FailureCode.UNAVAILABLE);
-            });
+        .satisfies(failed -> {
+          assertThat(failed.id()).isEqualTo(3);
+          assertThat(failed.failure().code()).isEqualTo(FailureCode.UNAVAILABLE);
+        });
     small.commitAll(1);
     assertThat(small.take(1, ReadAnswer.class)).hasSize(2);
   }

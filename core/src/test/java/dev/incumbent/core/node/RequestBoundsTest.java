@@ -85,11 +85,10 @@ final class RequestBoundsTest extends Requesting {
 
     assertThat(node.take(1, RequestRefused.class))
         .singleElement()
-        .satisfies(
-            refused -> {
-              assertThat(refused.failure().code()).isEqualTo(FailureCode.REJECTED);
-              assertThat(refused.failure().message()).contains("1025").contains("1024");
-            });
+        .satisfies(refused -> {
+          assertThat(refused.failure().code()).isEqualTo(FailureCode.REJECTED);
+          assertThat(refused.failure().message()).contains("1025").contains("1024");
+        });
     node.receive(1, new ClientMessage.Request(client.session, 1_024, 0, CAMPAIGN));
     assertThat(node.submitted()).hasSize(1);
   }

@@ -124,11 +124,10 @@ class RequestTableTest extends Requesting {
 
     assertThat(node.take(1, RequestRefused.class))
         .singleElement()
-        .satisfies(
-            refused -> {
-              assertThat(refused.sequence()).isEqualTo(5);
-              assertThat(refused.failure().code()).isEqualTo(FailureCode.NO_QUORUM);
-            });
+        .satisfies(refused -> {
+          assertThat(refused.sequence()).isEqualTo(5);
+          assertThat(refused.failure().code()).isEqualTo(FailureCode.NO_QUORUM);
+        });
     node.on(new HostEvent.QuorumSeen(true));
     node.commitAll(1);
     assertThat(node.take(1, Response.class)).hasSize(4);
@@ -197,11 +196,10 @@ class RequestTableTest extends Requesting {
 
     assertThat(node.take(1, RequestRefused.class))
         .singleElement()
-        .satisfies(
-            refused -> {
-              assertThat(refused.sequence()).isEqualTo(5);
-              assertThat(refused.failure().code()).isEqualTo(FailureCode.NOT_LEADER);
-            });
+        .satisfies(refused -> {
+          assertThat(refused.sequence()).isEqualTo(5);
+          assertThat(refused.failure().code()).isEqualTo(FailureCode.NOT_LEADER);
+        });
   }
 
   @Test
@@ -231,14 +229,13 @@ class RequestTableTest extends Requesting {
 
     assertThat(node.take(1, Response.class))
         .singleElement()
-        .satisfies(
-            response ->
-                assertThat(response.result())
-                    .isInstanceOfSatisfying(
-                        OperationResult.Failed.class,
-                        failed ->
-                            assertThat(failed.failure().code())
-                                .isEqualTo(FailureCode.OUTCOME_UNKNOWN)));
+        .satisfies(response ->
+            assertThat(response.result())
+                .isInstanceOfSatisfying(
+                    OperationResult.Failed.class,
+                    failed ->
+                        assertThat(failed.failure().code())
+                            .isEqualTo(FailureCode.OUTCOME_UNKNOWN)));
   }
 
   @Test

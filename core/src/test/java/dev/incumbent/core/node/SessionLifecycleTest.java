@@ -59,11 +59,10 @@ class SessionLifecycleTest {
     assertThat(node.submitted()).isEmpty();
     assertThat(node.take(1, ServerMessage.OpenRefused.class))
         .singleElement()
-        .satisfies(
-            refused -> {
-              assertThat(refused.failure().code()).isEqualTo(FailureCode.REJECTED);
-              assertThat(refused.failure().message()).contains("500");
-            });
+        .satisfies(refused -> {
+          assertThat(refused.failure().code()).isEqualTo(FailureCode.REJECTED);
+          assertThat(refused.failure().message()).contains("500");
+        });
   }
 
   @Test
@@ -99,11 +98,10 @@ class SessionLifecycleTest {
 
     assertThat(node.take(2, ServerMessage.SessionState.class))
         .singleElement()
-        .satisfies(
-            state -> {
-              assertThat(state.change()).isEqualTo(1);
-              assertThat(state.held()).hasSize(1);
-            });
+        .satisfies(state -> {
+          assertThat(state.change()).isEqualTo(1);
+          assertThat(state.held()).hasSize(1);
+        });
   }
 
   @Test

@@ -25,14 +25,12 @@ final class LockSweepTest {
     lockReads = 0;
     client
         .wire()
-        .rejects(
-            call -> {
-              if (call instanceof StoreAction.Read it
-                  && it.election().equals(StoreWorld.ELECTION)) {
-                lockReads++;
-              }
-              return Optional.empty();
-            });
+        .rejects(call -> {
+          if (call instanceof StoreAction.Read it && it.election().equals(StoreWorld.ELECTION)) {
+            lockReads++;
+          }
+          return Optional.empty();
+        });
     client.greet();
     client.on(new StoreEvent.SweepRequested());
     return client;
@@ -197,11 +195,10 @@ final class LockSweepTest {
     Failure slow = Failure.of(FailureCode.UNAVAILABLE, "too slow");
     sweeper
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.ListNames it && it.heldLocks()
-                    ? Optional.of(new StoreEvent.Failed(it.call(), slow))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.ListNames it && it.heldLocks()
+                ? Optional.of(new StoreEvent.Failed(it.call(), slow))
+                : Optional.empty());
     world.run(2 * INTERVAL + 100);
     assertThat(sweeper.sweepProblem()).isEmpty();
     world.run(INTERVAL);

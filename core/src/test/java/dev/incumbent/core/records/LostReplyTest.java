@@ -186,18 +186,17 @@ final class LostReplyTest {
     one.stop();
     List<StoreAction.CompareAndSet> held = new ArrayList<>();
     two.wire()
-        .rejects(
-            action -> {
-              if (!(action instanceof StoreAction.CompareAndSet write)) {
-                return Optional.empty();
-              }
-              held.add(write);
-              FailureCode code =
-                  held.size() <= MAX_UNCONFIRMED + 1
-                      ? FailureCode.OUTCOME_UNKNOWN
-                      : FailureCode.UNAVAILABLE;
-              return Optional.of(new StoreEvent.Failed(write.call(), Failure.of(code, "locked")));
-            });
+        .rejects(action -> {
+          if (!(action instanceof StoreAction.CompareAndSet write)) {
+            return Optional.empty();
+          }
+          held.add(write);
+          FailureCode code =
+              held.size() <= MAX_UNCONFIRMED + 1
+                  ? FailureCode.OUTCOME_UNKNOWN
+                  : FailureCode.UNAVAILABLE;
+          return Optional.of(new StoreEvent.Failed(write.call(), Failure.of(code, "locked")));
+        });
     long asked = two.campaign("again");
     for (int i = 0; i < 20_000 && held.size() <= MAX_UNCONFIRMED; i++) {
       world.run(1);

@@ -287,12 +287,11 @@ final class QuiescentHolderTest extends QuiescentWorld {
     quiesce();
     holder
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read it
-                    ? Optional.of(
-                        new StoreEvent.Failed(it.call(), Failure.of(FailureCode.UNAVAILABLE, "no")))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read it
+                ? Optional.of(
+                    new StoreEvent.Failed(it.call(), Failure.of(FailureCode.UNAVAILABLE, "no")))
+                : Optional.empty());
     long renewed = holder.renewed();
     writeAsEarlierRelease(revocation());
     world.run(TTL_MILLIS);

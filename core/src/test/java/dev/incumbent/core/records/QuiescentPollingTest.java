@@ -38,13 +38,12 @@ final class QuiescentPollingTest extends QuiescentWorld {
     AtomicBoolean isSent = new AtomicBoolean();
     holder
         .wire()
-        .rejects(
-            call -> {
-              if (call instanceof StoreAction.Read it && it.election().equals(ELECTION)) {
-                isSent.set(true);
-              }
-              return Optional.empty();
-            });
+        .rejects(call -> {
+          if (call instanceof StoreAction.Read it && it.election().equals(ELECTION)) {
+            isSent.set(true);
+          }
+          return Optional.empty();
+        });
     var unused = millisUntil(isSent::get);
   }
 
@@ -54,13 +53,12 @@ final class QuiescentPollingTest extends QuiescentWorld {
     Failure failure = Failure.of(FailureCode.UNAVAILABLE, "busy");
     holder
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read it
-                        && it.election().equals(ELECTION)
-                        && !hasFailed.getAndSet(true)
-                    ? Optional.of(new StoreEvent.Failed(it.call(), failure, false, pause))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read it
+                    && it.election().equals(ELECTION)
+                    && !hasFailed.getAndSet(true)
+                ? Optional.of(new StoreEvent.Failed(it.call(), failure, false, pause))
+                : Optional.empty());
   }
 
   @Test

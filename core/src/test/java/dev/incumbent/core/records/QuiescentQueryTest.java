@@ -190,11 +190,10 @@ final class QuiescentQueryTest extends QuiescentWorld {
   void aListingNamesTheElectionsWhoseHeartbeatIsDenied() {
     reader
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read it && it.election().equals(SLOT)
-                    ? Optional.of(StoreListingsTest.denial(it))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read it && it.election().equals(SLOT)
+                ? Optional.of(StoreListingsTest.denial(it))
+                : Optional.empty());
     Answer.Elections all = answer(reader, new Query.Elections(ELECTION.value(), "", 10), false);
 
     assertThat(all.views()).isEmpty();

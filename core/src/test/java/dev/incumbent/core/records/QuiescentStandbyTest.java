@@ -275,11 +275,10 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     holder.stop();
     standby
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read it && it.election().equals(SLOT)
-                    ? Optional.of(new StoreEvent.Failed(it.call(), REFUSED))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read it && it.election().equals(SLOT)
+                ? Optional.of(new StoreEvent.Failed(it.call(), REFUSED))
+                : Optional.empty());
     world.run(TTL_MILLIS / 4);
     standby.wire().rejects(call -> Optional.empty());
 
@@ -398,11 +397,10 @@ final class QuiescentStandbyTest extends QuiescentWorld {
     quiesce();
     standby
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read it && it.election().equals(SLOT)
-                    ? Optional.of(new StoreEvent.Read(it.call(), Optional.empty(), world.server()))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read it && it.election().equals(SLOT)
+                ? Optional.of(new StoreEvent.Read(it.call(), Optional.empty(), world.server()))
+                : Optional.empty());
     long writes = standby.writes();
     world.run(5 * TTL_MILLIS);
 

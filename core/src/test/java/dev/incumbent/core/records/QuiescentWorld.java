@@ -116,20 +116,17 @@ abstract class QuiescentWorld {
     Failure failure = Failure.of(FailureCode.UNAVAILABLE, "no access to " + SLOT);
     client
         .wire()
-        .rejects(
-            call -> {
-              long number = 0;
-              if (call instanceof StoreAction.CompareAndSet it && it.election().equals(SLOT)) {
-                number = it.call();
-              } else if (reads
-                  && call instanceof StoreAction.Read it
-                  && it.election().equals(SLOT)) {
-                number = it.call();
-              }
-              return number == 0
-                  ? Optional.empty()
-                  : Optional.of(new StoreEvent.Failed(number, failure, true, Duration.ZERO));
-            });
+        .rejects(call -> {
+          long number = 0;
+          if (call instanceof StoreAction.CompareAndSet it && it.election().equals(SLOT)) {
+            number = it.call();
+          } else if (reads && call instanceof StoreAction.Read it && it.election().equals(SLOT)) {
+            number = it.call();
+          }
+          return number == 0
+              ? Optional.empty()
+              : Optional.of(new StoreEvent.Failed(number, failure, true, Duration.ZERO));
+        });
   }
 
   /** The time until the condition holds. */

@@ -196,11 +196,10 @@ final class StoreAnswersTest {
     one.open();
     one.asksAgain();
     one.wire()
-        .rejects(
-            action ->
-                action instanceof StoreAction.CompareAndSet write
-                    ? Optional.of(new StoreEvent.WasSet(write.call(), false))
-                    : Optional.empty());
+        .rejects(action ->
+            action instanceof StoreAction.CompareAndSet write
+                ? Optional.of(new StoreEvent.WasSet(write.call(), false))
+                : Optional.empty());
     one.campaign("a");
     world.run(20_000);
     assertThat(one.writes()).isBetween(10L, 30L);

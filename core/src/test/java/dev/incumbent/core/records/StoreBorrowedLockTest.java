@@ -203,11 +203,10 @@ final class StoreBorrowedLockTest {
   private void failProbes() {
     standby
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.ProbeLocks it
-                    ? Optional.of(new StoreEvent.LocksProbed(it.call(), Optional.empty()))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.ProbeLocks it
+                ? Optional.of(new StoreEvent.LocksProbed(it.call(), Optional.empty()))
+                : Optional.empty());
     world.run(19_000);
     assertThat(standby.detectionProblem()).isEmpty();
     world.run(2_100);
@@ -231,10 +230,9 @@ final class StoreBorrowedLockTest {
   void aProbeThatIsNeverAnsweredIsAProblemAfterTwentySeconds() {
     standby
         .wire()
-        .rejects(
-            call ->
-                Optional.<StoreEvent>of(new StoreEvent.Woken())
-                    .filter(it -> call instanceof StoreAction.ProbeLocks));
+        .rejects(call ->
+            Optional.<StoreEvent>of(new StoreEvent.Woken())
+                .filter(it -> call instanceof StoreAction.ProbeLocks));
     world.run(19_900);
     assertThat(standby.detectionProblem()).isEmpty();
     world.run(RENEWAL_MILLIS + 200);

@@ -56,11 +56,10 @@ final class StoreListingsTest {
   private void reject(String names, Function<StoreAction.Read, StoreEvent> reply) {
     reader
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read it && it.election().value().matches(names)
-                    ? Optional.of(reply.apply(it))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read it && it.election().value().matches(names)
+                ? Optional.of(reply.apply(it))
+                : Optional.empty());
   }
 
   private void ask(Query query) {

@@ -41,12 +41,10 @@ final class StoreLoadTest {
     StoreClient client = world.client("client");
     client
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.CompareAndSet write
-                    ? Optional.of(
-                        new StoreEvent.Failed(write.call(), DENIED, denied, Duration.ZERO))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.CompareAndSet write
+                ? Optional.of(new StoreEvent.Failed(write.call(), DENIED, denied, Duration.ZERO))
+                : Optional.empty());
     client.open();
     client.asksAgain();
     client.campaign("client");
@@ -192,19 +190,17 @@ final class StoreLoadTest {
     int[] writes = {0};
     client
         .wire()
-        .rejects(
-            call -> {
-              if (!(call instanceof StoreAction.CompareAndSet write
-                  && write.election().equals(other))) {
-                return Optional.empty();
-              }
-              if (++writes[0] == 1) {
-                return Optional.of(
-                    new StoreEvent.Failed(write.call(), DENIED, true, Duration.ZERO));
-              }
-              client.fate(StoreWire.Fate.LOST);
-              return Optional.empty();
-            });
+        .rejects(call -> {
+          if (!(call instanceof StoreAction.CompareAndSet write
+              && write.election().equals(other))) {
+            return Optional.empty();
+          }
+          if (++writes[0] == 1) {
+            return Optional.of(new StoreEvent.Failed(write.call(), DENIED, true, Duration.ZERO));
+          }
+          client.fate(StoreWire.Fate.LOST);
+          return Optional.empty();
+        });
     client.request(
         new Operation.Campaign(
             other,
@@ -243,12 +239,11 @@ final class StoreLoadTest {
     int[] logins = {0};
     client
         .wire()
-        .rejects(
-            call -> {
-              logins[0]++;
-              long number = ((StoreAction.Identify) call).call();
-              return Optional.of(new StoreEvent.Failed(number, DENIED, true, Duration.ZERO));
-            });
+        .rejects(call -> {
+          logins[0]++;
+          long number = ((StoreAction.Identify) call).call();
+          return Optional.of(new StoreEvent.Failed(number, DENIED, true, Duration.ZERO));
+        });
     for (int i = 0; i < 30; i++) {
       client.greet();
       world.run(97);
@@ -266,12 +261,11 @@ final class StoreLoadTest {
     Failure busy = Failure.of(FailureCode.UNAVAILABLE, "too many requests");
     waiter
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read read
-                    ? Optional.of(
-                        new StoreEvent.Failed(read.call(), busy, false, Duration.ofSeconds(4)))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read read
+                ? Optional.of(
+                    new StoreEvent.Failed(read.call(), busy, false, Duration.ofSeconds(4)))
+                : Optional.empty());
     world.run(50);
     waiter.wire().rejects(call -> Optional.empty());
     long calls = waiter.wire().calls();

@@ -40,11 +40,10 @@ final class StoreRejectionsTest {
   private void throttleOneRead(StoreClient client) {
     client
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read read
-                    ? Optional.of(new StoreEvent.Failed(read.call(), BUSY, false, PAUSE))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read read
+                ? Optional.of(new StoreEvent.Failed(read.call(), BUSY, false, PAUSE))
+                : Optional.empty());
     client.send(new ClientMessage.Read(1, new Query.Election(OTHER), false));
     client.wire().rejects(call -> Optional.empty());
     world.run(2);
@@ -82,13 +81,12 @@ final class StoreRejectionsTest {
     List<Long> writtenMillis = new ArrayList<>();
     leader
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.CompareAndSet write
-                        && writtenMillis.add(world.nowMillis())
-                        && writtenMillis.size() <= 2
-                    ? Optional.of(new StoreEvent.Failed(write.call(), BUSY, false, PAUSE))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.CompareAndSet write
+                    && writtenMillis.add(world.nowMillis())
+                    && writtenMillis.size() <= 2
+                ? Optional.of(new StoreEvent.Failed(write.call(), BUSY, false, PAUSE))
+                : Optional.empty());
 
     assertLeadsFor(leader, 2 * TTL_MILLIS);
 
@@ -101,13 +99,12 @@ final class StoreRejectionsTest {
     StoreClient leader = join("leader");
     leader
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read read
-                    ? Optional.of(new StoreEvent.Failed(read.call(), BUSY, false, PAUSE))
-                    : call instanceof StoreAction.CompareAndSet write
-                        ? Optional.of(new StoreEvent.Failed(write.call(), BUSY, false, PAUSE))
-                        : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read read
+                ? Optional.of(new StoreEvent.Failed(read.call(), BUSY, false, PAUSE))
+                : call instanceof StoreAction.CompareAndSet write
+                    ? Optional.of(new StoreEvent.Failed(write.call(), BUSY, false, PAUSE))
+                    : Optional.empty());
 
     world.run(2 * TTL_MILLIS);
 
@@ -132,11 +129,10 @@ final class StoreRejectionsTest {
     Failure foreign = Failure.of(FailureCode.LEADERSHIP_LOST, "it has another id");
     leader
         .wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read read && read.election().equals(OTHER)
-                    ? Optional.of(new StoreEvent.Failed(read.call(), foreign))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read read && read.election().equals(OTHER)
+                ? Optional.of(new StoreEvent.Failed(read.call(), foreign))
+                : Optional.empty());
     leader.campaignIn(OTHER.value());
     world.run(30_000);
 

@@ -109,11 +109,10 @@ final class StoreServerChangesTest {
     world.run(2 * TTL);
     Failure outage = Failure.of(FailureCode.UNAVAILABLE, "no route");
     idle.wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read read
-                    ? Optional.of(new StoreEvent.Failed(read.call(), outage, false, Duration.ZERO))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read read
+                ? Optional.of(new StoreEvent.Failed(read.call(), outage, false, Duration.ZERO))
+                : Optional.empty());
     world.servedBy("A");
     world.run(NOTICE_MILLIS);
     loseALeaseTo("B");
@@ -135,13 +134,10 @@ final class StoreServerChangesTest {
   @Test
   void aRecordThatAlwaysComesFromAnotherServerDelaysNothing() {
     idle.wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read read
-                        && !read.election().equals(StoreWorld.ELECTION)
-                    ? Optional.of(
-                        new StoreEvent.Read(read.call(), Optional.empty(), Optional.of("B")))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read read && !read.election().equals(StoreWorld.ELECTION)
+                ? Optional.of(new StoreEvent.Read(read.call(), Optional.empty(), Optional.of("B")))
+                : Optional.empty());
     observe("other");
 
     assertThat(millisUntilItLeadsAlone()).isLessThan(10);
@@ -151,11 +147,10 @@ final class StoreServerChangesTest {
   void anIdleSessionStopsReadingARecordThatItIsDenied() {
     Failure denial = Failure.of(FailureCode.UNAVAILABLE, "no privilege");
     idle.wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.Read read
-                    ? Optional.of(new StoreEvent.Failed(read.call(), denial, true, Duration.ZERO))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.Read read
+                ? Optional.of(new StoreEvent.Failed(read.call(), denial, true, Duration.ZERO))
+                : Optional.empty());
     long reads = idle.wire().reads();
 
     world.run(3 * TTL);

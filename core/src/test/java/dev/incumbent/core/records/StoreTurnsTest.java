@@ -169,9 +169,8 @@ final class StoreTurnsTest {
     two.request(new Operation.RequestHandover(StoreWorld.ELECTION, new CandidateName("c")));
     world.run(FEW_POLLS);
     assertThat(one.events())
-        .anyMatch(
-            it ->
-                it instanceof SessionEvent.HandoverRequested wish
-                    && wish.to().session().equals(three.session()));
+        .anyMatch(it ->
+            it instanceof SessionEvent.HandoverRequested wish
+                && wish.to().session().equals(three.session()));
   }
 }

@@ -114,11 +114,10 @@ final class StoreWentBackTest {
     long lost = world.record().index();
     Failure readOnly = Failure.of(FailureCode.UNAVAILABLE, "read-only");
     two.wire()
-        .rejects(
-            call ->
-                call instanceof StoreAction.CompareAndSet write
-                    ? Optional.of(new StoreEvent.Failed(write.call(), readOnly))
-                    : Optional.empty());
+        .rejects(call ->
+            call instanceof StoreAction.CompareAndSet write
+                ? Optional.of(new StoreEvent.Failed(write.call(), readOnly))
+                : Optional.empty());
     world.put(Optional.empty());
     world.run(5_000);
     two.send(new ClientMessage.Read(1, new Query.Election(StoreWorld.ELECTION), true));

@@ -112,11 +112,10 @@ class ExplorationTest {
         noteRelease(byToken, send.message());
       }
     }
-    byToken.forEach(
-        (token, notes) ->
-            assertThat(String.join(" ", notes))
-                .as("token " + token)
-                .matches("promote( lead)?( ended( release)*)?"));
+    byToken.forEach((token, notes) ->
+        assertThat(String.join(" ", notes))
+            .as("token " + token)
+            .matches("promote( lead)?( ended( release)*)?"));
   }
 
   private static void noteRelease(Map<FencingToken, List<String>> byToken, ClientMessage message) {

@@ -185,11 +185,10 @@ class StatedEndTest {
 
     assertThat(rig.acted(ClientAction.Availability.class))
         .singleElement()
-        .satisfies(
-            told -> {
-              assertThat(told.state()).isEqualTo(State.UNREACHABLE);
-              assertThat(told.why()).contains(ClientRig.A, ClientRig.B);
-            });
+        .satisfies(told -> {
+          assertThat(told.state()).isEqualTo(State.UNREACHABLE);
+          assertThat(told.why()).contains(ClientRig.A, ClientRig.B);
+        });
   }
 
   private static void returned(ClientRig rig, EndReason reason, String why) {

@@ -42,18 +42,17 @@ class SubscriptionsTest {
   private static void events(ClientRig rig, String node, long... indexes) {
     List<ElectionEvent> events =
         LongStream.of(indexes)
-            .mapToObj(
-                index ->
-                    new ElectionEvent(
-                        at(index),
-                        ELECTION,
-                        ElectionEvent.Kind.JOINED,
-                        CANDIDATE,
-                        new SessionId(1, 1),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Bytes.EMPTY))
+            .mapToObj(index ->
+                new ElectionEvent(
+                    at(index),
+                    ELECTION,
+                    ElectionEvent.Kind.JOINED,
+                    CANDIDATE,
+                    new SessionId(1, 1),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Bytes.EMPTY))
             .toList();
     rig.receive(node, new ServerMessage.Events(id(rig), events));
   }

@@ -8,11 +8,9 @@ final class FaultEvidenceRule implements Rule {
   public List<Violation> check(History history) {
     return history.all(HistoryEvent.Fault.class).stream()
         .filter(f -> f.evidence().isEmpty())
-        .map(
-            f ->
-                new Violation(
-                    "EVIDENCE",
-                    f.kind() + " of " + f.target() + " cannot be shown to have happened"))
+        .map(f ->
+            new Violation(
+                "EVIDENCE", f.kind() + " of " + f.target() + " cannot be shown to have happened"))
         .toList();
   }
 }

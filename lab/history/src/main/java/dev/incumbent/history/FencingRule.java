@@ -70,11 +70,10 @@ final class FencingRule implements Rule {
         storage,
         w ->
             claims.stream()
-                .anyMatch(
-                    c ->
-                        c.election().equals(w.election())
-                            && c.token() > w.token()
-                            && c.atNanos() < w.callNanos()));
+                .anyMatch(c ->
+                    c.election().equals(w.election())
+                        && c.token() > w.token()
+                        && c.atNanos() < w.callNanos()));
   }
 
   /** Whether a write is known to have taken effect. */

@@ -65,17 +65,16 @@ final class HerdAndLivelockRule implements Rule {
       logs.computeIfAbsent(e.election(), x -> new TreeMap<>()).put(e.position(), false);
     }
     List<Violation> violations = new ArrayList<>();
-    logs.forEach(
-        (election, log) -> {
-          boolean held = false;
-          for (boolean granted : log.values()) {
-            if (granted && held) {
-              violations.add(
-                  new Violation("I12", election + " was granted twice, with no end between"));
-            }
-            held = granted;
-          }
-        });
+    logs.forEach((election, log) -> {
+      boolean held = false;
+      for (boolean granted : log.values()) {
+        if (granted && held) {
+          violations.add(
+              new Violation("I12", election + " was granted twice, with no end between"));
+        }
+        held = granted;
+      }
+    });
     return violations;
   }
 

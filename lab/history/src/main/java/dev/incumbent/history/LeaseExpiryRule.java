@@ -33,18 +33,16 @@ final class LeaseExpiryRule implements Rule {
   private static boolean stoppedBy(History history, HistoryEvent.Elected elected, long deadline) {
     boolean stopped =
         history.all(HistoryEvent.StopSeen.class).stream()
-            .anyMatch(
-                s ->
-                    s.process().equals(elected.process())
-                        && s.token() == elected.token()
-                        && s.atNanos() <= deadline);
+            .anyMatch(s ->
+                s.process().equals(elected.process())
+                    && s.token() == elected.token()
+                    && s.atNanos() <= deadline);
     boolean returned =
         history.all(HistoryEvent.WorkReturned.class).stream()
-            .anyMatch(
-                r ->
-                    r.process().equals(elected.process())
-                        && r.token() == elected.token()
-                        && r.atNanos() <= deadline);
+            .anyMatch(r ->
+                r.process().equals(elected.process())
+                    && r.token() == elected.token()
+                    && r.atNanos() <= deadline);
     boolean killed =
         history.all(HistoryEvent.Killed.class).stream()
             .anyMatch(k -> k.process().equals(elected.process()) && k.atNanos() <= deadline);

@@ -18,12 +18,11 @@ final class LinearizabilityRule implements Rule {
       byRegister.computeIfAbsent(operation.register(), r -> new ArrayList<>()).add(operation);
     }
     List<Violation> violations = new ArrayList<>();
-    byRegister.forEach(
-        (register, operations) ->
-            new LinearizationSearch(RegisterSteps.of(operations))
-                .findViolation()
-                .map(reason -> new Violation("S-10", register + ": " + reason))
-                .ifPresent(violations::add));
+    byRegister.forEach((register, operations) ->
+        new LinearizationSearch(RegisterSteps.of(operations))
+            .findViolation()
+            .map(reason -> new Violation("S-10", register + ": " + reason))
+            .ifPresent(violations::add));
     return violations;
   }
 }

@@ -33,10 +33,9 @@ final class ReadFreshnessRule implements Rule {
         r -> observations.add(new Observation(r.returnNanos(), r.position(), r.process())));
     history
         .writes(storage, w -> w.outcome() == HistoryEvent.Outcome.OK && w.position().isPresent())
-        .forEach(
-            w ->
-                observations.add(
-                    new Observation(w.returnNanos(), w.position().orElseThrow(), w.process())));
+        .forEach(w ->
+            observations.add(
+                new Observation(w.returnNanos(), w.position().orElseThrow(), w.process())));
     observations.sort(Comparator.comparingLong(Observation::returnNanos));
     return observations;
   }

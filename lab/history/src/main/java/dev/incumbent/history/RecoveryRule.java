@@ -13,13 +13,12 @@ final class RecoveryRule implements Rule {
         history.writes(QuorumRule.COORDINATOR_STORAGE, w -> w.outcome() == HistoryEvent.Outcome.OK);
     return history.all(HistoryEvent.Healed.class).stream()
         .filter(healed -> acknowledged.stream().noneMatch(w -> succeededInTime(healed, w)))
-        .map(
-            healed ->
-                new Violation(
-                    "L-2",
-                    "no write was called and acknowledged within "
-                        + healed.boundNanos() / 1_000_000
-                        + " ms of a heal"))
+        .map(healed ->
+            new Violation(
+                "L-2",
+                "no write was called and acknowledged within "
+                    + healed.boundNanos() / 1_000_000
+                    + " ms of a heal"))
         .toList();
   }
 

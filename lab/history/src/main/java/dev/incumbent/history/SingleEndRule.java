@@ -18,9 +18,8 @@ final class SingleEndRule implements Rule {
     Map<String, Integer> endNotifications = new TreeMap<>();
     history
         .all(HistoryEvent.EndTold.class)
-        .forEach(
-            e ->
-                endNotifications.merge(key(e.process(), e.election(), e.token()), 1, Integer::sum));
+        .forEach(e ->
+            endNotifications.merge(key(e.process(), e.election(), e.token()), 1, Integer::sum));
     Set<String> killed = new TreeSet<>();
     history.all(HistoryEvent.Killed.class).forEach(k -> killed.add(k.process()));
     Set<String> elected = new TreeSet<>();

@@ -113,19 +113,17 @@ final class StableLeadershipRule implements Rule {
             .formatted(ended.token(), ended.election(), holder, ended.reason());
     return failovers(history, seen, seen)
         .findFirst()
-        .map(
-            f ->
-                new Violation(
-                    "L-3",
-                    "%s during %s, %s its longest gap was %d ms"
-                        .formatted(
-                            end,
-                            f.what(),
-                            allowsGap(history, f) ? "although" : "and",
-                            gaps.longest(holder, f.fromNanos(), seen) / 1_000_000)))
-        .orElseGet(
-            () ->
-                new Violation("I12", end + " without a cause" + lastCause(history, holder, seen)));
+        .map(f ->
+            new Violation(
+                "L-3",
+                "%s during %s, %s its longest gap was %d ms"
+                    .formatted(
+                        end,
+                        f.what(),
+                        allowsGap(history, f) ? "although" : "and",
+                        gaps.longest(holder, f.fromNanos(), seen) / 1_000_000)))
+        .orElseGet(() ->
+            new Violation("I12", end + " without a cause" + lastCause(history, holder, seen)));
   }
 
   /**

@@ -207,14 +207,13 @@ public final class JobRecord {
             past.detail(), own, past.grantedAtMillis(), Optional.empty(), it -> Optional.empty())
         .flatMap(it -> it.isFailed() ? it.lastFailure() : it.lastSuccess())
         .filter(run -> run.host().equals(own))
-        .map(
-            run ->
-                new PeriodicRun(
-                    past.candidate().value(),
-                    run.start(),
-                    run.duration(),
-                    run.result(),
-                    run.exitCode()));
+        .map(run ->
+            new PeriodicRun(
+                past.candidate().value(),
+                run.start(),
+                run.duration(),
+                run.result(),
+                run.exitCode()));
   }
 
   /** The status that a leadership recorded at its end. */
@@ -350,13 +349,12 @@ public final class JobRecord {
 
   private static Optional<JobSchedule> cron(Map<String, String[]> fields, CronParser parser) {
     return field(fields, "cron")
-        .flatMap(
-            it ->
-                parser.parse(
-                    it[2].replace('_', ' '),
-                    ZoneId.of(it[1]),
-                    fields.containsKey("dst"),
-                    Instant.ofEpochSecond(Long.parseLong(it[0]))))
+        .flatMap(it ->
+            parser.parse(
+                it[2].replace('_', ' '),
+                ZoneId.of(it[1]),
+                fields.containsKey("dst"),
+                Instant.ofEpochSecond(Long.parseLong(it[0]))))
         .map(cron -> JobSchedule.of(cron, field(fields, "late").map(it -> duration(it[0]))));
   }
 

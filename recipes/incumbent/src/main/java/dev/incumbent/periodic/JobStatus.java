@@ -121,12 +121,11 @@ public record JobStatus(
 
   /** When the next run is or was due; empty without a schedule. */
   public Optional<Instant> dueAt() {
-    return schedule.flatMap(
-        it ->
-            lastSuccess
-                .map(run -> it.nextStart(run.start()))
-                .or(() -> it.cron().map(cron -> cron.next(cron.start())))
-                .or(() -> since));
+    return schedule.flatMap(it ->
+        lastSuccess
+            .map(run -> it.nextStart(run.start()))
+            .or(() -> it.cron().map(cron -> cron.next(cron.start())))
+            .or(() -> since));
   }
 
   /** When the job becomes or became overdue; empty without a schedule. */

@@ -59,11 +59,8 @@ public final class OverdueWatch implements AutoCloseable {
         coordinator
             .elections()
             .find(election, Freshness.LINEARIZABLE)
-            .handle(
-                (read, failure) ->
-                    failure == null
-                        ? Optional.of(status(read.value()))
-                        : Optional.<JobStatus>empty())
+            .handle((read, failure) ->
+                failure == null ? Optional.of(status(read.value())) : Optional.<JobStatus>empty())
             .thenAccept(status -> checked(number, status));
   }
 

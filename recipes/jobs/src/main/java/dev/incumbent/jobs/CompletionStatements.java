@@ -40,7 +40,8 @@ final class CompletionStatements {
         PERFORM set_config('idle_in_transaction_session_timeout', CAST(LEAST(15000, NULLIF(CAST(
           1000 * EXTRACT(EPOCH FROM CAST(current_setting('idle_in_transaction_session_timeout')
           AS interval)) AS bigint), 0)) AS text), true);
-      END $incumbent$"""
+      END $incumbent$\
+      """
           .replace("{setting}", SqlFence.SETTING);
 
   private CompletionStatements() {}

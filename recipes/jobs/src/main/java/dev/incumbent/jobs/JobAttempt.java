@@ -85,12 +85,11 @@ final class JobAttempt {
     var _ =
         run.peekSignal()
             .asStage()
-            .thenAccept(
-                cause -> {
-                  if (endsAttempt(cause)) {
-                    end(Ending.STOPPED);
-                  }
-                });
+            .thenAccept(cause -> {
+              if (endsAttempt(cause)) {
+                end(Ending.STOPPED);
+              }
+            });
     LeaderConnections connections = LeaderConnections.track(run.leadership());
     long endNanos = System.nanoTime() + timeout.map(Duration::toNanos).orElse(Long.MAX_VALUE);
     while (!ThreadStarts.tries(thread::start) && endNanos - System.nanoTime() > 0) {

@@ -91,10 +91,9 @@ final class JobDeployment {
     reading
         .row(name)
         .flatMap(it -> new ScheduleConflict(plan.schedule(it), it, reading.now()).findOwnInstant())
-        .map(
-            it ->
-                "Job '%s' does not run for %s, because another schedule applied while this replica was out of service. Its own schedule applies from now on. If you need that run, request it."
-                    .formatted(name, it))
+        .map(it ->
+            "Job '%s' does not run for %s, because another schedule applied while this replica was out of service. Its own schedule applies from now on. If you need that run, request it."
+                .formatted(name, it))
         .ifPresent(it -> LOG.log(Level.WARNING, it));
   }
 

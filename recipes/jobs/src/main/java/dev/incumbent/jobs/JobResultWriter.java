@@ -32,11 +32,10 @@ record JobResultWriter(
         }
         return stored
             .filter(it -> it.token() == result.token())
-            .filter(
-                it ->
-                    it.state() == result.state()
-                        || it.state() == RunState.SUCCEEDED
-                        || it.isCancelled())
+            .filter(it ->
+                it.state() == result.state()
+                    || it.state() == RunState.SUCCEEDED
+                    || it.isCancelled())
             .orElseThrow(() -> new SQLException("The run was taken over or removed."));
       } catch (SQLException | IncumbentException e) {
         if (!mayRetry.getAsBoolean()

@@ -65,10 +65,9 @@ record JobRollback(JobRow before, JobRow after) {
         after.openRun().filter(it -> hasLostRuns() && !it.isManual()).map(RunRecord::scheduledFor);
     Optional<Instant> last = after.cursor().latest(timeline, from, to).or(() -> reopened);
     Optional<Instant> first = reopened.or(() -> after.cursor().next(timeline, from));
-    return last.map(
-        it ->
-            first.equals(last)
-                ? "the instant " + it
-                : "the instants from " + first.orElse(it) + " to " + it);
+    return last.map(it ->
+        first.equals(last)
+            ? "the instant " + it
+            : "the instants from " + first.orElse(it) + " to " + it);
   }
 }

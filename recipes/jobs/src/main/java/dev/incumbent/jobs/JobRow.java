@@ -43,11 +43,10 @@ record JobRow(
   Optional<Instant> positionAt(Instant now) {
     return cursor
         .positionAt(now)
-        .flatMap(
-            it ->
-                changes.hasOvertaken(it, now)
-                    ? cursor.endOfLastRange(changes.firstOwedUntil(now))
-                    : Optional.of(it));
+        .flatMap(it ->
+            changes.hasOvertaken(it, now)
+                ? cursor.endOfLastRange(changes.firstOwedUntil(now))
+                : Optional.of(it));
   }
 
   /**

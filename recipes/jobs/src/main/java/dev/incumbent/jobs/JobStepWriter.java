@@ -48,11 +48,10 @@ record JobStepWriter(JobPlan plan, JobSettings settings, Leadership leader) {
   private boolean start(String lock, Step step) throws SQLException {
     JobStore store = settings.store();
     StartOutcome outcome =
-        store.autoCommit(
-            (table, connection) ->
-                leader.remaining().toMillis() < 1
-                    ? StartOutcome.NOT_WRITTEN
-                    : table.start(connection, lock, leader, step, settings.historySize()));
+        store.autoCommit((table, connection) ->
+            leader.remaining().toMillis() < 1
+                ? StartOutcome.NOT_WRITTEN
+                : table.start(connection, lock, leader, step, settings.historySize()));
     RunRecord run = step.runs().get(0);
     // A standby that confirms this fenced transaction also has the start that it has read (J-3).
     if (outcome == StartOutcome.UNCONFIRMED

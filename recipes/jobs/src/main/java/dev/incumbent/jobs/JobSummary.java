@@ -71,10 +71,8 @@ public record JobSummary(
     return new JobSummary(
         job.schedule()
             .map(JobSummary::text)
-            .or(
-                () ->
-                    job.unreadableSchedule()
-                        .map(it -> "unreadable: " + it.replaceAll("\\p{Cc}", " ")))
+            .or(() ->
+                job.unreadableSchedule().map(it -> "unreadable: " + it.replaceAll("\\p{Cc}", " ")))
             .orElse("on request"),
         job.lastRun()
             .filter(it -> !job.paused() || it.isManual())

@@ -121,7 +121,8 @@ final class JobTable {
       WITH fence AS MATERIALIZED ({lock}),
         updated AS (%s AND EXISTS (TABLE fence) RETURNING job),
         pruned AS (DELETE FROM {table} WHERE job = (TABLE updated) AND run = ANY (ARRAY(%s)))
-      %s SELECT %s FROM updated"""
+      %s SELECT %s FROM updated\
+      """
           .formatted(UPDATE_JOB, OLD_RUNS, INSERT_RUN, RUN_VALUES);
 
   /**
@@ -140,7 +141,8 @@ final class JobTable {
           IF expired = 1 THEN DELETE FROM {table} WHERE run = oldest AND job = ?; END IF;
         END IF;
         COMMIT AND NO CHAIN; SELECT written;
-      END"""
+      END\
+      """
           .formatted(OLD_RUNS, UPDATE_JOB, INSERT_RUN, RUN_VALUES);
 
   /** The result of {@link #start}. */
@@ -604,12 +606,11 @@ final class JobTable {
 
   private static void executeUnfenced(Connection connection, String sql) throws SQLException {
     boolean _ =
-        JobConnection.withoutFence(
-            () -> {
-              try (Statement statement = connection.createStatement()) {
-                return statement.execute(sql);
-              }
-            });
+        JobConnection.withoutFence(() -> {
+          try (Statement statement = connection.createStatement()) {
+            return statement.execute(sql);
+          }
+        });
   }
 
   /** Whether a text is too long for its column, or is not in the database's encoding. */

@@ -31,17 +31,15 @@ record ZoneMismatch(Optional<JobRow> before, JobRow after, Optional<CronSchedule
         .filter(run -> before.filter(it -> it.lastRun() == run.number()).isEmpty())
         .filter(run -> !run.isManual() && run.state() != RunState.MISSED)
         .filter(run -> isOfStoredSchedule(run.scheduledFor(), now))
-        .filter(
-            run ->
-                !JobCodec.text(own).equals(after.schedule())
-                    || own.filter(it -> lacks(it, run)).isPresent())
-        .flatMap(
-            run ->
-                JobCodec.parse(JobCodec.scheduleColumn(after.schedule()))
-                    .filter(it -> !it.zone().getRules().isFixedOffset())
-                    // Replicas can differ in this option, and a stored row may lack it.
-                    .filter(it -> lacks(it, run) && lacks(it.adjustForDst(), run))
-                    .map(it -> describe(run, it)));
+        .filter(run ->
+            !JobCodec.text(own).equals(after.schedule())
+                || own.filter(it -> lacks(it, run)).isPresent())
+        .flatMap(run ->
+            JobCodec.parse(JobCodec.scheduleColumn(after.schedule()))
+                .filter(it -> !it.zone().getRules().isFixedOffset())
+                // Replicas can differ in this option, and a stored row may lack it.
+                .filter(it -> lacks(it, run) && lacks(it.adjustForDst(), run))
+                .map(it -> describe(run, it)));
   }
 
   /**

@@ -284,11 +284,10 @@ final class JobInvariants {
     latest
         .filter(it -> hasLatestFailed && it.failures() >= 2 && it.runner().equals(run.runner()))
         .flatMap(RunRecord::retryAt)
-        .ifPresent(
-            at ->
-                check(
-                    !run.startedAt().isBefore(at.plusSeconds(3)),
-                    "J-6: the failing replica did not wait for " + describe(run)));
+        .ifPresent(at ->
+            check(
+                !run.startedAt().isBefore(at.plusSeconds(3)),
+                "J-6: the failing replica did not wait for " + describe(run)));
   }
 
   private boolean wasShownWhileBehind(Instant instant) {

@@ -465,10 +465,9 @@ class JobLoggingTest {
   }
 
   private void awaitProblem(Kind kind, String cause) {
-    Await.until(
-        () ->
-            incumbent.coordinator().problems().stream()
-                .anyMatch(it -> it.kind() == kind && it.cause().contains(cause)));
+    Await.until(() ->
+        incumbent.coordinator().problems().stream()
+            .anyMatch(it -> it.kind() == kind && it.cause().contains(cause)));
   }
 
   private void awaitNoProblem() {

@@ -66,11 +66,10 @@ class JobSimulationTest {
     long count = Long.getLong("seeds.count", SEEDS);
     Map<String, Coverage> coverage = simulate(from, from + count - 1);
 
-    coverage.forEach(
-        (seeds, it) ->
-            System.out.printf(
-                "%s: %.1f %% of the %d instants during faults had to be run or recorded; %d leaders were elected ahead%n",
-                seeds, it.percent(), it.instants(), it.ahead()));
+    coverage.forEach((seeds, it) ->
+        System.out.printf(
+            "%s: %.1f %% of the %d instants during faults had to be run or recorded; %d leaders were elected ahead%n",
+            seeds, it.percent(), it.instants(), it.ahead()));
     if (count < SEEDS) {
       return; // too few for statistics
     }

@@ -171,9 +171,8 @@ class JobStepWriterTest {
     execute("ALTER SYSTEM SET synchronous_standby_names = '" + name + "'");
     execute("SELECT pg_reload_conf()");
     // The checkpointer tells the other processes whether to wait, and does so before a checkpoint.
-    Await.until(
-        () ->
-            execute("SELECT WHERE current_setting('synchronous_standby_names') = '" + name + "'"));
+    Await.until(() ->
+        execute("SELECT WHERE current_setting('synchronous_standby_names') = '" + name + "'"));
     return execute("CHECKPOINT");
   }
 

@@ -161,10 +161,9 @@ class MariadbStartTest {
   void leavesNoTransactionOpenIfCommitsChain() throws Exception {
     schedule("&sessionVariables=completion_type=1");
     AtomicReference<String> inTransaction = new AtomicReference<>();
-    beforeStart.set(
-        started ->
-            beforeClose.put(
-                started, it -> inTransaction.set(column(it, "SELECT @@in_transaction").get(0))));
+    beforeStart.set(started ->
+        beforeClose.put(
+            started, it -> inTransaction.set(column(it, "SELECT @@in_transaction").get(0))));
 
     run();
 
@@ -235,11 +234,10 @@ class MariadbStartTest {
     try (Connection blocker = DriverManager.getConnection(url)) {
       blocker.setAutoCommit(false);
       CountDownLatch starting = new CountDownLatch(1);
-      beforeStart.set(
-          it -> {
-            column(blocker, "SELECT 1 FROM incumbent_job WHERE run = 0 AND job = 'job' FOR UPDATE");
-            starting.countDown();
-          });
+      beforeStart.set(it -> {
+        column(blocker, "SELECT 1 FROM incumbent_job WHERE run = 0 AND job = 'job' FOR UPDATE");
+        starting.countDown();
+      });
       jobs.runNow("job");
       starting.await();
       Await.until(() -> column(lockFence).isEmpty());

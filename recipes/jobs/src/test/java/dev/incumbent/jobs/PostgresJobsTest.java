@@ -575,9 +575,12 @@ class PostgresJobsTest extends JobControlContract {
         .hasMessageContainingAll("incumbent_job is in schema \"public\"", "incumbent.schema");
 
     // As a migration does. It would fail if the refused replica had created the table.
-    execute("SET search_path = shop; " + JobStore.ddl(SqlDialect.POSTGRESQL).replace("IF NOT EXISTS ", ""));
+    execute(
+        "SET search_path = shop; "
+            + JobStore.ddl(SqlDialect.POSTGRESQL).replace("IF NOT EXISTS ", ""));
     Jobs migrated = replica("b", FencedDataSource.of(moved), it -> it);
-    assertThatThrownBy(() -> migrated.schedule(DAILY, run -> {})).hasMessageContaining("incumbent.schema");
+    assertThatThrownBy(() -> migrated.schedule(DAILY, run -> {}))
+        .hasMessageContaining("incumbent.schema");
   }
 
   @Test

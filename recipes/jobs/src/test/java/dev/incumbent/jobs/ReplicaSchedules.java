@@ -102,17 +102,14 @@ final class ReplicaSchedules {
   /** The instants of all the schedules, each from its key to the next. */
   static Stream<Instant> instants(NavigableMap<Instant, Set<String>> schedules, Instant end) {
     return schedules.keySet().stream()
-        .flatMap(
-            from -> {
-              Instant to =
-                  Optional.ofNullable(schedules.higherKey(from)).filter(end::isAfter).orElse(end);
-              return schedules.get(from).stream()
-                  .flatMap(it -> parse(it).stream())
-                  .flatMap(
-                      it ->
-                          Stream.iterate(from, to::isAfter, at -> it.next(at).orElseThrow())
-                              .skip(1));
-            })
+        .flatMap(from -> {
+          Instant to =
+              Optional.ofNullable(schedules.higherKey(from)).filter(end::isAfter).orElse(end);
+          return schedules.get(from).stream()
+              .flatMap(it -> parse(it).stream())
+              .flatMap(
+                  it -> Stream.iterate(from, to::isAfter, at -> it.next(at).orElseThrow()).skip(1));
+        })
         .distinct()
         .sorted();
   }

@@ -102,33 +102,31 @@ final class SimulatedCampaign implements JobCampaign {
     if (step.isPresent() && world.oneIn(30)) {
       world.cancel();
     }
-    replica.next(
-        () -> {
-          if (step.isEmpty() || world.claimed != leader.token()) {
-            resign();
-            return;
-          }
-          world.connection.setAutoCommit(false);
-          boolean written = world.table.write(world.forWriting(), row, step.get(), 3);
-          world.connection.setAutoCommit(true);
-          if (written) {
-            world.invariants.decided(readAt, world.time);
-            plan.secondary()
-                .ifPresent(
-                    it -> world.invariants.secondaryWrote(it.delay(), plan.job(), step.get()));
-            world.invariants.checkRetryYield(plan.job(), step.get());
-            world.invariants.wrote(world.time, skewAtRead, row, step.get());
-          }
-          if (world.oneIn(30)) {
-            world.invariants.note(world.time, "the reply to the commit is lost");
-            error = new SQLException("The connection was lost.");
-            resign();
-          } else if (written && step.get().row().isRunning()) {
-            replica.next(() -> attempt(step.get().row().latest().orElseThrow()));
-          } else {
-            replica.next(() -> step(leader));
-          }
-        });
+    replica.next(() -> {
+      if (step.isEmpty() || world.claimed != leader.token()) {
+        resign();
+        return;
+      }
+      world.connection.setAutoCommit(false);
+      boolean written = world.table.write(world.forWriting(), row, step.get(), 3);
+      world.connection.setAutoCommit(true);
+      if (written) {
+        world.invariants.decided(readAt, world.time);
+        plan.secondary()
+            .ifPresent(it -> world.invariants.secondaryWrote(it.delay(), plan.job(), step.get()));
+        world.invariants.checkRetryYield(plan.job(), step.get());
+        world.invariants.wrote(world.time, skewAtRead, row, step.get());
+      }
+      if (world.oneIn(30)) {
+        world.invariants.note(world.time, "the reply to the commit is lost");
+        error = new SQLException("The connection was lost.");
+        resign();
+      } else if (written && step.get().row().isRunning()) {
+        replica.next(() -> attempt(step.get().row().latest().orElseThrow()));
+      } else {
+        replica.next(() -> step(leader));
+      }
+    });
   }
 
   private void attempt(RunRecord run) {

@@ -155,15 +155,14 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
     }
     Instant readAt = world.time;
     Optional<JobRow> changed = plan.deployed(row, reading.now());
-    next(
-        () -> {
-          if (changed.isEmpty() || world.table.updateJob(world.forWriting(), changed.get())) {
-            world.invariants.replicaStarted(readAt, world.time);
-            next(then);
-          } else {
-            next(() -> deploy(then));
-          }
-        });
+    next(() -> {
+      if (changed.isEmpty() || world.table.updateJob(world.forWriting(), changed.get())) {
+        world.invariants.replicaStarted(readAt, world.time);
+        next(then);
+      } else {
+        next(() -> deploy(then));
+      }
+    });
   }
 
   private void poll() throws SQLException {
@@ -178,15 +177,14 @@ final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
     world.invariants.polled(polled.orElse(row), row, reading.now());
     polled = Optional.of(row);
     Instant readAt = world.time;
-    next(
-        () -> {
-          dispatcher.polled(jobs, new Poll(reading, world.nanos()));
-          switch (dispatcher.takeUpkeep(this, world.nanos())) {
-            case NONE -> endPoll();
-            case CHECK -> next(() -> check(row, reading.now(), readAt));
-            case DEPLOY -> rejoin();
-          }
-        });
+    next(() -> {
+      dispatcher.polled(jobs, new Poll(reading, world.nanos()));
+      switch (dispatcher.takeUpkeep(this, world.nanos())) {
+        case NONE -> endPoll();
+        case CHECK -> next(() -> check(row, reading.now(), readAt));
+        case DEPLOY -> rejoin();
+      }
+    });
   }
 
   private void rejoin() throws SQLException {

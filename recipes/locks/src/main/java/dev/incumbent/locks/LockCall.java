@@ -125,11 +125,10 @@ final class LockCall {
     AtomicLong bodies =
         new AtomicLong(Stream.iterate(outer, it -> !holder.equals(it), it -> it.outer).count());
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .takeWhile(it -> !isBody(it) || bodies.getAndDecrement() > 0)
-                    .anyMatch(it -> it.getClassName().startsWith("kotlinx.coroutines.")));
+        .walk(frames ->
+            frames
+                .takeWhile(it -> !isBody(it) || bodies.getAndDecrement() > 0)
+                .anyMatch(it -> it.getClassName().startsWith("kotlinx.coroutines.")));
   }
 
   private static boolean isBody(StackWalker.StackFrame frame) {

@@ -69,11 +69,10 @@ final class LockWidth {
   /** A name that the store does not know gets this width. */
   private CompletableFuture<Widths> find(Elections elections, String name) {
     return LockNames.isUsed(elections, name, !isWide)
-        .thenCompose(
-            other ->
-                other
-                    ? LockNames.isUsed(elections, name, isWide)
-                        .thenApply(own -> new Widths(own || !isWide, own || isWide))
-                    : CompletableFuture.completedFuture(new Widths(isWide, !isWide)));
+        .thenCompose(other ->
+            other
+                ? LockNames.isUsed(elections, name, isWide)
+                    .thenApply(own -> new Widths(own || !isWide, own || isWide))
+                : CompletableFuture.completedFuture(new Widths(isWide, !isWide)));
   }
 }

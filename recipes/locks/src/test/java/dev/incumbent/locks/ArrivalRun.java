@@ -78,12 +78,11 @@ final class ArrivalRun implements Fence, AutoCloseable {
     long wasted = countGrants() - bodies.get();
     String run = "%s, %d callers, %s served".formatted(trouble, callers, bodies);
     System.out.printf("%s: %d wasted, %d queued, %d threads%n", run, wasted, queued, threads);
-    assertSoftly(
-        softly -> {
-          softly.assertThat(wasted).as("wasted grants: " + run).isLessThanOrEqualTo(2 * CAMPAIGNS);
-          softly.assertThat(queued).as("queued campaigns: " + run).isLessThanOrEqualTo(CAMPAIGNS);
-          softly.assertThat(threads).as("threads: " + run).isLessThan(CAMPAIGNS + OTHER_THREADS);
-        });
+    assertSoftly(softly -> {
+      softly.assertThat(wasted).as("wasted grants: " + run).isLessThanOrEqualTo(2 * CAMPAIGNS);
+      softly.assertThat(queued).as("queued campaigns: " + run).isLessThanOrEqualTo(CAMPAIGNS);
+      softly.assertThat(threads).as("threads: " + run).isLessThan(CAMPAIGNS + OTHER_THREADS);
+    });
   }
 
   private void arrive(int callers) throws Exception {

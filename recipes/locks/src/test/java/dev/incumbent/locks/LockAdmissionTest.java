@@ -100,17 +100,16 @@ class LockAdmissionTest extends LockFixture implements Fence {
     List.of("a", "b", "c").forEach(it -> call(orders, it, LONG).awaitBlocked());
     Semaphore inside = new Semaphore(0);
     Call<?> nested =
-        start(
-            () ->
-                one.locks("outer")
-                    .build()
-                    .call(
-                        1,
-                        LONG,
-                        outer -> {
-                          inside.release();
-                          return orders.call("nested", LONG, it -> it);
-                        }));
+        start(() ->
+            one.locks("outer")
+                .build()
+                .call(
+                    1,
+                    LONG,
+                    outer -> {
+                      inside.release();
+                      return orders.call("nested", LONG, it -> it);
+                    }));
     Await.until(inside::tryAcquire);
     nested.awaitBlocked();
     claimed.clear();
@@ -200,14 +199,13 @@ class LockAdmissionTest extends LockFixture implements Fence {
       Holder holder = hold(group(dead), IntStream.range(0, LIMIT + 8).boxed().toArray());
       ElectionName last = holder.lock().election();
       dead.store.cut();
-      Await.until(
-          () ->
-              one.elections()
-                  .find(last, Freshness.LINEARIZABLE)
-                  .join()
-                  .value()
-                  .orElseThrow()
-                  .stalled());
+      Await.until(() ->
+          one.elections()
+              .find(last, Freshness.LINEARIZABLE)
+              .join()
+              .value()
+              .orElseThrow()
+              .stalled());
       orders.call("first", LONG, it -> it);
       callEach(orders, LIMIT + 8, ZERO);
       Await.until(() -> one.touched.size() >= LIMIT + 2);

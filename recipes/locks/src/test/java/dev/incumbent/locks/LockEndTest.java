@@ -164,13 +164,12 @@ class LockEndTest extends LockFixture {
   }
 
   private void awaitAbandoned(Leadership lock) {
-    Await.until(
-        () ->
-            view(lock.election())
-                .holder()
-                .orElseThrow()
-                .withdrawn()
-                .equals(Optional.of(EndReason.ABANDONED)));
+    Await.until(() ->
+        view(lock.election())
+            .holder()
+            .orElseThrow()
+            .withdrawn()
+            .equals(Optional.of(EndReason.ABANDONED)));
   }
 
   /** Saves waiting for the rest of the lease. */

@@ -85,14 +85,13 @@ abstract class LockFixture {
   static <T> Call<T> start(Callable<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                result.complete(work.call());
-              } catch (Throwable t) {
-                result.completeExceptionally(t);
-              }
-            });
+        new Thread(() -> {
+          try {
+            result.complete(work.call());
+          } catch (Throwable t) {
+            result.completeExceptionally(t);
+          }
+        });
     thread.start();
     return new Call<>(thread, result);
   }

@@ -112,10 +112,9 @@ class LockNestingTest extends LockFixture {
           leader.stopSignal().await();
         });
 
-    Await.until(
-        () ->
-            replica.coordinator().problems().stream()
-                .anyMatch(it -> it.cause().contains("A fence has ended")));
+    Await.until(() ->
+        replica.coordinator().problems().stream()
+            .anyMatch(it -> it.cause().contains("A fence has ended")));
   }
 
   /** Raises the fence, unknown to the coordinator. */
@@ -133,18 +132,16 @@ class LockNestingTest extends LockFixture {
   void k4_reentersAKeyInsideItsTransaction() throws Exception {
     LockBody<Object, Exception> body =
         lock ->
-            inTransaction(
-                connection -> {
-                  write(connection);
-                  for (String key : List.of("1", "2")) {
-                    Leadership again = fenced(replica, "orders").call(key, ZERO, it -> it);
-                    assertThat(again.election()).isEqualTo(orders.electionOf(key));
-                    assertThat(
-                            orders.<Integer, SQLException>call(key, ZERO, it -> write(connection)))
-                        .isOne();
-                  }
-                  return lock;
-                });
+            inTransaction(connection -> {
+              write(connection);
+              for (String key : List.of("1", "2")) {
+                Leadership again = fenced(replica, "orders").call(key, ZERO, it -> it);
+                assertThat(again.election()).isEqualTo(orders.electionOf(key));
+                assertThat(orders.<Integer, SQLException>call(key, ZERO, it -> write(connection)))
+                    .isOne();
+              }
+              return lock;
+            });
 
     orders.callAll(List.of(1, 2), LONG, body);
   }
@@ -330,13 +327,12 @@ class LockNestingTest extends LockFixture {
     Await.until(() -> !shards.owned().isEmpty());
     LockBody<Integer, Exception> body =
         lock ->
-            inTransaction(
-                connection -> {
-                  write(connection);
-                  int written = shards.call(Shard.current().number(), () -> write(connection));
-                  shards.close();
-                  return written + write(connection);
-                });
+            inTransaction(connection -> {
+              write(connection);
+              int written = shards.call(Shard.current().number(), () -> write(connection));
+              shards.close();
+              return written + write(connection);
+            });
 
     assertThat(shards.<Integer>call(0, () -> orders.call(1, LONG, body))).isEqualTo(2);
   }

@@ -43,9 +43,8 @@ class LockStressTest {
       Map<Long, Call<?>> runs = new TreeMap<>();
       LongStream.range(first, first + SEEDS_PER_ROUND)
           .forEach(it -> runs.put(it, start(() -> run(it))));
-      runs.forEach(
-          (seed, run) ->
-              assertThatCode(run.result()::join).as("seed %d", seed).doesNotThrowAnyException());
+      runs.forEach((seed, run) ->
+          assertThatCode(run.result()::join).as("seed %d", seed).doesNotThrowAnyException());
     }
 
     // A timer's thread lives as long as it has a task.

@@ -50,14 +50,13 @@ class LocksTest extends LockFixture {
     IOException planted = new IOException("planted");
 
     assertThat(thread).isSameAs(Thread.currentThread());
-    assertThatThrownBy(
-            () ->
-                orders.call(
-                    1,
-                    LONG,
-                    lock -> {
-                      throw planted;
-                    }))
+    assertThatThrownBy(() ->
+            orders.call(
+                1,
+                LONG,
+                lock -> {
+                  throw planted;
+                }))
         .isSameAs(planted)
         .hasNoSuppressedExceptions();
     assertThat(CurrentLeadership.find()).isEmpty();
@@ -253,13 +252,12 @@ class LocksTest extends LockFixture {
     Await.until(() -> view(holder.lock().election()).queue().size() == 1);
     LockBody<Leadership, RuntimeException> body =
         lock -> {
-          Await.until(
-              () ->
-                  view(lock.election())
-                      .holder()
-                      .orElseThrow()
-                      .metadata()
-                      .equals(LockNames.metadata("" + neighbour)));
+          Await.until(() ->
+              view(lock.election())
+                  .holder()
+                  .orElseThrow()
+                  .metadata()
+                  .equals(LockNames.metadata("" + neighbour)));
           return lock;
         };
 

@@ -186,11 +186,10 @@ class ParallelStreamsTest extends LockFixture {
     stream.own.complete(true);
     Await.until(work::isDone);
     Call<Boolean> closed =
-        start(
-            () -> {
-              candidacy.close();
-              return true;
-            });
+        start(() -> {
+          candidacy.close();
+          return true;
+        });
 
     assertThat(closed.result()).failsWithin(SHORT);
     assertThat(stream.finishOther()).isNull();
@@ -220,13 +219,12 @@ class ParallelStreamsTest extends LockFixture {
         () ->
             IntStream.range(0, 8).parallel().allMatch(i -> write() && writes.incrementAndGet() > 0);
     var requests =
-        pool.submit(
-            () -> {
-              while (!isDone.get()) {
-                stream.call();
-              }
-              return true;
-            });
+        pool.submit(() -> {
+          while (!isDone.get()) {
+            stream.call();
+          }
+          return true;
+        });
     LeadOptions options = LeadOptions.defaults().fencedBy(database.fence());
     for (int i = 0; i < 30; i++) {
       pool.submit(() -> orders.call(1, LONG, lock -> stream.call())).get();
@@ -260,17 +258,16 @@ class ParallelStreamsTest extends LockFixture {
     Stream<Boolean> elements() {
       Thread caller = Thread.currentThread();
       return List.of(1, 2).parallelStream()
-          .map(
-              it -> {
-                started.incrementAndGet();
-                awaitStart();
-                if (caller.equals(Thread.currentThread())) {
-                  Await.until(own::isDone);
-                  return ForkJoinTask.adapt(ownWork).invoke() != null;
-                }
-                Await.until(other::isDone);
-                return outcome.complete(catchThrowable(otherWork::call));
-              });
+          .map(it -> {
+            started.incrementAndGet();
+            awaitStart();
+            if (caller.equals(Thread.currentThread())) {
+              Await.until(own::isDone);
+              return ForkJoinTask.adapt(ownWork).invoke() != null;
+            }
+            Await.until(other::isDone);
+            return outcome.complete(catchThrowable(otherWork::call));
+          });
     }
 
     Object run() {

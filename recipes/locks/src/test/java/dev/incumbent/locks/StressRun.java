@@ -103,10 +103,8 @@ final class StressRun implements AutoCloseable {
       Thread.sleep(random.nextInt(100));
       injectFault(callers);
     }
-    Await.until(
-        () ->
-            checker.bodies() >= MIN_BODIES
-                || callers.stream().anyMatch(it -> it.result().isDone()));
+    Await.until(() ->
+        checker.bodies() >= MIN_BODIES || callers.stream().anyMatch(it -> it.result().isDone()));
     faultsEnded = true;
     awaitAll(callers);
     endAStuckBody(false);
@@ -246,10 +244,8 @@ final class StressRun implements AutoCloseable {
           return isPassedOver ? unstuck.join() : "lost";
         };
     Call<Object> stuck =
-        start(
-            () ->
-                mayExpire(
-                    () -> CurrentLeadership.call(outer, () -> orders.call(key, RECOVERY, body))));
+        start(() ->
+            mayExpire(() -> CurrentLeadership.call(outer, () -> orders.call(key, RECOVERY, body))));
     background.add(stuck);
     Await.answer(CompletableFuture.anyOf(ended, stuck.result()));
     if (!ended.join()) {

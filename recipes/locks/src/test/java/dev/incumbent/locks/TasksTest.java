@@ -96,12 +96,11 @@ class TasksTest extends LockFixture {
             .count(1)
             .initialDelay(Duration.ZERO)
             .fencedBy(database.fence())
-            .start(
-                shard -> {
-                  task.complete(Lineage.carry(this::write));
-                  shard.leadership().stopSignal().await();
-                  stopped.complete(true);
-                });
+            .start(shard -> {
+              task.complete(Lineage.carry(this::write));
+              shard.leadership().stopSignal().await();
+              stopped.complete(true);
+            });
     Await.answer(task);
     CompletableFuture<Void> closed = CompletableFuture.runAsync(shards::close);
     Await.answer(stopped);
@@ -122,14 +121,13 @@ class TasksTest extends LockFixture {
     Runnable cancelled = lineage.bind(future);
     future.cancel(false);
     CompletableFuture<Runnable> rejected = new CompletableFuture<>();
-    assertThatThrownBy(
-        () ->
-            lineage.execute(
-                task -> {
-                  rejected.complete(task);
-                  throw new RejectedExecutionException();
-                },
-                this::write));
+    assertThatThrownBy(() ->
+        lineage.execute(
+            task -> {
+              rejected.complete(task);
+              throw new RejectedExecutionException();
+            },
+            this::write));
 
     assertThat(CompletableFuture.runAsync(candidacy::close)).succeedsWithin(Duration.ofSeconds(15));
 

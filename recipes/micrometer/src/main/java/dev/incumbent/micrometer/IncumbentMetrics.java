@@ -184,11 +184,9 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
           coordinator
               .elections()
               .find(leadership.election(), Freshness.LINEARIZABLE)
-              .thenAccept(
-                  read ->
-                      read.value()
-                          .ifPresent(
-                              it -> elected(candidate, it.view(), leadership.grant(), since)));
+              .thenAccept(read ->
+                  read.value()
+                      .ifPresent(it -> elected(candidate, it.view(), leadership.grant(), since)));
     }
 
     private void elected(Candidate candidate, ElectionView view, GrantId grant, long since) {

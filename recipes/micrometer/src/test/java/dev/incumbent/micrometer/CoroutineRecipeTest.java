@@ -40,12 +40,8 @@ class CoroutineRecipeTest {
             return Unit.INSTANCE;
           };
 
-      leadership.call(
-          () ->
-              loader
-                  .loadClass("ProgramKt")
-                  .getMethod("relay", Function0.class)
-                  .invoke(null, write));
+      leadership.call(() ->
+          loader.loadClass("ProgramKt").getMethod("relay", Function0.class).invoke(null, write));
 
       assertThat(seen).isCompletedWithValue(List.of(leadership));
       assertThat(Lineage.capture().leaderships()).isEmpty();

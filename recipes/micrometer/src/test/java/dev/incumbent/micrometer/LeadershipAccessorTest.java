@@ -106,14 +106,12 @@ class LeadershipAccessorTest {
     Leadership inner = lead("shard");
 
     lead("job")
-        .call(
-            () ->
-                inner.call(
-                    () -> {
-                      LeadershipFrame before = LeadershipFrame.innermost();
-                      assertThat(afterTwoThreadChanges()).contains(inner);
-                      Mono.just(1).map(it -> it).contextWrite(it -> it.put("k", 1)).subscribe();
-                      return assertThat(LeadershipFrame.innermost()).isSameAs(before);
-                    }));
+        .call(() ->
+            inner.call(() -> {
+              LeadershipFrame before = LeadershipFrame.innermost();
+              assertThat(afterTwoThreadChanges()).contains(inner);
+              Mono.just(1).map(it -> it).contextWrite(it -> it.put("k", 1)).subscribe();
+              return assertThat(LeadershipFrame.innermost()).isSameAs(before);
+            }));
   }
 }

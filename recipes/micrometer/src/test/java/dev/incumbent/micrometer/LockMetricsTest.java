@@ -137,10 +137,9 @@ class LockMetricsTest {
 
     assertThat(Pattern.compile("(incumbent_lock_\\w+)_(total|seconds)").matcher(rules).results())
         .isNotEmpty()
-        .allSatisfy(
-            it ->
-                assertThat(registry.get(it.group(1).replace('_', '.')).meter())
-                    .isInstanceOf(it.group(2).equals("total") ? Counter.class : TimeGauge.class));
+        .allSatisfy(it ->
+            assertThat(registry.get(it.group(1).replace('_', '.')).meter())
+                .isInstanceOf(it.group(2).equals("total") ? Counter.class : TimeGauge.class));
   }
 
   private double held() {

@@ -29,12 +29,11 @@ final class CleanupCandidacies {
   void follow(Collection<String> elections, long askedNanos) {
     Set<String> wanted = Set.copyOf(elections);
     cleanups.values().removeIf(it -> it.finished && askedNanos - it.retryNanos > 0);
-    cleanups.forEach(
-        (election, cleanup) -> {
-          if (!wanted.contains(election)) {
-            cleanup.close();
-          }
-        });
+    cleanups.forEach((election, cleanup) -> {
+      if (!wanted.contains(election)) {
+        cleanup.close();
+      }
+    });
     long young = cleanups.values().stream().filter(Cleanup::isYoung).count();
     for (String election : elections) {
       if (young < ShardPace.MAX_YOUNG && !cleanups.containsKey(election)) {

@@ -137,12 +137,11 @@ final class LiveShardHost implements ShardHost {
       throw new IllegalStateException(
           "This coordinator's client cannot run onClose after the last call. Use a built-in one.");
     }
-    held.afterLastCall(
-        () -> {
-          LeadershipFrame.set(new LeadershipFrame(leadership, false, null));
-          var _ = action.get();
-          LeadershipFrame.set(null);
-        });
+    held.afterLastCall(() -> {
+      LeadershipFrame.set(new LeadershipFrame(leadership, false, null));
+      var _ = action.get();
+      LeadershipFrame.set(null);
+    });
   }
 
   /** Options are functions, so they are checked and known only once they have been applied. */

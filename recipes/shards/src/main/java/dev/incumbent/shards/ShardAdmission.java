@@ -181,12 +181,11 @@ final class ShardAdmission {
             .filter(it -> joins || it.state() != State.JOINING)
             .findFirst();
     Optional<String> text =
-        other.map(
-            it ->
-                config.countConflict(it)
-                    + (joins
-                        ? " This member owns nothing until all members with that count have left."
-                        : " This member cannot route keys to their owners. Use the same count."));
+        other.map(it ->
+            config.countConflict(it)
+                + (joins
+                    ? " This member owns nothing until all members with that count have left."
+                    : " This member cannot route keys to their owners. Use the same count."));
     boolean isExpected = other.filter(config::expects).isPresent();
     conflict = text.filter(it -> !isExpected);
     if (other.isPresent() && other.get().count() != loggedCount) {

@@ -176,14 +176,13 @@ final class ShardCandidacies {
   private int countMoves(List<MemberReport> members, long nowNanos) {
     BitSet moves = new BitSet();
     entries.forEach((shard, entry) -> moves.set(shard, entry.isMoving(nowNanos)));
-    given.forEach(
-        (shard, sinceNanos) -> {
-          boolean isRecent = nowNanos - sinceNanos < config.drainTimeout().toNanos();
-          if (members.stream().anyMatch(it -> it.isOpening(shard))
-              || (isRecent && members.stream().noneMatch(it -> it.serves(shard)))) {
-            moves.set(shard);
-          }
-        });
+    given.forEach((shard, sinceNanos) -> {
+      boolean isRecent = nowNanos - sinceNanos < config.drainTimeout().toNanos();
+      if (members.stream().anyMatch(it -> it.isOpening(shard))
+          || (isRecent && members.stream().noneMatch(it -> it.serves(shard)))) {
+        moves.set(shard);
+      }
+    });
     given.keySet().removeIf(it -> !moves.get(it));
     return moves.cardinality();
   }
@@ -289,16 +288,15 @@ final class ShardCandidacies {
           .<CompletionStage<?>>map(it -> shard.begin(it).thenCompose(done -> serve(tenure)))
           .orElseGet(() -> shard.begin(work))
           .thenCompose(done -> stop)
-          .whenComplete(
-              (done, failure) -> {
-                started.remove(number, tenure);
-                if (failure != null && shard.isServing()) {
-                  countFailure();
-                  // However long a failed onOpen took, the shard has not worked.
-                  long workedNanos = isOpen.get() ? host.nanos() - tenure.sinceNanos.get() : 0;
-                  host.run(() -> failed(workedNanos, failure));
-                }
-              });
+          .whenComplete((done, failure) -> {
+            started.remove(number, tenure);
+            if (failure != null && shard.isServing()) {
+              countFailure();
+              // However long a failed onOpen took, the shard has not worked.
+              long workedNanos = isOpen.get() ? host.nanos() - tenure.sinceNanos.get() : 0;
+              host.run(() -> failed(workedNanos, failure));
+            }
+          });
     }
 
     /** A shard that was stopped while it opened is only closed. */

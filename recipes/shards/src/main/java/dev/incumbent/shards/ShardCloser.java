@@ -63,16 +63,15 @@ final class ShardCloser {
     CLOSING.set(shard.leadership().grant());
     CompletionStage<?> closed = shard.begin(config.onClose().orElseThrow());
     CLOSING.remove();
-    return closed.whenComplete(
-        (done, failure) -> {
-          String hook = "onClose of shard %s of '%s'".formatted(shard.number(), config.group());
-          if (failure != null && shard.leadership().remaining().isZero()) {
-            host.log(Level.INFO, hook + " failed after its lease was lost.", failure);
-          } else if (failure != null) {
-            countFailure.run();
-            host.log(Level.ERROR, hook + " failed. What it has not stored is lost.", failure);
-          }
-        });
+    return closed.whenComplete((done, failure) -> {
+      String hook = "onClose of shard %s of '%s'".formatted(shard.number(), config.group());
+      if (failure != null && shard.leadership().remaining().isZero()) {
+        host.log(Level.INFO, hook + " failed after its lease was lost.", failure);
+      } else if (failure != null) {
+        countFailure.run();
+        host.log(Level.ERROR, hook + " failed. What it has not stored is lost.", failure);
+      }
+    });
   }
 
   /** Runs a late call. Once {@code onClose} has begun, only its own thread may make one. */

@@ -57,8 +57,7 @@ final class ShardLoop {
   }
 
   private void scheduleStep() {
-    var _ =
-        timer.schedule(this::step, nextStepNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(this::step, nextStepNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
   /** A step visits every shard, and thousands of events arrive together: it rests in between. */

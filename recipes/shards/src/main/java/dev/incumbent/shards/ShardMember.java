@@ -157,12 +157,11 @@ final class ShardMember {
   }
 
   void join() {
-    host.run(
-        () -> {
-          wanted = true;
-          drained.complete(null);
-          health.start();
-        });
+    host.run(() -> {
+      wanted = true;
+      drained.complete(null);
+      health.start();
+    });
   }
 
   void publishError(Optional<String> latest) {
@@ -178,28 +177,26 @@ final class ShardMember {
   }
 
   void giveUp(int shard) {
-    host.run(
-        () -> {
-          if (candidacies.find(shard).isPresent()) {
-            fail(shard, true);
-            if (peers.stream().anyMatch(it -> it.state() == State.ACTIVE)) {
-              candidacies.close(shard);
-            }
-          }
-        });
+    host.run(() -> {
+      if (candidacies.find(shard).isPresent()) {
+        fail(shard, true);
+        if (peers.stream().anyMatch(it -> it.state() == State.ACTIVE)) {
+          candidacies.close(shard);
+        }
+      }
+    });
   }
 
   CompletableFuture<Void> drain() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    host.run(
-        () -> {
-          if (wanted) {
-            wanted = false;
-            drained = new CompletableFuture<>();
-            drainNanos = host.nanos();
-          }
-          var _ = drained.thenRun(() -> done.complete(null));
-        });
+    host.run(() -> {
+      if (wanted) {
+        wanted = false;
+        drained = new CompletableFuture<>();
+        drainNanos = host.nanos();
+      }
+      var _ = drained.thenRun(() -> done.complete(null));
+    });
     return done.applyToEither(stopped, it -> null);
   }
 

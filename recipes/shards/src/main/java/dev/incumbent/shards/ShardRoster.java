@@ -99,13 +99,12 @@ record ShardRoster(
     long askedNanos = host.nanos();
     return host.list(config.slotPrefix(), "")
         .thenApply(page -> slots(config.slotPrefix(), requireReadable(config.slotPrefix(), page)))
-        .thenCompose(
-            slots ->
-                withShards
-                    ? listShards(config.shardPrefix(), host, "", new ArrayList<>())
-                        .thenApply(it -> new ShardRoster(slots, Optional.of(it), askedNanos, true))
-                    : CompletableFuture.completedFuture(
-                        new ShardRoster(slots, Optional.empty(), askedNanos, true)));
+        .thenCompose(slots ->
+            withShards
+                ? listShards(config.shardPrefix(), host, "", new ArrayList<>())
+                    .thenApply(it -> new ShardRoster(slots, Optional.of(it), askedNanos, true))
+                : CompletableFuture.completedFuture(
+                    new ShardRoster(slots, Optional.empty(), askedNanos, true)));
   }
 
   /**
@@ -117,11 +116,8 @@ record ShardRoster(
     String prefix = config.slotPrefix();
     return host.find(IntStream.rangeClosed(0, used).mapToObj(it -> prefix + it).toList())
         .thenApply(it -> new ShardRoster(slots(prefix, it), Optional.empty(), askedNanos, false))
-        .thenCompose(
-            it ->
-                it.used() > used
-                    ? read(config, host, false)
-                    : CompletableFuture.completedFuture(it));
+        .thenCompose(it ->
+            it.used() > used ? read(config, host, false) : CompletableFuture.completedFuture(it));
   }
 
   /** The number after the highest slot. */
@@ -140,26 +136,23 @@ record ShardRoster(
   private static CompletableFuture<List<Listed>> listShards(
       String prefix, ShardHost host, String after, List<Listed> found) {
     return host.list(prefix, after)
-        .thenCompose(
-            page -> {
-              List<Listed> all = requireReadable(prefix, page);
-              all.stream().filter(it -> suffix(prefix, it).matches("[0-9]+")).forEach(found::add);
-              return page.more() && !all.isEmpty()
-                  ? listShards(
-                      prefix, host, all.get(all.size() - 1).view().election().value(), found)
-                  : CompletableFuture.completedFuture(found);
-            });
+        .thenCompose(page -> {
+          List<Listed> all = requireReadable(prefix, page);
+          all.stream().filter(it -> suffix(prefix, it).matches("[0-9]+")).forEach(found::add);
+          return page.more() && !all.isEmpty()
+              ? listShards(prefix, host, all.get(all.size() - 1).view().election().value(), found)
+              : CompletableFuture.completedFuture(found);
+        });
   }
 
   /** An unreadable slot or shard may have an owner, so a roster without it would be wrong. */
   static List<Listed> requireReadable(String prefix, Elections.Page page) {
     page.unreadable()
-        .forEach(
-            (name, cause) -> {
-              if (name.value().substring(prefix.length()).matches("[0-9]+")) {
-                throw new Incomplete(cause);
-              }
-            });
+        .forEach((name, cause) -> {
+          if (name.value().substring(prefix.length()).matches("[0-9]+")) {
+            throw new Incomplete(cause);
+          }
+        });
     return page.elections();
   }
 
@@ -190,12 +183,11 @@ record ShardRoster(
   Stream<Slot> peers(ShardConfig config) {
     return slots.stream()
         .filter(slot -> !slot.isOverdue())
-        .filter(
-            slot ->
-                slot.report()
-                    .filter(it -> it.count() == config.count())
-                    .filter(it -> !it.member().equals(config.member()))
-                    .isPresent());
+        .filter(slot ->
+            slot.report()
+                .filter(it -> it.count() == config.count())
+                .filter(it -> !it.member().equals(config.member()))
+                .isPresent());
   }
 
   /** The slots of members with another count, even if they are overdue (H-3). */

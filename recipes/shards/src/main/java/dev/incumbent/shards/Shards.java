@@ -170,15 +170,14 @@ public final class Shards implements AutoCloseable {
     AtomicBoolean begun = new AtomicBoolean();
     LeadershipFrame caller = LeadershipFrame.innermost();
     try {
-      return leadership.call(
-          () -> {
-            begun.set(true);
-            if (current.isPresent() && caller != null && caller.isLock()) {
-              // The lock inside this shard stays innermost, as its open transaction requires.
-              LeadershipFrame.set(caller);
-            }
-            return work.call();
-          });
+      return leadership.call(() -> {
+        begun.set(true);
+        if (current.isPresent() && caller != null && caller.isLock()) {
+          // The lock inside this shard stays innermost, as its open transaction requires.
+          LeadershipFrame.set(caller);
+        }
+        return work.call();
+      });
     } catch (LeadershipLostException e) {
       if (begun.get()) {
         throw e;

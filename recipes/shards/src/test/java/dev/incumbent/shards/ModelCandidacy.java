@@ -101,11 +101,10 @@ final class ModelCandidacy implements Candidacy {
     }
     var unused =
         (elections.ignoresCalls ? none : granted.calls)
-            .thenCompose(
-                it -> {
-                  CompletionStage<Void> last = granted.lastAction.get().thenRun(() -> {});
-                  return elections.ignoresLastAction ? none : last;
-                })
+            .thenCompose(it -> {
+              CompletionStage<Void> last = granted.lastAction.get().thenRun(() -> {});
+              return elections.ignoresLastAction ? none : last;
+            })
             .whenComplete((it, e) -> returned(granted, retries));
   }
 

@@ -137,13 +137,12 @@ final class ModelHooks {
 
   void checkPublished(Bytes metadata) {
     MemberReport report = MemberReport.parse("", metadata).orElseThrow();
-    loaded.forEach(
-        (number, it) ->
-            time.check(
-                it.phase != Phase.OPENING
-                    || (it.leadership.stopSignal().isSet()
-                        ? !report.serves(number)
-                        : report.isOpening(number) && report.shards().get(number)),
-                "H-6: an opening shard was not published as opening"));
+    loaded.forEach((number, it) ->
+        time.check(
+            it.phase != Phase.OPENING
+                || (it.leadership.stopSignal().isSet()
+                    ? !report.serves(number)
+                    : report.isOpening(number) && report.shards().get(number)),
+            "H-6: an opening shard was not published as opening"));
   }
 }

@@ -206,16 +206,15 @@ final class ModelProcess implements ShardHost {
         shard
             .stopSignal()
             .asStage()
-            .thenAccept(
-                cause -> {
-                  stops.add(cause);
-                  inProcess(
-                      time.upTo(maxReturnNanos),
-                      () -> {
-                        working.remove(shard);
-                        returned.complete(null);
-                      });
-                });
+            .thenAccept(cause -> {
+              stops.add(cause);
+              inProcess(
+                  time.upTo(maxReturnNanos),
+                  () -> {
+                    working.remove(shard);
+                    returned.complete(null);
+                  });
+            });
     return returned;
   }
 
@@ -248,11 +247,10 @@ final class ModelProcess implements ShardHost {
   }
 
   <T> void call(Supplier<T> request, Consumer<T> reply) {
-    send(
-        () -> {
-          T result = request.get();
-          receive(() -> reply.accept(result));
-        });
+    send(() -> {
+      T result = request.get();
+      receive(() -> reply.accept(result));
+    });
   }
 
   /** On a store, a leader may learn of its end only from its next renewal. */

@@ -241,13 +241,12 @@ class PostgresShardsTest {
               .member(name)
               .options(options)
               .fencedBy(database.fence())
-              .start(
-                  shard -> {
-                    do {
-                      write(shard);
-                    } while (!shard.stopSignal().await(Duration.ofSeconds(1)));
-                    write(shard);
-                  });
+              .start(shard -> {
+                do {
+                  write(shard);
+                } while (!shard.stopSignal().await(Duration.ofSeconds(1)));
+                write(shard);
+              });
     }
 
     int write(Shard shard) throws SQLException {

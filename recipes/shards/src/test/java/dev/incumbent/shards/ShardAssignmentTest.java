@@ -82,10 +82,8 @@ class ShardAssignmentTest {
           assertThat(owners).doesNotContain(ShardAssignment.NOBODY);
           if (group.staying().anyMatch(it -> group.state(it) != State.FAILING)) {
             assertThat(IntStream.range(0, group.count))
-                .allMatch(
-                    it ->
-                        group.state(owners[it]) != State.FAILING
-                            || group.shards(owners[it]).get(it));
+                .allMatch(it ->
+                    group.state(owners[it]) != State.FAILING || group.shards(owners[it]).get(it));
           }
         });
   }

@@ -184,21 +184,20 @@ class ShardHooksStressTest {
     private CompletionStage<?> work(Shard shard) {
       State state = use(shard.number(), shard.leadership(), "the work");
       CompletableFuture<Void> stage = new CompletableFuture<>();
-      threads.execute(
-          () -> {
-            try {
-              if (!shard.stopSignal().await(Duration.ofMillis(random(1_000)))) {
-                failSometimes("failed work");
-              }
-              shard.stopSignal().await();
-              pause(50);
-              state.users.decrementAndGet();
-              stage.complete(null);
-            } catch (IOException | InterruptedException e) {
-              state.users.decrementAndGet();
-              stage.completeExceptionally(e);
-            }
-          });
+      threads.execute(() -> {
+        try {
+          if (!shard.stopSignal().await(Duration.ofMillis(random(1_000)))) {
+            failSometimes("failed work");
+          }
+          shard.stopSignal().await();
+          pause(50);
+          state.users.decrementAndGet();
+          stage.complete(null);
+        } catch (IOException | InterruptedException e) {
+          state.users.decrementAndGet();
+          stage.completeExceptionally(e);
+        }
+      });
       return stage;
     }
 

@@ -61,11 +61,10 @@ class ShardHooksTest {
         .count(1)
         .address(name)
         .initialDelay(Duration.ZERO)
-        .onOpen(
-            shard -> {
-              first.complete(shard.leadership());
-              events.add(name + " open");
-            })
+        .onOpen(shard -> {
+          first.complete(shard.leadership());
+          events.add(name + " open");
+        })
         .onClose(shard -> events.add(name + (isValid(shard) ? " close" : " late close")));
   }
 
@@ -148,11 +147,10 @@ class ShardHooksTest {
     CountDownLatch closed = new CountDownLatch(1);
     Shards a =
         member("a")
-            .onClose(
-                shard -> {
-                  events.add("close");
-                  closed.await();
-                })
+            .onClose(shard -> {
+              events.add("close");
+              closed.await();
+            })
             .startAsync(it -> self);
     Balance.await(a);
     Executor propagating = first.get().executor(THREADS);
@@ -176,20 +174,18 @@ class ShardHooksTest {
     ShardHook calls = it -> self.get().call(0, () -> events.add("in " + Shard.current().number()));
     self.complete(
         member("a")
-            .onOpen(
-                shard -> {
-                  calls.run(shard);
-                  self.get().close();
-                  shard.stopSignal().await();
-                  calls.run(shard);
-                  Thread.currentThread().interrupt();
-                })
-            .onClose(
-                shard -> {
-                  TimeUnit.MILLISECONDS.sleep(1);
-                  self.get().close();
-                  calls.run(shard);
-                })
+            .onOpen(shard -> {
+              calls.run(shard);
+              self.get().close();
+              shard.stopSignal().await();
+              calls.run(shard);
+              Thread.currentThread().interrupt();
+            })
+            .onClose(shard -> {
+              TimeUnit.MILLISECONDS.sleep(1);
+              self.get().close();
+              calls.run(shard);
+            })
             .start(it -> events.add("work")));
 
     awaitEvent("in 0");
@@ -324,11 +320,10 @@ class ShardHooksTest {
     Shards a =
         member("a")
             .onClose(it -> block("close " + isValid(it)))
-            .start(
-                shard -> {
-                  shard.stopSignal().asStage().thenRun(Thread.currentThread()::interrupt);
-                  throw new IOException("planted");
-                });
+            .start(shard -> {
+              shard.stopSignal().asStage().thenRun(Thread.currentThread()::interrupt);
+              throw new IOException("planted");
+            });
     awaitEvent("close true");
 
     var drained = a.drain();

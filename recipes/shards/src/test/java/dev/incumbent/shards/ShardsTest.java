@@ -111,17 +111,16 @@ class ShardsTest {
     Shards a =
         member(1)
             .drainTimeout(Duration.ofSeconds(4))
-            .start(
-                shard -> {
-                  var lease = WriterIdentity.of(shard.leadership()).remaining();
-                  try {
-                    var unused =
-                        new WriteDeadline(Duration.ofSeconds(30), lease)
-                            .await(new CompletableFuture<>());
-                  } catch (TimeoutException e) {
-                    failure.complete(e);
-                  }
-                });
+            .start(shard -> {
+              var lease = WriterIdentity.of(shard.leadership()).remaining();
+              try {
+                var unused =
+                    new WriteDeadline(Duration.ofSeconds(30), lease)
+                        .await(new CompletableFuture<>());
+              } catch (TimeoutException e) {
+                failure.complete(e);
+              }
+            });
     Balance.await(a);
     Shards b = member(1).start();
     Await.until(() -> a.status().members() == 2);
@@ -139,11 +138,10 @@ class ShardsTest {
         member(16)
             .maxMoves(2)
             .drainTimeout(Duration.ofHours(1))
-            .start(
-                shard -> {
-                  counted.run(shard);
-                  release.await();
-                });
+            .start(shard -> {
+              counted.run(shard);
+              release.await();
+            });
     Balance.await(a);
     Shards b = member(16).start();
 
@@ -252,12 +250,11 @@ class ShardsTest {
     Balance.await(b);
     Incumbent reader = coordinator.connect();
     ElectionName slot = new ElectionName(group + "/member/0");
-    Await.until(
-        () ->
-            Await.answer(reader.coordinator().elections().find(slot, Freshness.LINEARIZABLE))
-                .value()
-                .flatMap(it -> it.view().holder())
-                .isEmpty());
+    Await.until(() ->
+        Await.answer(reader.coordinator().elections().find(slot, Freshness.LINEARIZABLE))
+            .value()
+            .flatMap(it -> it.view().holder())
+            .isEmpty());
     assertThat(a.owned()).isEmpty();
 
     wake.run();
@@ -350,10 +347,9 @@ class ShardsTest {
     Shards healthy = member(4).start();
     Shards broken =
         member(4)
-            .start(
-                shard -> {
-                  throw new IllegalStateException("planted");
-                });
+            .start(shard -> {
+              throw new IllegalStateException("planted");
+            });
 
     Await.until(() -> broken.status().failures() >= 3 && healthy.owned().size() == 4);
   }

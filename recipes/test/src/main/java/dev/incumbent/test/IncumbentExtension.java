@@ -1,8 +1,8 @@
 package dev.incumbent.test;
 
 import dev.incumbent.Incumbent;
-import org.junit.jupiter.api.extension.AfterEachCallback;
 import java.util.Objects;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -45,9 +45,10 @@ public final class IncumbentExtension implements ParameterResolver, AfterEachCal
   @SuppressWarnings("deprecation") // The replacement is not in JUnit 5, which Spring Boot 3 has.
   public Object resolveParameter(ParameterContext parameter, ExtensionContext test) {
     TestCoordinator coordinator =
-Objects.requireNonNull(        test.getStore(NAMESPACE)
-            .getOrComputeIfAbsent(
-                test.getUniqueId(), _ -> TestCoordinator.start(), TestCoordinator.class));
+        Objects.requireNonNull(
+            test.getStore(NAMESPACE)
+                .getOrComputeIfAbsent(
+                    test.getUniqueId(), _ -> TestCoordinator.start(), TestCoordinator.class));
     return parameter.getParameter().getType() == Incumbent.class
         ? coordinator.connect()
         : coordinator;

@@ -141,14 +141,13 @@ final class TestCoordinatorTest {
     Callable<Optional<Leadership>> find = CurrentLeadership::find;
 
     List<Future<Optional<Leadership>>> seen =
-        leadership.call(
-            () ->
-                List.of(
-                    wrapped.submit(find),
-                    wrapped.invokeAll(List.of(find)).get(0),
-                    plain.submit(CurrentLeadership.wrapCallable(find)),
-                    CompletableFuture.supplyAsync(
-                        CurrentLeadership.wrapSupplier(CurrentLeadership::find), plain)));
+        leadership.call(() ->
+            List.of(
+                wrapped.submit(find),
+                wrapped.invokeAll(List.of(find)).get(0),
+                plain.submit(CurrentLeadership.wrapCallable(find)),
+                CompletableFuture.supplyAsync(
+                    CurrentLeadership.wrapSupplier(CurrentLeadership::find), plain)));
 
     assertThat(seen).allSatisfy(it -> assertThat(it.get()).contains(leadership));
     assertThat(wrapped.submit(find).get()).isEmpty();

@@ -120,24 +120,23 @@ class BeanTableTest {
   void appliesAllAdvice(String beans, boolean classProxies) throws Exception {
     with(beans)
         .withPropertyValues("spring.aop.proxy-target-class=" + classProxies)
-        .run(
-            context -> {
-              Work work = context.getBean(Work.class);
-              awaitShard(context);
-              assertDirectCalls(work);
-              assertDirectCalls(work.injected(work));
-              runScheduledTasks(context);
-              assertCalls(SYNCHRONOUS);
-              deliverRecord(context);
-              assertCalls(SYNCHRONOUS);
-              context.publishEvent(new AdvisedBeans.Ping());
-              assertCalls(SYNCHRONOUS);
-              if (AdvisedBeans.Singleton.class.isAssignableFrom(AopUtils.getTargetClass(work))) {
-                JobTester.run(context.getBean(Jobs.class), "job", Instant.EPOCH);
-                assertCalls("job: job authorized transaction");
-              }
-              assertThat(misuses(context)).isEmpty();
-            });
+        .run(context -> {
+          Work work = context.getBean(Work.class);
+          awaitShard(context);
+          assertDirectCalls(work);
+          assertDirectCalls(work.injected(work));
+          runScheduledTasks(context);
+          assertCalls(SYNCHRONOUS);
+          deliverRecord(context);
+          assertCalls(SYNCHRONOUS);
+          context.publishEvent(new AdvisedBeans.Ping());
+          assertCalls(SYNCHRONOUS);
+          if (AdvisedBeans.Singleton.class.isAssignableFrom(AopUtils.getTargetClass(work))) {
+            JobTester.run(context.getBean(Jobs.class), "job", Instant.EPOCH);
+            assertCalls("job: job authorized transaction");
+          }
+          assertThat(misuses(context)).isEmpty();
+        });
   }
 
   private static void assertDirectCalls(Work work) {
@@ -162,11 +161,10 @@ class BeanTableTest {
   @ValueSource(strings = {"Methods", "Prototype", "Singleton", "Factory"})
   void rejectsABeanThatIsCreatedTooEarly(String bean) throws Exception {
     with(bean + " OrderedProcessor")
-        .run(
-            it ->
-                assertThat(it)
-                    .getFailure()
-                    .hasMessageContainingAll("'" + bean + "'", "no effect", "@Lazy"));
+        .run(it ->
+            assertThat(it)
+                .getFailure()
+                .hasMessageContainingAll("'" + bean + "'", "no effect", "@Lazy"));
   }
 
   @ParameterizedTest
@@ -181,24 +179,22 @@ class BeanTableTest {
   void rejectsABeanWhoseDeclaredTypeHidesAJob() {
     runner
         .withBean(HiddenJob.class)
-        .run(
-            context -> {
-              for (int i = 0; i < 2; i++) {
-                assertThatThrownBy(() -> context.getBean("hidden"))
-                    .rootCause()
-                    .hasMessageContainingAll("'hidden'", "never scheduled");
-              }
-            });
+        .run(context -> {
+          for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> context.getBean("hidden"))
+                .rootCause()
+                .hasMessageContainingAll("'hidden'", "never scheduled");
+          }
+        });
   }
 
   @Test
   void acceptsAMockThatReplacesABean() {
     runner
         .withBean("poller", Poller.class)
-        .withInitializer(
-            it ->
-                it.addBeanFactoryPostProcessor(
-                    beans -> beans.registerSingleton("poller", Mockito.mock(Poller.class))))
+        .withInitializer(it ->
+            it.addBeanFactoryPostProcessor(
+                beans -> beans.registerSingleton("poller", Mockito.mock(Poller.class))))
         .run(it -> assertThat(misuses(it)).isEmpty());
   }
 
@@ -208,12 +204,11 @@ class BeanTableTest {
     runner
         .withBean(type)
         .withPropertyValues("spring.aop.proxy-target-class=false")
-        .run(
-            context -> {
-              runScheduledTasks(context);
-              context.publishEvent(new AdvisedBeans.Ping());
-              assertCalls("poll: leader", "event: lock");
-            });
+        .run(context -> {
+          runScheduledTasks(context);
+          context.publishEvent(new AdvisedBeans.Ping());
+          assertCalls("poll: leader", "event: lock");
+        });
   }
 
   @Test
@@ -221,13 +216,12 @@ class BeanTableTest {
     runner
         .withBean(Poller.class)
         .withBean(Replacer.class)
-        .run(
-            context -> {
-              context.getBean(Poller.class).poll();
-              runScheduledTasks(context);
-              assertCalls("poll: leader", "poll: leader");
-              assertThat(misuses(context)).isEmpty();
-            });
+        .run(context -> {
+          context.getBean(Poller.class).poll();
+          runScheduledTasks(context);
+          assertCalls("poll: leader", "poll: leader");
+          assertThat(misuses(context)).isEmpty();
+        });
   }
 
   @Test
@@ -235,12 +229,11 @@ class BeanTableTest {
     runner
         .withBean("poller", AsyncPoller.class)
         .withBean(EarlyAsync.class)
-        .run(
-            context ->
-                assertThat(misuses(context))
-                    .singleElement()
-                    .asString()
-                    .contains("'poller'", "circular", "@Lazy"));
+        .run(context ->
+            assertThat(misuses(context))
+                .singleElement()
+                .asString()
+                .contains("'poller'", "circular", "@Lazy"));
   }
 
   @Test
@@ -248,38 +241,32 @@ class BeanTableTest {
     runner
         .withBean(Composed.class)
         .withBean(ComposedJob.class)
-        .run(
-            context -> {
-              awaitShard(context);
-              context.getBean(Composed.class).pay(1);
-              context.getBean(Composed.class).relay();
-              runScheduledTasks(context);
-              JobTester.run(context.getBean(Jobs.class), "invoices", Instant.EPOCH);
-              assertCalls(
-                  "pay: orders transaction",
-                  "relay: shard",
-                  "vacuum: cleanup unfenced",
-                  "bill: job");
-              assertThat(context.getBean(ComposedJob.class)).matches(AopUtils::isAopProxy);
-            });
+        .run(context -> {
+          awaitShard(context);
+          context.getBean(Composed.class).pay(1);
+          context.getBean(Composed.class).relay();
+          runScheduledTasks(context);
+          JobTester.run(context.getBean(Jobs.class), "invoices", Instant.EPOCH);
+          assertCalls(
+              "pay: orders transaction", "relay: shard", "vacuum: cleanup unfenced", "bill: job");
+          assertThat(context.getBean(ComposedJob.class)).matches(AopUtils::isAopProxy);
+        });
   }
 
   @Test
   void rejectsAComposedAnnotationThatWouldBeIgnored() {
     runner
         .withBean(TwoLocks.class)
-        .run(
-            it ->
-                assertThat(it)
-                    .getFailure()
-                    .hasMessageContaining("TwoLocks.pay() is declared more than once"));
+        .run(it ->
+            assertThat(it)
+                .getFailure()
+                .hasMessageContaining("TwoLocks.pay() is declared more than once"));
     runner
         .withBean(LockedClass.class)
-        .run(
-            it ->
-                assertThat(it)
-                    .getFailure()
-                    .hasMessageContaining("@ClusterLock has no effect on the class"));
+        .run(it ->
+            assertThat(it)
+                .getFailure()
+                .hasMessageContaining("@ClusterLock has no effect on the class"));
   }
 
   private static void awaitShard(ApplicationContext context) {

@@ -68,11 +68,10 @@ class CallerConnectionTest {
     PER_SHARD;
 
     void run(Runnable body) {
-      call(
-          () -> {
-            body.run();
-            return "";
-          });
+      call(() -> {
+        body.run();
+        return "";
+      });
     }
 
     /** A shard's method has no result. */
@@ -196,13 +195,12 @@ class CallerConnectionTest {
   void keepsTheCallersOwnConnection(Guard guard) throws Exception {
     DataSource database = replica.bean(DataSource.class);
     Entries entries = sessions(ExecutorType.SIMPLE).getMapper(Entries.class);
-    inScope(
-        () -> {
-          Connection before = DataSourceUtils.getConnection(database);
-          DataSourceUtils.releaseConnection(before, database);
-          guard.run(() -> entries.add("a"));
-          assertThat(DataSourceUtils.getConnection(database)).isSameAs(before);
-        });
+    inScope(() -> {
+      Connection before = DataSourceUtils.getConnection(database);
+      DataSourceUtils.releaseConnection(before, database);
+      guard.run(() -> entries.add("a"));
+      assertThat(DataSourceUtils.getConnection(database)).isSameAs(before);
+    });
   }
 
   @ParameterizedTest
@@ -238,17 +236,15 @@ class CallerConnectionTest {
   void s3_rejectsAConnectionThatTheBodyReturns(Guard guard) {
     resizePool(2);
     DataSource database = replica.bean(DataSource.class);
-    inScope(
-        () -> {
-          Connection returned = guard.call(() -> DataSourceUtils.getConnection(database));
-          afterTakeover(
-              () -> {
-                assertThatThrownBy(
-                        () -> returned.createStatement().execute("INSERT INTO entry VALUES ('x')"))
-                    .isInstanceOf(IncumbentException.class);
-                add("own");
-              });
-        });
+    inScope(() -> {
+      Connection returned = guard.call(() -> DataSourceUtils.getConnection(database));
+      afterTakeover(() -> {
+        assertThatThrownBy(
+                () -> returned.createStatement().execute("INSERT INTO entry VALUES ('x')"))
+            .isInstanceOf(IncumbentException.class);
+        add("own");
+      });
+    });
     assertThat(checks.takeEntries()).containsExactly("own");
   }
 
@@ -271,19 +267,17 @@ class CallerConnectionTest {
     resizePool(2);
     Entries entries = sessions(type).getMapper(Entries.class);
     add("a");
-    inScope(
-        () -> {
-          Cursor<String> cursor = Guard.CLUSTER_LOCK.call(entries::open);
-          cursor.forEach(it -> afterTakeover(() -> entries.add(it)));
-        });
+    inScope(() -> {
+      Cursor<String> cursor = Guard.CLUSTER_LOCK.call(entries::open);
+      cursor.forEach(it -> afterTakeover(() -> entries.add(it)));
+    });
     Supplier<Stream<String>> query =
         () -> jdbc.queryForStream("SELECT what FROM entry", (row, i) -> row.getString(1));
-    inScope(
-        () -> {
-          try (Stream<String> rows = Guard.CLUSTER_LOCK.call(query)) {
-            rows.forEach(it -> afterTakeover(() -> add(it)));
-          }
-        });
+    inScope(() -> {
+      try (Stream<String> rows = Guard.CLUSTER_LOCK.call(query)) {
+        rows.forEach(it -> afterTakeover(() -> add(it)));
+      }
+    });
     assertThat(checks.takeEntries()).hasSize(4);
   }
 
@@ -294,13 +288,12 @@ class CallerConnectionTest {
     Entries entries = sessions(ExecutorType.SIMPLE).getMapper(Entries.class);
     List.of("a", "b", "c").forEach(CallerConnectionTest::add);
     List<String> read = new ArrayList<>();
-    inScope(
-        () -> {
-          for (String row : Guard.CLUSTER_LOCK.call(entries::open)) {
-            read.add(row);
-            Guard.CLUSTER_LOCK.run(() -> DataSourceUtils.getConnection(database));
-          }
-        });
+    inScope(() -> {
+      for (String row : Guard.CLUSTER_LOCK.call(entries::open)) {
+        read.add(row);
+        Guard.CLUSTER_LOCK.run(() -> DataSourceUtils.getConnection(database));
+      }
+    });
     assertThat(read).containsExactlyInAnyOrder("a", "b", "c");
   }
 
@@ -308,13 +301,12 @@ class CallerConnectionTest {
   void aLoopOfBodiesThatKeepTheirConnectionNeedsOnlyTwo() {
     resizePool(2);
     DataSource database = replica.bean(DataSource.class);
-    inScope(
-        () -> {
-          for (int i = 0; i < 5; i++) {
-            Guard.CLUSTER_LOCK.run(() -> DataSourceUtils.getConnection(database));
-            assertThat(TransactionSynchronizationManager.getSynchronizations()).hasSize(1);
-          }
-        });
+    inScope(() -> {
+      for (int i = 0; i < 5; i++) {
+        Guard.CLUSTER_LOCK.run(() -> DataSourceUtils.getConnection(database));
+        assertThat(TransactionSynchronizationManager.getSynchronizations()).hasSize(1);
+      }
+    });
   }
 
   private static void inScope(Runnable... steps) {

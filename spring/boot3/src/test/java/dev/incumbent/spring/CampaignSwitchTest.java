@@ -86,10 +86,9 @@ class CampaignSwitchTest {
 
   private static RunRecord awaitRun(Replica replica, int number) {
     Jobs jobs = replica.bean(Jobs.class);
-    Await.until(
-        () ->
-            jobs.history("export", 1).stream()
-                .anyMatch(it -> it.number() == number && it.state() == RunState.SUCCEEDED));
+    Await.until(() ->
+        jobs.history("export", 1).stream()
+            .anyMatch(it -> it.number() == number && it.state() == RunState.SUCCEEDED));
     return jobs.history("export", 1).get(0);
   }
 

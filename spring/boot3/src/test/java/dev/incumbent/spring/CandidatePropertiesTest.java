@@ -80,10 +80,8 @@ class CandidatePropertiesTest {
       assertThat(log.text())
           .containsOnlyOnce(
               "In election 'job', this replica takes over from a leader with a priority below 10 after 1s");
-      Await.until(
-          () ->
-              Stream.of(primary, secondary)
-                  .allMatch(it -> it.bean(Shards.class).owned().size() == 2));
+      Await.until(() ->
+          Stream.of(primary, secondary).allMatch(it -> it.bean(Shards.class).owned().size() == 2));
     }
   }
 
@@ -161,11 +159,10 @@ class CandidatePropertiesTest {
     @Bean
     LeadOptions options() {
       return LeadOptions.defaults()
-          .campaign(
-              it -> {
-                campaigns.add(it);
-                return it;
-              });
+          .campaign(it -> {
+            campaigns.add(it);
+            return it;
+          });
     }
   }
 

@@ -141,17 +141,16 @@ class ClusterJobTest {
               // JPA meets this one when it flushes, after the completion was written.
               "check constraint",
               () -> write.accept(""));
-      failures.forEach(
-          (message, failure) -> {
-            Body body =
-                () -> {
-                  write.accept("lost");
-                  failure.run();
-                };
-            assertThatThrownBy(() -> run(replica, "required", body))
-                .message()
-                .containsIgnoringCase(message);
-          });
+      failures.forEach((message, failure) -> {
+        Body body =
+            () -> {
+              write.accept("lost");
+              failure.run();
+            };
+        assertThatThrownBy(() -> run(replica, "required", body))
+            .message()
+            .containsIgnoringCase(message);
+      });
 
       assertThat(entries()).containsExactly("required", "requires-new");
     }
@@ -175,17 +174,16 @@ class ClusterJobTest {
       Runnable beside = () -> new JdbcTemplate(undeclared).update("INSERT INTO entry VALUES ('x')");
       replica
           .bean(Scheduling.class)
-          .setBody(
-              () -> {
-                switch (how) {
-                  case "own connection" -> beside.run();
-                  case "own connection in REQUIRED" -> inner(replica, Propagation.REQUIRED, beside);
-                  case "other thread" -> onOtherThread(write);
-                  case "other thread in REQUIRES_NEW" ->
-                      onOtherThread(() -> inner(replica, Propagation.REQUIRES_NEW, write));
-                  default -> inner(replica, Propagation.valueOf(how), write);
-                }
-              });
+          .setBody(() -> {
+            switch (how) {
+              case "own connection" -> beside.run();
+              case "own connection in REQUIRED" -> inner(replica, Propagation.REQUIRED, beside);
+              case "other thread" -> onOtherThread(write);
+              case "other thread in REQUIRES_NEW" ->
+                  onOtherThread(() -> inner(replica, Propagation.REQUIRES_NEW, write));
+              default -> inner(replica, Propagation.valueOf(how), write);
+            }
+          });
 
       assertThat(Scheduling.awaitFailure(replica).state()).isEqualTo(state);
       assertThat(entries().isEmpty()).isEqualTo(how.equals("REQUIRED"));
@@ -360,12 +358,11 @@ class ClusterJobTest {
     try (Replica replica = start(List.of(Billing.class))) {
       Billing billing = replica.bean(Billing.class);
       CountDownLatch started = new CountDownLatch(1);
-      billing.setBody(
-          () -> {
-            started.countDown();
-            Await.until(() -> !replica.bean(ClusterJobRegistrar.class).isRunning());
-            billing.write("finished");
-          });
+      billing.setBody(() -> {
+        started.countDown();
+        Await.until(() -> !replica.bean(ClusterJobRegistrar.class).isRunning());
+        billing.write("finished");
+      });
       replica.bean(Jobs.class).runNow("required");
       Await.until(started);
 

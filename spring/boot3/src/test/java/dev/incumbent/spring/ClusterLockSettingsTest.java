@@ -32,24 +32,22 @@ class ClusterLockSettingsTest {
 
   @Test
   void holdsAWideElectionWithItsLease() {
-    runner.run(
-        context -> {
-          Elections elections = context.getBean(Incumbent.class).coordinator().elections();
-          ElectionView held = context.getBean(Orders.class).pay(1, elections);
-          assertThat(held.election().value()).matches("orders/lock/\\d{6}");
-          assertThat(held.holder().orElseThrow().ttlMillis()).isEqualTo(30_000);
-        });
+    runner.run(context -> {
+      Elections elections = context.getBean(Incumbent.class).coordinator().elections();
+      ElectionView held = context.getBean(Orders.class).pay(1, elections);
+      assertThat(held.election().value()).matches("orders/lock/\\d{6}");
+      assertThat(held.holder().orElseThrow().ttlMillis()).isEqualTo(30_000);
+    });
   }
 
   @Test
   void failsTheStartIfTheLeaseWouldBeIgnored() {
     runner
         .withPropertyValues("incumbent.ttl=8s")
-        .run(
-            it ->
-                assertThat(it)
-                    .getFailure()
-                    .hasMessageContainingAll("Orders.pay()", "would be ignored"));
+        .run(it ->
+            assertThat(it)
+                .getFailure()
+                .hasMessageContainingAll("Orders.pay()", "would be ignored"));
   }
 
   @Test

@@ -43,9 +43,8 @@ class DetectCrashesPropertyTest {
     test.run(context -> assertThat(context).hasNotFailed());
     test.withPropertyValues("incumbent.fast-failover=true")
         .withBean(DataSource.class, () -> pool("jdbc:h2:mem:" + UUID.randomUUID()))
-        .run(
-            context ->
-                assertThat(context.getBean(DatabaseSetup.class).findCrashDetector()).isEmpty());
+        .run(context ->
+            assertThat(context.getBean(DatabaseSetup.class).findCrashDetector()).isEmpty());
   }
 
   @Test
@@ -86,10 +85,9 @@ class DetectCrashesPropertyTest {
   }
 
   private static void assertDetects(boolean expected, ApplicationContextRunner application) {
-    application.run(
-        context ->
-            assertThat(context.getBean(DatabaseSetup.class).findCrashDetector().isPresent())
-                .isEqualTo(expected));
+    application.run(context ->
+        assertThat(context.getBean(DatabaseSetup.class).findCrashDetector().isPresent())
+            .isEqualTo(expected));
   }
 
   @Test
@@ -122,11 +120,10 @@ class DetectCrashesPropertyTest {
   @Test
   void itRequiresADataSource(@TempDir Path directory) {
     application("jdbc:sqlite:" + directory.resolve("elections"))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("incumbent.detect-crashes requires a DataSource"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("incumbent.detect-crashes requires a DataSource"));
   }
 
   @Test
@@ -144,12 +141,11 @@ class DetectCrashesPropertyTest {
       application("jdbc:h2:tcp://127.0.0.1:" + elections.getPort() + "/elections")
           .withPropertyValues("incumbent.create-tables=false")
           .withBean(DataSource.class, () -> pool(database.url()))
-          .run(
-              context -> {
-                assertThat(context).hasNotFailed();
-                database.start();
-                Await.until("the lock is held", () -> jdbc.queryForList(locks).size() == 1);
-              });
+          .run(context -> {
+            assertThat(context).hasNotFailed();
+            database.start();
+            Await.until("the lock is held", () -> jdbc.queryForList(locks).size() == 1);
+          });
     } finally {
       database.destroy();
       elections.stop();

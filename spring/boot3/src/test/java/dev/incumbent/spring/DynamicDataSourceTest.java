@@ -134,16 +134,13 @@ class DynamicDataSourceTest {
               replica.bean(DataSource.class).unwrap(FencedDataSource.class),
               "transfers",
               "database");
-      transfers.locked(
-          () -> {
-            var lock = CurrentLeadership.find().orElseThrow();
-            assertDoesNotThrow(
-                () ->
-                    fence.transaction(
-                        lock,
-                        it -> it.createStatement().execute("INSERT INTO entry VALUES ('own')")));
-            assertThat(checks.takeEntries()).containsExactly("own");
-          });
+      transfers.locked(() -> {
+        var lock = CurrentLeadership.find().orElseThrow();
+        assertDoesNotThrow(() ->
+            fence.transaction(
+                lock, it -> it.createStatement().execute("INSERT INTO entry VALUES ('own')")));
+        assertThat(checks.takeEntries()).containsExactly("own");
+      });
     }
   }
 

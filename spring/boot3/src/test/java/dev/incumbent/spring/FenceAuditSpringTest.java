@@ -83,11 +83,10 @@ class FenceAuditSpringTest {
       try (FenceAudit audit = audit(a)) {
         entities.getTransaction().begin();
         a.bean(Work.class)
-            .lead(
-                () -> {
-                  persist(entities, "in time").flush();
-                  return entities;
-                });
+            .lead(() -> {
+              persist(entities, "in time").flush();
+              return entities;
+            });
         entities.getTransaction().commit();
         audit.assertAllWritesFenced();
       }

@@ -184,12 +184,11 @@ class JoinWhenReadyTest {
         context -> {
           ApplicationRunner bean = arguments -> runner.accept(context);
           ((GenericApplicationContext) context).registerBean(ApplicationRunner.class, () -> bean);
-          context.addApplicationListener(
-              event -> {
-                if (event instanceof AvailabilityChangeEvent<?> change) {
-                  states.add(change.getState());
-                }
-              });
+          context.addApplicationListener(event -> {
+            if (event instanceof AvailabilityChangeEvent<?> change) {
+              states.add(change.getState());
+            }
+          });
         },
         List.of(Relay.class),
         name,

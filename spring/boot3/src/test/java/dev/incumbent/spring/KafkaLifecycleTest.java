@@ -117,12 +117,11 @@ class KafkaLifecycleTest {
 
   private void send(int count) {
     IntStream.range(0, count)
-        .forEach(
-            i -> {
-              String order = "order " + sent.size();
-              producer.send(new ProducerRecord<>(topic, sent.size() % 2, null, order));
-              sent.add(order);
-            });
+        .forEach(i -> {
+          String order = "order " + sent.size();
+          producer.send(new ProducerRecord<>(topic, sent.size() % 2, null, order));
+          sent.add(order);
+        });
     producer.flush();
   }
 
@@ -147,12 +146,11 @@ class KafkaLifecycleTest {
     try (Replica a = start("a", Records.class, properties)) {
       Await.until(() -> a.leads("orders"));
       try (Replica b = start("b", Records.class, properties)) {
-        Await.until(
-            () ->
-                container(a).getAssignmentsByClientId().values().stream()
-                        .filter(it -> it.size() == 1)
-                        .count()
-                    == 2);
+        Await.until(() ->
+            container(a).getAssignmentsByClientId().values().stream()
+                    .filter(it -> it.size() == 1)
+                    .count()
+                == 2);
         a.bean(Store.class).beforeWrite =
             order -> {
               held.complete(null);

@@ -72,21 +72,20 @@ class KeyOperandsTest {
         .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
         .withPropertyValues("incumbent.coordinator=mem:" + UUID.randomUUID())
         .withBean(Orders.class)
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              for (Runnable call :
-                  List.<Runnable>of(
-                      () -> orders.joined(new OrderId(42)),
-                      () -> orders.joined(new OrderId(142)),
-                      () -> orders.formatted(new OrderId(42)))) {
-                assertThatThrownBy(call::run).hasMessageContainingAll("boxed OrderId", "#id.value");
-              }
-              assertThat(orders.joined(new OrderId(242))).isEqualTo(orders.joined(242L));
-              assertThat(orders.remedied(new OrderId(42))).isEqualTo(orders.joined(42L));
-              assertThat(orders.whole(new OrderId(42))).isEqualTo(orders.whole(42L));
-              assertThat(orders.whole(List.of(new OrderId(42)))).isEqualTo(orders.whole(42L));
-            });
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          for (Runnable call :
+              List.<Runnable>of(
+                  () -> orders.joined(new OrderId(42)),
+                  () -> orders.joined(new OrderId(142)),
+                  () -> orders.formatted(new OrderId(42)))) {
+            assertThatThrownBy(call::run).hasMessageContainingAll("boxed OrderId", "#id.value");
+          }
+          assertThat(orders.joined(new OrderId(242))).isEqualTo(orders.joined(242L));
+          assertThat(orders.remedied(new OrderId(42))).isEqualTo(orders.joined(42L));
+          assertThat(orders.whole(new OrderId(42))).isEqualTo(orders.whole(42L));
+          assertThat(orders.whole(List.of(new OrderId(42)))).isEqualTo(orders.whole(42L));
+        });
   }
 
   static class Orders {
@@ -121,14 +120,13 @@ class KeyOperandsTest {
         .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
         .withPropertyValues("incumbent.coordinator=mem:" + UUID.randomUUID())
         .withBean(Editor.class)
-        .run(
-            context -> {
-              Editor editor = context.getBean(Editor.class);
-              assertThat(editor.edit("acme", new RecordId(42))).isEqualTo(new RecordId(42));
-              assertThatThrownBy(() -> editor.edit("acme", new Id()))
-                  .isInstanceOf(IllegalArgumentException.class)
-                  .hasMessageContainingAll("Editor.edit()", Id.class.getName(), "toString()");
-            });
+        .run(context -> {
+          Editor editor = context.getBean(Editor.class);
+          assertThat(editor.edit("acme", new RecordId(42))).isEqualTo(new RecordId(42));
+          assertThatThrownBy(() -> editor.edit("acme", new Id()))
+              .isInstanceOf(IllegalArgumentException.class)
+              .hasMessageContainingAll("Editor.edit()", Id.class.getName(), "toString()");
+        });
   }
 
   static class Editor {

@@ -71,11 +71,8 @@ class LeaderLifecycleTest {
         () -> cause + " in " + client.problems(),
         () ->
             client.problems().stream()
-                .anyMatch(
-                    it ->
-                        it.kind() == kind
-                            && it.name().equals("feed")
-                            && it.cause().contains(cause)));
+                .anyMatch(it ->
+                    it.kind() == kind && it.name().equals("feed") && it.cause().contains(cause)));
   }
 
   @Test

@@ -185,13 +185,10 @@ class MigrationTest {
   @CsvSource({"datasource, true", "mem:oracle, true", "mem:oracle, false"})
   void namesTheOracleModeOfH2(String coordinator, boolean fenced) {
     Throwable error =
-        catchThrowable(
-            () ->
-                startInMode(
-                        "Oracle",
-                        "incumbent.coordinator=" + coordinator,
-                        "incumbent.fenced=" + fenced)
-                    .close());
+        catchThrowable(() ->
+            startInMode(
+                    "Oracle", "incumbent.coordinator=" + coordinator, "incumbent.fenced=" + fenced)
+                .close());
 
     assertThat(error)
         .hasMessageNotContaining("database user")

@@ -114,11 +114,10 @@ class MissingHooksTest {
     var factory = new SqlSessionFactoryBuilder().build(new Configuration(environment));
     var scope = new TransactionTemplate(new DataSourceTransactionManager(database));
     scope.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
-    scope.executeWithoutResult(
-        status -> {
-          SqlSessionUtils.getSqlSession(factory);
-          runTwoBodies();
-        });
+    scope.executeWithoutResult(status -> {
+      SqlSessionUtils.getSqlSession(factory);
+      runTwoBodies();
+    });
   }
 
   private static void runTwoBodies() {

@@ -68,18 +68,16 @@ class MissingLibrariesTest {
           .withConfiguration(AutoConfigurations.of(IncumbentAutoConfiguration.class))
           .withPropertyValues("incumbent.coordinator=mem:missing-libraries", "incumbent.ttl=1m")
           .withBean(Backups.class)
-          .run(
-              context -> {
-                held.add(context.getBean(Backups.class).election());
-                held.add(context.getBean(Backups.class).led());
-                if (ClassUtils.isPresent(
-                    "org.springframework.transaction.TransactionManager", null)) {
-                  // As in a caller with the propagation SUPPORTS.
-                  TransactionSynchronizationManager.initSynchronization();
-                  TransactionSynchronizationManager.bindResource("another", "resource");
-                }
-                held.add(context.getBean(Backups.class).election());
-              });
+          .run(context -> {
+            held.add(context.getBean(Backups.class).election());
+            held.add(context.getBean(Backups.class).led());
+            if (ClassUtils.isPresent("org.springframework.transaction.TransactionManager", null)) {
+              // As in a caller with the propagation SUPPORTS.
+              TransactionSynchronizationManager.initSynchronization();
+              TransactionSynchronizationManager.bindResource("another", "resource");
+            }
+            held.add(context.getBean(Backups.class).election());
+          });
       return held;
     }
   }

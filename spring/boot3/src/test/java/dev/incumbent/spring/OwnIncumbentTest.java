@@ -41,16 +41,15 @@ class OwnIncumbentTest {
     new JdbcTemplate(pool).execute("CREATE TABLE entry (id INT)");
     var application = application(pool);
     (hasOwnOptions ? application.withBean(LeadOptions.class, LeadOptions::defaults) : application)
-        .run(
-            context -> {
-              assertThat(write(context, "DELETE FROM entry")).isZero();
+        .run(context -> {
+          assertThat(write(context, "DELETE FROM entry")).isZero();
 
-              // As a successor's claim does.
-              new JdbcTemplate(pool).update("UPDATE incumbent_fence SET token = token + 1");
+          // As a successor's claim does.
+          new JdbcTemplate(pool).update("UPDATE incumbent_fence SET token = token + 1");
 
-              assertThatThrownBy(() -> write(context, "INSERT INTO entry VALUES (1)"))
-                  .isInstanceOf(StaleTokenException.class);
-            });
+          assertThatThrownBy(() -> write(context, "INSERT INTO entry VALUES (1)"))
+              .isInstanceOf(StaleTokenException.class);
+        });
   }
 
   private static int write(ApplicationContext context, String sql) {
@@ -62,9 +61,8 @@ class OwnIncumbentTest {
   @Test
   void electionsInTheFencedBeanUseItsPool() {
     application(pool)
-        .run(
-            it ->
-                assertThat(ApplicationPool.unfenced(it.getBean(DataSource.class))).isSameAs(pool));
+        .run(it ->
+            assertThat(ApplicationPool.unfenced(it.getBean(DataSource.class))).isSameAs(pool));
   }
 
   @Test
@@ -78,11 +76,10 @@ class OwnIncumbentTest {
   void leavesAnUnsupportedDatabaseAsItIs() {
     DataSource oracle = (DataSource) asOracle(pool);
     application(oracle)
-        .run(
-            context -> {
-              assertThat(context.getBean(DataSource.class)).isSameAs(oracle);
-              assertThat(write(context, "CREATE TABLE entry (id INT)")).isZero();
-            });
+        .run(context -> {
+          assertThat(context.getBean(DataSource.class)).isSameAs(oracle);
+          assertThat(write(context, "CREATE TABLE entry (id INT)")).isZero();
+        });
   }
 
   private static Object asOracle(Object target) {

@@ -70,12 +70,10 @@ class PackagingTest {
   private String deploy(String moreLibraries, String coordinator) throws Exception {
     assemble(moreLibraries);
     List<String> container = new ArrayList<>(classPath());
-    container.removeIf(
-        it ->
-            !new File(it)
-                .getName()
-                .matches(
-                    "(tomcat-(embed-core|jdbc|juli)|postgresql|jakarta.annotation-api)-\\d.*"));
+    container.removeIf(it ->
+        !new File(it)
+            .getName()
+            .matches("(tomcat-(embed-core|jdbc|juli)|postgresql|jakarta.annotation-api)-\\d.*"));
     container.add("WEB-INF/classes");
     return java(
         coordinator,

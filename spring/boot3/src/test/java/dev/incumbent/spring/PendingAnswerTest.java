@@ -44,11 +44,10 @@ class PendingAnswerTest {
 
   private Thread startWaitingCall() {
     Thread call =
-        new Thread(
-            () -> {
-              answer.await();
-              wasInterrupted.set(Thread.interrupted());
-            });
+        new Thread(() -> {
+          answer.await();
+          wasInterrupted.set(Thread.interrupted());
+        });
     call.setDaemon(true);
     call.start();
     Await.until(() -> call.getState() == Thread.State.TIMED_WAITING);

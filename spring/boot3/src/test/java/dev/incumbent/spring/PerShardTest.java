@@ -54,12 +54,11 @@ class PerShardTest {
       Await.until(() -> shardsOf(a, "b").size() == 2 && a.bean(Shards.class).owned().size() == 2);
       List<Integer> moved = b.bean("tenantsShards", Shards.class).owned();
       assertThat(shardsOf(a, "b")).isEqualTo(moved);
-      Await.until(
-          () ->
-              a.bean(Shards.class)
-                  .ownerOf(moved.get(0))
-                  .map(ShardOwner::address)
-                  .equals(Optional.of("http://b")));
+      Await.until(() ->
+          a.bean(Shards.class)
+              .ownerOf(moved.get(0))
+              .map(ShardOwner::address)
+              .equals(Optional.of("http://b")));
 
       a.stop();
 

@@ -59,11 +59,10 @@ class PostgresClusterLockTest extends ClusterLockTest {
   void honoursUnfencedAndTheMaximumHold() throws Exception {
     try (Replica a = start()) {
       a.bean(Orders.class)
-          .maintain(
-              () -> {
-                a.bean(JdbcTemplate.class).execute("VACUUM entry");
-                return assertThat(current().stopSignal().await(PATIENCE)).isTrue();
-              });
+          .maintain(() -> {
+            a.bean(JdbcTemplate.class).execute("VACUUM entry");
+            return assertThat(current().stopSignal().await(PATIENCE)).isTrue();
+          });
     }
   }
 

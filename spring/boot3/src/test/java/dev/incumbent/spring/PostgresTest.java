@@ -166,20 +166,19 @@ class PostgresTest {
             "NESTED", jobs::nested);
     List<String> succeeded = new ArrayList<>();
     for (Propagation caller : Propagation.values()) {
-      methods.forEach(
-          (job, method) -> {
-            String what = label + caller + " calls " + job;
-            Throwable thrown =
-                catchThrowable(
-                    () -> within(replica, caller, () -> method.accept(write(replica, what))));
-            if (thrown == null) {
-              succeeded.add(what);
-            } else {
-              assertThat(thrown)
-                  .as(what)
-                  .isInstanceOfAny(failure, IllegalTransactionStateException.class);
-            }
-          });
+      methods.forEach((job, method) -> {
+        String what = label + caller + " calls " + job;
+        Throwable thrown =
+            catchThrowable(
+                () -> within(replica, caller, () -> method.accept(write(replica, what))));
+        if (thrown == null) {
+          succeeded.add(what);
+        } else {
+          assertThat(thrown)
+              .as(what)
+              .isInstanceOfAny(failure, IllegalTransactionStateException.class);
+        }
+      });
     }
     return succeeded;
   }
@@ -190,11 +189,10 @@ class PostgresTest {
     caller.setPropagationBehavior(propagation.value());
     Runnable call =
         () ->
-            caller.executeWithoutResult(
-                status -> {
-                  replica.bean(JdbcTemplate.class).execute("SELECT 1");
-                  work.run();
-                });
+            caller.executeWithoutResult(status -> {
+              replica.bean(JdbcTemplate.class).execute("SELECT 1");
+              work.run();
+            });
     if (propagation == Propagation.MANDATORY) {
       new TransactionTemplate(manager).executeWithoutResult(status -> call.run());
     } else {
@@ -328,14 +326,13 @@ class PostgresTest {
   void aTransactionCanBeIdleForLongerThanTheLease() {
     try (Replica replica = startInDatabase("incumbent.ttl=3s")) {
       Jobs jobs = replica.bean(Jobs.class);
-      jobs.required(
-          () -> {
-            write(replica, "before").run();
-            long endNanos = System.nanoTime() + Duration.ofSeconds(4).toNanos();
-            jobs.requiresNew(write(replica, "item"));
-            Await.until(() -> System.nanoTime() - endNanos > 0);
-            write(replica, "after").run();
-          });
+      jobs.required(() -> {
+        write(replica, "before").run();
+        long endNanos = System.nanoTime() + Duration.ofSeconds(4).toNanos();
+        jobs.requiresNew(write(replica, "item"));
+        Await.until(() -> System.nanoTime() - endNanos > 0);
+        write(replica, "after").run();
+      });
       assertThat(entries()).containsExactlyInAnyOrder("before", "item", "after");
     }
   }

@@ -236,11 +236,10 @@ class PropagationTest {
     @Bean
     ThreadPoolTaskExecutor own() {
       ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
-      executor.setTaskDecorator(
-          task -> {
-            decorated.complete(null);
-            return task;
-          });
+      executor.setTaskDecorator(task -> {
+        decorated.complete(null);
+        return task;
+      });
       return executor;
     }
   }

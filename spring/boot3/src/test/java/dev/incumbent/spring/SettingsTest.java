@@ -57,22 +57,20 @@ class SettingsTest {
   private void refuses(String setting, String message) {
     application
         .withPropertyValues(setting.split(";", -1))
-        .run(
-            it -> {
-              assertThat(it).hasFailed();
-              assertThat(it.getStartupFailure()).rootCause().hasMessageContaining(message);
-            });
+        .run(it -> {
+          assertThat(it).hasFailed();
+          assertThat(it.getStartupFailure()).rootCause().hasMessageContaining(message);
+        });
   }
 
   @Test
   void aMethodForTheLeaderNeedsACoordinator() {
     application
         .withUserConfiguration(Guarded.class)
-        .run(
-            it ->
-                assertThat(it.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("@LeaderOnly(\"job\") needs a coordinator: set"));
+        .run(it ->
+            assertThat(it.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("@LeaderOnly(\"job\") needs a coordinator: set"));
   }
 
   @Test
@@ -84,36 +82,32 @@ class SettingsTest {
     periodic.run(it -> assertThat(it).hasNotFailed());
     periodic
         .withUserConfiguration(Guarded.class)
-        .run(
-            it ->
-                assertThat(it.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("was created with LeadOptions.every()"));
+        .run(it ->
+            assertThat(it.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("was created with LeadOptions.every()"));
   }
 
   @Test
   void methodsThatCannotBeGuardedAreRefused() {
     application
         .withUserConfiguration(GoesOn.class)
-        .run(
-            it ->
-                assertThat(it.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("GoesOn.later() ends when it returns"));
+        .run(it ->
+            assertThat(it.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("GoesOn.later() ends when it returns"));
     application
         .withUserConfiguration(GoesOnAsStage.class)
-        .run(
-            it ->
-                assertThat(it.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("GoesOnAsStage.later() ends when it returns"));
+        .run(it ->
+            assertThat(it.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("GoesOnAsStage.later() ends when it returns"));
     application
         .withUserConfiguration(NotOverridable.class)
-        .run(
-            it ->
-                assertThat(it.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("NotOverridable.run() has no effect"));
+        .run(it ->
+            assertThat(it.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("NotOverridable.run() has no effect"));
   }
 
   @Test
@@ -122,24 +116,21 @@ class SettingsTest {
         application
             .withUserConfiguration(Two.class)
             .withPropertyValues("incumbent.coordinator=datasource");
-    two.run(
-        it ->
+    two.run(it ->
+        assertThat(it.getStartupFailure())
+            .rootCause()
+            .hasMessageContaining("[orders, reports] and none is primary"));
+    two.withPropertyValues("incumbent.data-source=other")
+        .run(it ->
             assertThat(it.getStartupFailure())
                 .rootCause()
-                .hasMessageContaining("[orders, reports] and none is primary"));
-    two.withPropertyValues("incumbent.data-source=other")
-        .run(
-            it ->
-                assertThat(it.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("Use one of [orders, reports]"));
+                .hasMessageContaining("Use one of [orders, reports]"));
     two.withPropertyValues("incumbent.data-source=orders")
-        .run(
-            it -> {
-              assertThat(it).hasSingleBean(Incumbent.class);
-              assertThat(isFenced(it.getBean("orders", DataSource.class))).isTrue();
-              assertThat(isFenced(it.getBean("reports", DataSource.class))).isFalse();
-            });
+        .run(it -> {
+          assertThat(it).hasSingleBean(Incumbent.class);
+          assertThat(isFenced(it.getBean("orders", DataSource.class))).isTrue();
+          assertThat(isFenced(it.getBean("reports", DataSource.class))).isFalse();
+        });
   }
 
   @Test
@@ -147,19 +138,17 @@ class SettingsTest {
     application
         .withUserConfiguration(Early.class)
         .withPropertyValues("incumbent.coordinator=datasource")
-        .run(
-            it ->
-                assertThat(it.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("Data source 'early' is not fenced"));
+        .run(it ->
+            assertThat(it.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("Data source 'early' is not fenced"));
     application
         .withUserConfiguration(Two.class)
         .withPropertyValues("incumbent.coordinator=mem:two")
-        .run(
-            it ->
-                assertThat(it.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("[orders, reports] and none is primary"));
+        .run(it ->
+            assertThat(it.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("[orders, reports] and none is primary"));
   }
 
   @Test
@@ -167,11 +156,10 @@ class SettingsTest {
     application
         .withUserConfiguration(Second.class)
         .withPropertyValues("incumbent.coordinator=datasource")
-        .run(
-            it -> {
-              assertThat(isFenced(it.getBean("first", DataSource.class))).isTrue();
-              assertThat(isFenced(it.getBean("second", DataSource.class))).isFalse();
-            });
+        .run(it -> {
+          assertThat(isFenced(it.getBean("first", DataSource.class))).isTrue();
+          assertThat(isFenced(it.getBean("second", DataSource.class))).isFalse();
+        });
   }
 
   @Test
@@ -179,23 +167,21 @@ class SettingsTest {
     application
         .withUserConfiguration(Clients.class)
         .withPropertyValues("incumbent.coordinator=mem:clients")
-        .run(
-            it -> {
-              LeaderElections elections = it.getBean(LeaderElections.class);
-              Replica.await(() -> elections.findLeadership("job").isPresent(), "it leads");
-              assertThat(it.getBean(Client.class).ping()).isEqualTo("pong");
-            });
+        .run(it -> {
+          LeaderElections elections = it.getBean(LeaderElections.class);
+          Replica.await(() -> elections.findLeadership("job").isPresent(), "it leads");
+          assertThat(it.getBean(Client.class).ping()).isEqualTo("pong");
+        });
   }
 
   @Test
   void withoutACoordinatorNothingIsChanged() {
     application
         .withUserConfiguration(Two.class)
-        .run(
-            it -> {
-              assertThat(it).hasNotFailed().doesNotHaveBean(Incumbent.class);
-              assertThat(it.getBean("orders")).isInstanceOf(JdbcDataSource.class);
-            });
+        .run(it -> {
+          assertThat(it).hasNotFailed().doesNotHaveBean(Incumbent.class);
+          assertThat(it.getBean("orders")).isInstanceOf(JdbcDataSource.class);
+        });
   }
 
   private static boolean isFenced(DataSource source) throws SQLException {

@@ -101,10 +101,9 @@ class ShardListenerTest {
       ended = shards.call(0, Shard::current);
     }
 
-    withoutLogHandlers(
-        () ->
-            assertThatThrownBy(() -> ShardListeners.close(new Unstored(), ended))
-                .hasMessage("the disk is full"));
+    withoutLogHandlers(() ->
+        assertThatThrownBy(() -> ShardListeners.close(new Unstored(), ended))
+            .hasMessage("the disk is full"));
 
     assertThat(log.text()).doesNotContain("onClose of shard");
   }

@@ -91,14 +91,13 @@ class StarterTest {
       a.awaitLeading();
       try (Replica b = Replica.start("b", database, SHORT_LEASE)) {
         CompletableFuture<Integer> late = new CompletableFuture<>();
-        threads.execute(
-            () -> {
-              try {
-                late.complete(a.job().runSlowly());
-              } catch (Throwable t) {
-                late.completeExceptionally(t);
-              }
-            });
+        threads.execute(() -> {
+          try {
+            late.complete(a.job().runSlowly());
+          } catch (Throwable t) {
+            late.completeExceptionally(t);
+          }
+        });
         a.job().awaitHeld();
         a.revoke();
         Replica.await(() -> b.writers().contains("b"), "the other one leads");

@@ -124,14 +124,13 @@ class SurviveOutagesTest extends WorkTable {
 
   @Test
   void soDoesAMissingFence() {
-    assertThatThrownBy(
-            () ->
-                start(
-                    "a",
-                    WorkKind.LEADER_ONLY,
-                    SURVIVE,
-                    "incumbent.fenced=false",
-                    "incumbent.coordinator=datasource"))
+    assertThatThrownBy(() ->
+            start(
+                "a",
+                WorkKind.LEADER_ONLY,
+                SURVIVE,
+                "incumbent.fenced=false",
+                "incumbent.coordinator=datasource"))
         .hasStackTraceContaining("incumbent.survive-outages: No fence can confirm");
   }
 

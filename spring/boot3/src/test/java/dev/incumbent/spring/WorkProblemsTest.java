@@ -59,9 +59,8 @@ class WorkProblemsTest {
       assertThat(a.bean(ReplicaStatus.class).healthStatus()).isEqualTo("UP");
 
       a.bean(Work.class).setBroken(false);
-      Await.until(
-          () ->
-              (problems(a) + published(a, "outbox") + published(a, "tenants/member/0")).isEmpty());
+      Await.until(() ->
+          (problems(a) + published(a, "outbox") + published(a, "tenants/member/0")).isEmpty());
     }
   }
 

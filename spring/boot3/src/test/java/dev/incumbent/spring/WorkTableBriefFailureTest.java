@@ -66,11 +66,10 @@ class WorkTableBriefFailureTest extends WorkTable {
     Replica a = startWithPostponedHandOver();
     Leadership leadership = coordinator.awaitLeadership("work");
 
-    Await.until(
-        () -> {
-          checkAfter(Duration.ofMinutes(5), a);
-          return leadership.stopSignal().cause().isPresent();
-        });
+    Await.until(() -> {
+      checkAfter(Duration.ofMinutes(5), a);
+      return leadership.stopSignal().cause().isPresent();
+    });
 
     awaitSlowDrain(a);
     assertThat(problemsAfter(Duration.ZERO, a)).noneMatch(it -> it.startsWith("slow"));
@@ -135,10 +134,9 @@ class WorkTableBriefFailureTest extends WorkTable {
   }
 
   private static void awaitSlowDrain(Replica replica) {
-    Await.until(
-        () ->
-            problemsAfter(Duration.ofSeconds(61), replica).stream()
-                .anyMatch(it -> it.startsWith(SLOW_DRAIN)));
+    Await.until(() ->
+        problemsAfter(Duration.ofSeconds(61), replica).stream()
+            .anyMatch(it -> it.startsWith(SLOW_DRAIN)));
   }
 
   @EnableScheduling

@@ -65,20 +65,18 @@ class WorkTableMissedTickTest extends WorkTable {
   /** Waits until the replica leads, and its scheduler has run what it makes up for. */
   private static void awaitElected(Replica replica) {
     Await.until(() -> replica.leads("work"));
-    Await.until(
-        () -> {
-          ElectionView view = view(replica, "work");
-          return view.lastRun().isPresent()
-              && view.lastRun().map(it -> it.token()).equals(view.holder().map(it -> it.token()));
-        });
+    Await.until(() -> {
+      ElectionView view = view(replica, "work");
+      return view.lastRun().isPresent()
+          && view.lastRun().map(it -> it.token()).equals(view.holder().map(it -> it.token()));
+    });
     awaitDecision(replica);
   }
 
   private static void awaitDecision(Replica replica) {
-    Await.until(
-        () ->
-            Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(it -> it.getName().startsWith("incumbent-cron-ticks")));
+    Await.until(() ->
+        Thread.getAllStackTraces().keySet().stream()
+            .noneMatch(it -> it.getName().startsWith("incumbent-cron-ticks")));
     TaskScheduler scheduler = replica.bean(TaskScheduler.class);
     Await.until(scheduler.schedule(() -> {}, scheduler.getClock().instant())::isDone);
   }

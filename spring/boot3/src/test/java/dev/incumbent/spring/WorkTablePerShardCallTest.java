@@ -117,10 +117,9 @@ class WorkTablePerShardCallTest extends WorkTable {
 
   private static RunRecord awaitRun(Replica replica, String job, int number) {
     Jobs jobs = replica.bean(Jobs.class);
-    Await.until(
-        () ->
-            jobs.history(job, number).stream().filter(it -> it.state() != RunState.RUNNING).count()
-                == number);
+    Await.until(() ->
+        jobs.history(job, number).stream().filter(it -> it.state() != RunState.RUNNING).count()
+            == number);
     return jobs.history(job, 1).get(0);
   }
 

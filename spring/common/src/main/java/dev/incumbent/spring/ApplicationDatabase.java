@@ -45,17 +45,16 @@ record ApplicationDatabase(ConfigurableListableBeanFactory beans, IncumbentPrope
    */
   DataSource get() {
     return find()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    names().isEmpty()
-                        ? "incumbent.coordinator is datasource, but the application has no"
-                            + " DataSource. Add spring-boot-starter-jdbc and set"
-                            + " spring.datasource.url."
-                        : "The application has the data sources "
-                            + names()
-                            + " and none is primary. Set incumbent.data-source to one of them, or"
-                            + " incumbent.fenced=false if you use an external coordinator."));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                names().isEmpty()
+                    ? "incumbent.coordinator is datasource, but the application has no"
+                        + " DataSource. Add spring-boot-starter-jdbc and set"
+                        + " spring.datasource.url."
+                    : "The application has the data sources "
+                        + names()
+                        + " and none is primary. Set incumbent.data-source to one of them, or"
+                        + " incumbent.fenced=false if you use an external coordinator."));
   }
 
   Optional<DataSource> find() {
@@ -94,10 +93,9 @@ record ApplicationDatabase(ConfigurableListableBeanFactory beans, IncumbentPrope
       String name = findName().orElse("");
       String why =
           findProxiedScope(beans, name)
-              .map(
-                  it ->
-                      "it has the scope '%s', and a fence must outlast its pools. Add a @Primary singleton DataSource that returns new DelegatingDataSource(%s)"
-                          .formatted(it, name))
+              .map(it ->
+                  "it has the scope '%s', and a fence must outlast its pools. Add a @Primary singleton DataSource that returns new DelegatingDataSource(%s)"
+                      .formatted(it, name))
               .orElse(
                   "a BeanPostProcessor or one of its dependencies requested it too early. Inject an"
                       + " ObjectProvider<DataSource> there, declare the bean as a FencedDataSource");

@@ -117,11 +117,8 @@ final class AsyncListenerAdapter extends HandlerAdapter {
     } else if (HAS_REACTOR && result instanceof Mono<?> mono) {
       return guard(mono.toFuture(), leadership);
     } else if (result instanceof CompletableFuture<?> future) {
-      return future.exceptionallyCompose(
-          e ->
-              withholds(e, leadership)
-                  ? new CompletableFuture<>()
-                  : CompletableFuture.failedFuture(e));
+      return future.exceptionallyCompose(e ->
+          withholds(e, leadership) ? new CompletableFuture<>() : CompletableFuture.failedFuture(e));
     }
     return result;
   }

@@ -66,8 +66,7 @@ final class BoundComponent {
     }
     control = ComponentControl.of(name, component);
     long millis = CHECK_INTERVAL.toMillis();
-    var _ =
-        thread.scheduleWithFixedDelay(this::stopIfStray, millis, millis, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::stopIfStray, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -96,18 +95,17 @@ final class BoundComponent {
           var _ = inTime.thenRun(() -> overrun.cancel(false));
         };
     var _ = leadership.stopSignal().asStage().thenRun(startTimer);
-    thread.execute(
-        () -> {
-          try {
-            Optional<Throwable> failure = CurrentLeadership.call(leadership, () -> run(leadership));
-            inTime.complete(null);
-            failure.ifPresent(stopped::completeExceptionally);
-            stopped.complete(null);
-          } catch (Exception e) {
-            // Interrupted by close(). It may still be running, so the lease has to expire.
-            leadership.giveUp(name + " was interrupted");
-          }
-        });
+    thread.execute(() -> {
+      try {
+        Optional<Throwable> failure = CurrentLeadership.call(leadership, () -> run(leadership));
+        inTime.complete(null);
+        failure.ifPresent(stopped::completeExceptionally);
+        stopped.complete(null);
+      } catch (Exception e) {
+        // Interrupted by close(). It may still be running, so the lease has to expire.
+        leadership.giveUp(name + " was interrupted");
+      }
+    });
     return stopped;
   }
 

@@ -64,12 +64,11 @@ final class CallerTransaction {
 
   /** Fences the connections of this transaction until its commit. */
   void fence() {
-    resources.forEach(
-        (key, value) -> {
-          if (key instanceof DataSource source && value instanceof ConnectionHolder holder) {
-            fence(source, holder);
-          }
-        });
+    resources.forEach((key, value) -> {
+      if (key instanceof DataSource source && value instanceof ConnectionHolder holder) {
+        fence(source, holder);
+      }
+    });
   }
 
   private static void fence(DataSource source, ConnectionHolder holder) {

@@ -33,11 +33,10 @@ record ClusterJobObservation(ObservationRegistry registry, Object bean, Method m
         if (HAS_MDC) {
           keys.forEach(MDC::put);
         }
-        observation.<Exception>observeChecked(
-            () -> {
-              task.run(run);
-              context.setComplete(true);
-            });
+        observation.<Exception>observeChecked(() -> {
+          task.run(run);
+          context.setComplete(true);
+        });
       } finally {
         if (HAS_MDC) {
           keys.keySet().forEach(MDC::remove);

@@ -330,9 +330,8 @@ final class ElectionCampaign implements AsyncLeaderTask, SelfStopping {
             view.holder().stream().map(ElectionView.Holder::metadata),
             view.queue().stream().map(ElectionView.Waiting::metadata))
         .flatMap(it -> environment.owners().findOther(it).stream())
-        .map(
-            other ->
-                OTHER_APPLICATION.formatted(election, environment.owners().application(), other))
+        .map(other ->
+            OTHER_APPLICATION.formatted(election, environment.owners().application(), other))
         .forEach(environment.misuses()::warnOnce);
   }
 

@@ -51,10 +51,9 @@ final class FenceBeans {
     if (fences.isEmpty()) {
       return options;
     }
-    return options.campaign(
-        builder -> {
-          Stream<Fence> all = Stream.concat(builder.build().fences().stream(), fences.stream());
-          return builder.fencedBy(all.distinct().toArray(Fence[]::new));
-        });
+    return options.campaign(builder -> {
+      Stream<Fence> all = Stream.concat(builder.build().fences().stream(), fences.stream());
+      return builder.fencedBy(all.distinct().toArray(Fence[]::new));
+    });
   }
 }

@@ -27,10 +27,9 @@ final class FinishedTransaction {
   static boolean isCurrent() {
     boolean isBound =
         TransactionSynchronizationManager.getResourceMap().values().stream()
-            .anyMatch(
-                it ->
-                    it instanceof ResourceHolderSupport holder
-                        && holder.isSynchronizedWithTransaction());
+            .anyMatch(it ->
+                it instanceof ResourceHolderSupport holder
+                    && holder.isSynchronizedWithTransaction());
     return isBound
         && StackWalker.getInstance()
             .walk(all -> all.filter(it -> BOUNDARIES.contains(it.getClassName())).findFirst())

@@ -247,8 +247,7 @@ public class IncumbentShardsAutoConfiguration {
     void limitWait(List<Shards> waiting, Duration limit) {
       for (Shards group : waiting) {
         group.onDemand(() -> unready.contains(group) && endWait(group));
-        var _ =
-            timer.schedule(() -> endLongWait(group), limit.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timer.schedule(() -> endLongWait(group), limit.toMillis(), TimeUnit.MILLISECONDS);
       }
     }
 

@@ -77,14 +77,13 @@ final class KafkaContainerControl extends ComponentControl {
     Executor bound = findLeadership().map(it -> it.executor(threads)).orElse(threads);
     taskStarted();
     try {
-      bound.execute(
-          () -> {
-            try {
-              consumer.run();
-            } finally {
-              taskEnded();
-            }
-          });
+      bound.execute(() -> {
+        try {
+          consumer.run();
+        } finally {
+          taskEnded();
+        }
+      });
     } catch (RuntimeException | Error e) {
       taskEnded();
       throw e;

@@ -21,15 +21,14 @@ final class KeyOperands extends StandardTypeConverter {
 
   KeyOperands(StandardEvaluationContext context) {
     context.setTypeConverter(this);
-    context.addMethodResolver(
-        (_, target, method, arguments) -> {
-          if (method.equals("toString")) {
-            types.add(target.getClass());
-            addIfBoxed(target);
-          }
-          arguments.forEach(this::add);
-          return null;
-        });
+    context.addMethodResolver((_, target, method, arguments) -> {
+      if (method.equals("toString")) {
+        types.add(target.getClass());
+        addIfBoxed(target);
+      }
+      arguments.forEach(this::add);
+      return null;
+    });
   }
 
   /** SpEL asks this for each operand that it joins to a string. */

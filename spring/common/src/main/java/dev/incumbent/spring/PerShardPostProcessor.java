@@ -105,8 +105,7 @@ final class PerShardPostProcessor extends AdvisingPostProcessor implements Dispo
             beans.getBean(IncumbentProperties.class).maxFailures(),
             beans.getBean(LeaderElections.class));
     if (isChecking.compareAndSet(false, true)) {
-      var _ =
-          timer.scheduleWithFixedDelay(() -> check(System.nanoTime()), 1, 1, TimeUnit.SECONDS);
+      var _ = timer.scheduleWithFixedDelay(() -> check(System.nanoTime()), 1, 1, TimeUnit.SECONDS);
     }
     return methods.computeIfAbsent(method, it -> created);
   }

@@ -143,16 +143,15 @@ final class RejectedRecordHandler implements CommonErrorHandler {
     throwIfRejected(error, batch, consumer);
     AtomicReference<@Nullable RuntimeException> last = new AtomicReference<>();
     T result =
-        handler.apply(
-            () -> {
-              last.set(null);
-              try {
-                listener.run();
-              } catch (RuntimeException e) {
-                last.set(e);
-                throw e;
-              }
-            });
+        handler.apply(() -> {
+          last.set(null);
+          try {
+            listener.run();
+          } catch (RuntimeException e) {
+            last.set(e);
+            throw e;
+          }
+        });
     Optional.ofNullable(last.get()).ifPresent(it -> throwIfRejected(it, batch, consumer));
     return result;
   }

@@ -160,12 +160,11 @@ public final class ReplicaStatus {
     }
     long end = System.nanoTime() + patienceNanos;
     Map<String, String> leaders = new TreeMap<>();
-    asked.forEach(
-        (election, answer) ->
-            answered(answer, end - System.nanoTime())
-                .flatMap(it -> it.view().holder())
-                .map(ElectionView.Holder::candidate)
-                .ifPresent(it -> leaders.put(election, it.value())));
+    asked.forEach((election, answer) ->
+        answered(answer, end - System.nanoTime())
+            .flatMap(it -> it.view().holder())
+            .map(ElectionView.Holder::candidate)
+            .ifPresent(it -> leaders.put(election, it.value())));
     return leaders;
   }
 

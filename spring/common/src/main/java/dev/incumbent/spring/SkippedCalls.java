@@ -113,10 +113,9 @@ final class SkippedCalls {
     try {
       for (LatestCall call : scheduled) {
         // The thread that notices the election may be doing other work.
-        CurrentLeadership.runDetached(
-            () -> {
-              var _ = jobs.orElseThrow().schedule(call, Instant.now());
-            });
+        CurrentLeadership.runDetached(() -> {
+          var _ = jobs.orElseThrow().schedule(call, Instant.now());
+        });
       }
     } catch (RejectedExecutionException e) {
       LOG.log(Level.DEBUG, "The scheduler is shutting down", e);

@@ -65,18 +65,16 @@ final class StoppableLeadership extends ForwardingLeadership {
 
   @Override
   public <T> T call(Callable<T> work) throws Exception {
-    return granted.call(
-        () -> {
-          if (ownCause.isPresent()) {
-            String message =
-                "%s has received its stop signal. To store a last checkpoint while its lease is"
-                    + " valid, pass WriterIdentity.of(leadership) to the fence instead";
-            throw new LeadershipLostException(
-                new Failure(
-                    FailureCode.LEADERSHIP_LOST, message.formatted(this), "" + token(), ""));
-          }
-          return CurrentLeadership.call(this, work);
-        });
+    return granted.call(() -> {
+      if (ownCause.isPresent()) {
+        String message =
+            "%s has received its stop signal. To store a last checkpoint while its lease is"
+                + " valid, pass WriterIdentity.of(leadership) to the fence instead";
+        throw new LeadershipLostException(
+            new Failure(FailureCode.LEADERSHIP_LOST, message.formatted(this), "" + token(), ""));
+      }
+      return CurrentLeadership.call(this, work);
+    });
   }
 
   @Override
@@ -106,8 +104,7 @@ final class StoppableLeadership extends ForwardingLeadership {
         if (leftNanos <= 0) {
           return false;
         }
-        var _ =
-            stopped.await(Math.min(leftNanos, remaining().toNanos()), TimeUnit.NANOSECONDS);
+        var _ = stopped.await(Math.min(leftNanos, remaining().toNanos()), TimeUnit.NANOSECONDS);
       }
       return true;
     }

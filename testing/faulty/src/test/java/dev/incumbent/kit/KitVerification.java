@@ -90,10 +90,9 @@ public abstract class KitVerification {
   final void detectsEachDefect(Defect defect) throws Exception {
     if (detectingRuns.isEmpty()) {
       detectingRuns =
-          runAll(
-              it ->
-                  KitRun.of(seeded, it.name(), it.detectedBy())
-                      .retryUntilDetected(seeded, it.name(), TRIES));
+          runAll(it ->
+              KitRun.of(seeded, it.name(), it.detectedBy())
+                  .retryUntilDetected(seeded, it.name(), TRIES));
     }
     KitRun run = Objects.requireNonNull(detectingRuns.get(defect)).get();
     assertThat(run.failed()).as(run.reasons().toString()).isEqualTo(defect.detectedBy());

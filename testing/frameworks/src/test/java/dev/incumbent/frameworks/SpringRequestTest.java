@@ -79,15 +79,14 @@ final class SpringRequestTest {
       try (reservation;
           Incumbent incumbent = Incumbent.connect(pool)) {
         Locks locks = Locks.builder(incumbent, "plain").wide().fencedBy(database.fence()).build();
-        return onNewAndUsedKeys(
-            key ->
-                locks.call(
-                    key,
-                    LockWorkload.WAIT,
-                    lock -> {
-                      LockRequests.increment(database, 0);
-                      return key;
-                    }));
+        return onNewAndUsedKeys(key ->
+            locks.call(
+                key,
+                LockWorkload.WAIT,
+                lock -> {
+                  LockRequests.increment(database, 0);
+                  return key;
+                }));
       }
     }
   }

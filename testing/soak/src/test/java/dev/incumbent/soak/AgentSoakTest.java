@@ -132,13 +132,12 @@ final class AgentSoakTest {
     builder.environment().put("PYTHONPATH", LANGUAGES.resolve("python/src").toString());
     Subject worker = soak.start(language, builder, true);
     workers.add(worker);
-    soak.measure(
-        () -> {
-          String[] numbers = worker.ask("measure").split(" ");
-          return Map.of(
-              new Measure(language, Kind.OBJECTS), Long.parseLong(numbers[0]),
-              new Measure(language, Kind.TASKS), Long.parseLong(numbers[1]));
-        });
+    soak.measure(() -> {
+      String[] numbers = worker.ask("measure").split(" ");
+      return Map.of(
+          new Measure(language, Kind.OBJECTS), Long.parseLong(numbers[0]),
+          new Measure(language, Kind.TASKS), Long.parseLong(numbers[1]));
+    });
   }
 
   private static Path buildGoWorker(Path directory) throws IOException, InterruptedException {

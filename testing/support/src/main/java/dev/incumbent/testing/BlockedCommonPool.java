@@ -78,11 +78,10 @@ public final class BlockedCommonPool {
       constructor.setAccessible(true);
       Scenario scenario = (Scenario) constructor.newInstance();
       var run =
-          new FutureTask<>(
-              () -> {
-                scenario.run(List.of(arguments).subList(1, arguments.length));
-                return true;
-              });
+          new FutureTask<>(() -> {
+            scenario.run(List.of(arguments).subList(1, arguments.length));
+            return true;
+          });
       new Thread(run, "scenario").start();
       // Polling can hide a watch that waits for the pool, so nothing at all may be submitted.
       Await.until("the scenario ends", () -> run.isDone() || pool.hasQueuedSubmissions());
@@ -100,11 +99,10 @@ public final class BlockedCommonPool {
     assertThat(pool.getParallelism()).isEqualTo(7);
     CountDownLatch blocked = new CountDownLatch(pool.getParallelism());
     for (int i = 0; i < pool.getParallelism(); i++) {
-      pool.execute(
-          () -> {
-            blocked.countDown();
-            new Semaphore(0).acquireUninterruptibly();
-          });
+      pool.execute(() -> {
+        blocked.countDown();
+        new Semaphore(0).acquireUninterruptibly();
+      });
     }
     Await.until(blocked);
     return pool;

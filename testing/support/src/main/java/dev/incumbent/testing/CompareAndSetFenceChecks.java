@@ -65,13 +65,12 @@ public abstract class CompareAndSetFenceChecks {
             TestClaims.of(2),
             () -> {
               if (steps.incrementAndGet() == 2) {
-                Await.until(
-                    () -> {
-                      scope().deleteFence();
-                      fence().create(SPACE);
-                      fence().claim(TestClaims.of(3));
-                      return true;
-                    });
+                Await.until(() -> {
+                  scope().deleteFence();
+                  fence().create(SPACE);
+                  fence().claim(TestClaims.of(3));
+                  return true;
+                });
               }
             });
     assertThatThrownBy(() -> fence().claim(paused)).isInstanceOf(StaleTokenException.class);

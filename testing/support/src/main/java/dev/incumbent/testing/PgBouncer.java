@@ -41,7 +41,8 @@ public final class PgBouncer implements AutoCloseable {
         auth_type = any
         pool_mode = transaction
         default_pool_size = 1
-        %s"""
+        %s\
+        """
             .formatted(serverPort, port, user));
     Process process =
         new ProcessBuilder(program.toString(), settings.toString())

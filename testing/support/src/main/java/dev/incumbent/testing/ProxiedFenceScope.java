@@ -71,40 +71,35 @@ public abstract class ProxiedFenceScope implements AutoCloseable {
               write(claim, effect);
             },
             this::count)
-        .losesClaimReplies(
-            () -> {
-              Optional<FenceState> before = direct().findState();
-              loseReply("token: ", () -> !direct().findState().equals(before));
-              return fence();
-            })
-        .obstructedBy(
-            () -> {
-              proxy.fallSilent();
-              return proxy::mend;
-            })
+        .losesClaimReplies(() -> {
+          Optional<FenceState> before = direct().findState();
+          loseReply("token: ", () -> !direct().findState().equals(before));
+          return fence();
+        })
+        .obstructedBy(() -> {
+          proxy.fallSilent();
+          return proxy::mend;
+        })
         .endsStaleLeaderships((leader, effect, callback) -> write(leader, effect))
         .endsLeadershipsOnlyByItsOwnCheck()
         .writesLastCheckpoints(
             (leader, effect, callback) -> write(WriterIdentity.of(leader), effect))
-        .waitsForSlowWrites(
-            (claim, effect) -> {
-              proxy.delayBy(Duration.ofMillis(100));
-              write(claim, effect);
-            })
-        .abandonsUnansweredWrites(
-            (claim, effect) -> {
-              proxy.fallSilent();
-              try {
-                write(claim, effect);
-              } finally {
-                proxy.mend();
-              }
-            })
-        .misconfiguredBy(
-            () -> {
-              deleteFence();
-              return fence();
-            })
+        .waitsForSlowWrites((claim, effect) -> {
+          proxy.delayBy(Duration.ofMillis(100));
+          write(claim, effect);
+        })
+        .abandonsUnansweredWrites((claim, effect) -> {
+          proxy.fallSilent();
+          try {
+            write(claim, effect);
+          } finally {
+            proxy.mend();
+          }
+        })
+        .misconfiguredBy(() -> {
+          deleteFence();
+          return fence();
+        })
         .splitWrites(this::checkThenWrite)
         .lostBy(this::deleteFence)
         .clearedBy(this::clear)
@@ -127,11 +122,10 @@ public abstract class ProxiedFenceScope implements AutoCloseable {
   private void loseReply(String text, Await.Condition applied) {
     proxy.swallowRepliesTo(text);
     Thread mender =
-        new Thread(
-            () -> {
-              Await.until(applied);
-              proxy.mend();
-            });
+        new Thread(() -> {
+          Await.until(applied);
+          proxy.mend();
+        });
     mender.setDaemon(true);
     mender.start();
   }

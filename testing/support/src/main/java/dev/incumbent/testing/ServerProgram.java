@@ -62,11 +62,10 @@ public enum ServerProgram {
     Optional<Path> candidate = named == null ? installed() : Optional.of(Path.of(named));
     return candidate
         .filter(Files::isExecutable)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "%s was not found. Run ./verify %s, which installs it, or set %s to its path."
-                        .formatted(named == null ? file : named, suite, variable)));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "%s was not found. Run ./verify %s, which installs it, or set %s to its path."
+                    .formatted(named == null ? file : named, suite, variable)));
   }
 
   private Optional<Path> installed() {

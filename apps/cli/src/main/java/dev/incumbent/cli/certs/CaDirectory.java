@@ -100,11 +100,10 @@ final class CaDirectory implements AutoCloseable {
 
   KeyedCertificate node() {
     return findNode()
-        .orElseThrow(
-            () ->
-                CommandFailedException.badInput(
-                    "'%s' does not exist. Copy it from a node, or create a new one with 'incumbent certs rotate'"
-                        .formatted(nodeFile())));
+        .orElseThrow(() ->
+            CommandFailedException.badInput(
+                "'%s' does not exist. Copy it from a node, or create a new one with 'incumbent certs rotate'"
+                    .formatted(nodeFile())));
   }
 
   /** Reads a file that has at least one certificate. */

@@ -36,14 +36,13 @@ record CommandLineGameDayRunner(GlobalOptions options) implements GameDayRunner 
 
   @Override
   public void onSignal(Consumer<AbortCause> abort) {
-    Signals.install(
-        signal ->
-            abort.accept(
-                switch (signal) {
-                  case HUP -> AbortCause.SIGHUP;
-                  case INT -> AbortCause.SIGINT;
-                  case TERM -> AbortCause.SIGTERM;
-                }));
+    Signals.install(signal ->
+        abort.accept(
+            switch (signal) {
+              case HUP -> AbortCause.SIGHUP;
+              case INT -> AbortCause.SIGINT;
+              case TERM -> AbortCause.SIGTERM;
+            }));
   }
 
   @Override

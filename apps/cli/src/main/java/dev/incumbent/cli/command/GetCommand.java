@@ -53,10 +53,9 @@ public final class GetCommand implements Runnable {
     StaleReadNotice.note(output, read);
     FencedStore.Stored stored =
         read.value()
-            .orElseThrow(
-                () ->
-                    CommandFailedException.of(
-                        FailureCode.NOT_FOUND, "key '" + key + "' does not exist"));
+            .orElseThrow(() ->
+                CommandFailedException.of(
+                    FailureCode.NOT_FOUND, "key '" + key + "' does not exist"));
     if (output.isJson()) {
       output.answer(stored.value()::toUtf8, () -> Json.stored(key, stored, read));
       return;

@@ -68,18 +68,16 @@ public final class ShowCommand implements Runnable {
         return;
       }
       key.key()
-          .ifPresent(
-              it ->
-                  output.aside(
-                      "key '%s' shares election '%s' with other keys"
-                          .formatted(HealthOutput.printable(it), name)));
+          .ifPresent(it ->
+              output.aside(
+                  "key '%s' shares election '%s' with other keys"
+                      .formatted(HealthOutput.printable(it), name)));
       List<Elections.Listed> known = new ArrayList<>();
       known.add(read.value().orElseThrow(() -> notFound(name)));
       // Only the members know whether the group still has this shard.
       ShardName.parse(name.value()).filter(it -> !it.isSlot()).stream()
-          .flatMap(
-              it ->
-                  ElectionMonitor.readAll(coordinator, it.slotPrefix(), freshness, output).stream())
+          .flatMap(it ->
+              ElectionMonitor.readAll(coordinator, it.slotPrefix(), freshness, output).stream())
           .forEach(page -> known.addAll(page.value().elections()));
       ElectionHealth it = database.judge(known).get(0);
       output.answer(() -> HealthOutput.full(it), () -> HealthOutput.json(it, read));
@@ -111,11 +109,10 @@ public final class ShowCommand implements Runnable {
             .filter(it -> it.entryName().equals(prefix + "*"))
             .toList();
     Optional<LockEntry> group = LockEntry.of(stripes, Instant.now());
-    group.ifPresent(
-        it ->
-            options
-                .output()
-                .answer(() -> LockOutput.full(it), () -> LockOutput.json(it, pages.get(0))));
+    group.ifPresent(it ->
+        options
+            .output()
+            .answer(() -> LockOutput.full(it), () -> LockOutput.json(it, pages.get(0))));
     return group.isPresent();
   }
 

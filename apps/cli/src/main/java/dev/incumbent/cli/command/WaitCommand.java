@@ -84,13 +84,12 @@ public final class WaitCommand implements Runnable {
       }
       Optional<Elections.Listed> listed =
           find(coordinator, name)
-              .filter(
-                  it ->
-                      it.view()
-                          .holder()
-                          .map(ElectionView.Holder::candidate)
-                          .filter(isWanted)
-                          .isPresent());
+              .filter(it ->
+                  it.view()
+                      .holder()
+                      .map(ElectionView.Holder::candidate)
+                      .filter(isWanted)
+                      .isPresent());
       if (listed.isPresent() && !listed.get().isOverdue()) {
         return listed.get();
       }

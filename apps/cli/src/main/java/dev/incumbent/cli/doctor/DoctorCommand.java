@@ -90,11 +90,10 @@ public final class DoctorCommand implements Callable<Integer> {
   static Map<Check, Finding> within(Duration limit, Checks checks) throws InterruptedException {
     Map<Check, Finding> findings = new ConcurrentHashMap<>();
     FutureTask<Boolean> task =
-        new FutureTask<>(
-            () -> {
-              checks.run(finding -> findings.put(finding.check(), finding));
-              return true;
-            });
+        new FutureTask<>(() -> {
+          checks.run(finding -> findings.put(finding.check(), finding));
+          return true;
+        });
     Daemon.thread("incumbent-doctor", task).start();
     try {
       var _ = task.get(limit.toMillis(), TimeUnit.MILLISECONDS);

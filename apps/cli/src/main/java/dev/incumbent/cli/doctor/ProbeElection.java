@@ -82,11 +82,10 @@ final class ProbeElection {
       var _ =
           candidacy
               .finished()
-              .whenComplete(
-                  (reason, thrown) -> {
-                    won.completeExceptionally(thrown == null ? stopped("it ended early") : thrown);
-                    granted.countDown();
-                  });
+              .whenComplete((reason, thrown) -> {
+                won.completeExceptionally(thrown == null ? stopped("it ended early") : thrown);
+                granted.countDown();
+              });
       awaitGrant(patience);
       return Waiting.on(won);
     }

@@ -51,11 +51,10 @@ public record ContentWrite(FenceLocation location, WriterIdentity writer, String
             "fence '%s' does not hold files: use a file:, s3: or redis: fence".formatted(location));
       }
       JsonObject object =
-          location.call(
-              () -> {
-                store.replace(writer, name, content);
-                return FenceSpaces.json(fence.scope(), writer.space());
-              });
+          location.call(() -> {
+            store.replace(writer, name, content);
+            return FenceSpaces.json(fence.scope(), writer.space());
+          });
       object.addProperty("name", name);
       object.addProperty("token", writer.token().value());
       // Cron mails whatever a script prints.

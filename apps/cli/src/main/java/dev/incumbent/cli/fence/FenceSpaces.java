@@ -32,11 +32,10 @@ final class FenceSpaces {
       // answered.
       String id =
           ClusterId.find(coordinator)
-              .or(
-                  () ->
-                      read.handle((answer, thrown) -> thrown == null).join()
-                          ? ClusterId.find(coordinator)
-                          : Optional.empty())
+              .or(() ->
+                  read.handle((answer, thrown) -> thrown == null).join()
+                      ? ClusterId.find(coordinator)
+                      : Optional.empty())
               .orElseThrow(() -> noClusterId(read, option));
       ElectionName stored =
           Waiting.on(read).value().map(it -> it.view().election()).orElse(name.composed());

@@ -200,10 +200,9 @@ public final class JobsCommand {
       Instant skipped =
           database
               .write(store -> store.skipNext(job))
-              .orElseThrow(
-                  () ->
-                      CommandFailedException.of(
-                          FailureCode.NOT_FOUND, "job '" + job + "' has no scheduled run to skip"));
+              .orElseThrow(() ->
+                  CommandFailedException.of(
+                      FailureCode.NOT_FOUND, "job '" + job + "' has no scheduled run to skip"));
       JsonObject object = new JsonObject();
       object.addProperty("job", job);
       object.addProperty("skippedAtMillis", skipped.toEpochMilli());
@@ -392,11 +391,10 @@ public final class JobsCommand {
       JsonObject object = new JsonObject();
       object.addProperty("job", job);
       boolean removed =
-          database.write(
-              store -> {
-                store.remove(job);
-                return true;
-              });
+          database.write(store -> {
+            store.remove(job);
+            return true;
+          });
       object.addProperty("removed", removed);
       options.output().answer(() -> "job '" + job + "' is removed", () -> object);
     }

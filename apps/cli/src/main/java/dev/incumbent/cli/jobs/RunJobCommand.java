@@ -100,12 +100,11 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
   private void warnOfDuplicate(Instant instant) {
     try {
       JobArguments.findDuplicate(database.read(store -> store.history(job, COMPARED_RUNS)), instant)
-          .map(
-              it ->
-                  "run %s for this instant %s, so another run may duplicate its effects"
-                      .formatted(
-                          it.number(),
-                          it.state() == RunState.SUCCEEDED ? "has succeeded" : "is still active"))
+          .map(it ->
+              "run %s for this instant %s, so another run may duplicate its effects"
+                  .formatted(
+                      it.number(),
+                      it.state() == RunState.SUCCEEDED ? "has succeeded" : "is still active"))
           .ifPresent(options.output()::warn);
     } catch (CompletionException e) {
       String cause = Objects.requireNonNullElse(e.getCause(), e).getMessage();
@@ -142,10 +141,9 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
   private CommandFailedException notStarted(JobInfo info) {
     String why =
         info.lastRun()
-            .filter(
-                it ->
-                    it.state() == RunState.RUNNING
-                        || (it.state() == RunState.RETRYING && scheduledFor != null))
+            .filter(it ->
+                it.state() == RunState.RUNNING
+                    || (it.state() == RunState.RETRYING && scheduledFor != null))
             .map(it -> "It starts after run " + it.number() + ", which has not ended")
             .orElseGet(this::whyIdle);
     return CommandFailedException.of(

@@ -88,13 +88,12 @@ final class CompletedRuns {
     tokenAtStart = last.map(run -> run.token().value()).orElse(0L);
     Optional<Instant> ahead =
         last.map(run -> Instant.ofEpochMilli(run.beganAtMillis()))
-            .filter(
-                began ->
-                    repetition
-                        .schedule()
-                        .map(it -> Instant.now().plus(it.period()))
-                        .filter(began::isAfter)
-                        .isPresent());
+            .filter(began ->
+                repetition
+                    .schedule()
+                    .map(it -> Instant.now().plus(it.period()))
+                    .filter(began::isAfter)
+                    .isPresent());
     if (ahead.isPresent() && !repetition.force()) {
       throw CommandFailedException.of(
           FailureCode.COMPARE_FAILED,
@@ -192,17 +191,16 @@ final class CompletedRuns {
     return status
         .failuresAt(askedAt())
         .filter(failed -> failed.count() >= repetition.maxAttempts().orElseThrow())
-        .map(
-            failed ->
-                ("'%s' was not run: %s of %s attempts have failed in this period (the "
-                        + "last one %s). The next period starts at %s%s")
-                    .formatted(
-                        election,
-                        failed.count(),
-                        repetition.maxAttempts().orElseThrow(),
-                        status.lastFailure().map(PeriodicRun::outcome).orElse("is unknown"),
-                        text(repetition.schedule().orElseThrow().nextStart(failed.first())),
-                        cron.isPresent() ? "" : "; use --force to run it now"))
+        .map(failed ->
+            ("'%s' was not run: %s of %s attempts have failed in this period (the "
+                    + "last one %s). The next period starts at %s%s")
+                .formatted(
+                    election,
+                    failed.count(),
+                    repetition.maxAttempts().orElseThrow(),
+                    status.lastFailure().map(PeriodicRun::outcome).orElse("is unknown"),
+                    text(repetition.schedule().orElseThrow().nextStart(failed.first())),
+                    cron.isPresent() ? "" : "; use --force to run it now"))
         .map(why -> new Settled(why, false, ExitCode.NO));
   }
 
@@ -240,14 +238,13 @@ final class CompletedRuns {
         .filter(past -> past.token().value() > completed && !own.contains(past.token()))
         .filter(past -> isRecent(past.grantedAtMillis() + skewMillis()) && isCutShort(past))
         .findFirst()
-        .map(
-            past ->
-                "a run of '"
-                    + election
-                    + "' was cut short ("
-                    + Output.word(past.reason())
-                    + "); it started "
-                    + at(past.grantedAtMillis(), past.token()));
+        .map(past ->
+            "a run of '"
+                + election
+                + "' was cut short ("
+                + Output.word(past.reason())
+                + "); it started "
+                + at(past.grantedAtMillis(), past.token()));
   }
 
   /** A cron run is granted just after its instant, which a slower clock shows as just before. */

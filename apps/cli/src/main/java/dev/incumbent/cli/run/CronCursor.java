@@ -137,11 +137,10 @@ final class CronCursor {
         .schedule()
         .flatMap(JobSchedule::cron)
         .filter(it -> takesStoredZone && !it.zone().normalized().equals(times.zone().normalized()))
-        .map(
-            it ->
-                it instanceof CronTimes same && same.expression().equals(times.expression())
-                    ? same.schedule()
-                    : times.schedule().inZone(it.zone()))
+        .map(it ->
+            it instanceof CronTimes same && same.expression().equals(times.expression())
+                ? same.schedule()
+                : times.schedule().inZone(it.zone()))
         .map(CronSchedule::adjustForDstIfAffected);
   }
 
@@ -163,11 +162,10 @@ final class CronCursor {
   synchronized Optional<Settled> findFailedBeforeStart() {
     return instant
         .filter(it -> instant.equals(failedBeforeStart))
-        .map(
-            it ->
-                ("'%s' was not run again for %s: that run had failed before this process started."
-                        + " The next run is due at %s. To retry failed runs, set --max-attempts")
-                    .formatted(election, it, times.next(it)))
+        .map(it ->
+            ("'%s' was not run again for %s: that run had failed before this process started."
+                    + " The next run is due at %s. To retry failed runs, set --max-attempts")
+                .formatted(election, it, times.next(it)))
         .map(why -> new Settled(why, false));
   }
 
@@ -204,12 +202,11 @@ final class CronCursor {
     }
     return completed
         .filter(it -> !it.isBefore(instant.get()))
-        .map(
-            it ->
-                new Settled(
-                    "'%s' has already run for %s; the next run is due at %s"
-                        .formatted(election, instant.get(), times.next(it)),
-                    true));
+        .map(it ->
+            new Settled(
+                "'%s' has already run for %s; the next run is due at %s"
+                    .formatted(election, instant.get(), times.next(it)),
+                true));
   }
 
   /** Describes the earlier instants that the current one's run stands in for. */
@@ -217,21 +214,19 @@ final class CronCursor {
     Instant first = times.next(view.flatMap(this::findCompleted).orElse(times.start()));
     return instant
         .filter(first::isBefore)
-        .map(
-            it ->
-                "'%s' has had no successful run since one was due at %s. Running it once, for %s"
-                    .formatted(election, first, it));
+        .map(it ->
+            "'%s' has had no successful run since one was due at %s. Running it once, for %s"
+                .formatted(election, first, it));
   }
 
   /** After a record from the future, later runs show only in the job's status. */
   private Optional<Instant> findCompleted(ElectionView view) {
     return view.lastRun()
         .map(run -> Instant.ofEpochMilli(run.beganAtMillis()))
-        .map(
-            began ->
-                isAhead(began)
-                    ? CronTimes.statusOf(view).lastSuccess().map(it -> it.start()).orElse(began)
-                    : began);
+        .map(began ->
+            isAhead(began)
+                ? CronTimes.statusOf(view).lastSuccess().map(it -> it.start()).orElse(began)
+                : began);
   }
 
   private Optional<Settled> awaitStillness(ElectionView.Run last) {

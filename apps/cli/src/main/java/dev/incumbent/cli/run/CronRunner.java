@@ -194,8 +194,7 @@ public final class CronRunner {
         return true;
       }
       long leftMillis = Duration.between(now, cursor.schedule().nextStart(now)).toMillis() + 1;
-      var _ =
-          stopping.await(Math.min(leftMillis, CLOCK_CHECK_MILLIS), TimeUnit.MILLISECONDS);
+      var _ = stopping.await(Math.min(leftMillis, CLOCK_CHECK_MILLIS), TimeUnit.MILLISECONDS);
     }
     return false;
   }

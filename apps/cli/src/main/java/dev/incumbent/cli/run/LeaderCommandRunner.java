@@ -144,19 +144,17 @@ public final class LeaderCommandRunner {
       var _ =
           candidacy
               .finished()
-              .whenComplete(
-                  (reason, failure) -> {
-                    if (job.isCancelled()) {
-                      // A late grant is released unused. The reason for leaving sets the exit code.
-                      return;
-                    }
-                    if (failure == null) {
-                      end.complete(
-                          job.outcome().map(this::exitCode).orElse(ExitCode.LEADERSHIP_LOST));
-                    } else {
-                      end.completeExceptionally(failure);
-                    }
-                  });
+              .whenComplete((reason, failure) -> {
+                if (job.isCancelled()) {
+                  // A late grant is released unused. The reason for leaving sets the exit code.
+                  return;
+                }
+                if (failure == null) {
+                  end.complete(job.outcome().map(this::exitCode).orElse(ExitCode.LEADERSHIP_LOST));
+                } else {
+                  end.completeExceptionally(failure);
+                }
+              });
       var unusedToo = job.over().thenAccept(code -> end.complete(code));
       return await(end);
     } finally {

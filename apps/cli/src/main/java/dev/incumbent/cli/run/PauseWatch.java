@@ -66,15 +66,13 @@ final class PauseWatch implements ElectionObserver {
     var _ =
         elections
             .requestHandover(election, absentCandidate)
-            .whenComplete(
-                (token, failure) -> {
-                  Throwable cause =
-                      failure instanceof CompletionException ? failure.getCause() : failure;
-                  if (!(cause instanceof IncumbentException e
-                      && e.code() == FailureCode.NOT_FOUND)) {
-                    wasPaused = true;
-                  }
-                });
+            .whenComplete((token, failure) -> {
+              Throwable cause =
+                  failure instanceof CompletionException ? failure.getCause() : failure;
+              if (!(cause instanceof IncumbentException e && e.code() == FailureCode.NOT_FOUND)) {
+                wasPaused = true;
+              }
+            });
   }
 
   private void stopObserving() {

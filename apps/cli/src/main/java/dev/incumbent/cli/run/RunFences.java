@@ -123,10 +123,9 @@ public final class RunFences implements AgentFences.Opened, AutoCloseable {
         fences.stream()
             .filter(it -> it.location.isPostgres())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    CommandFailedException.badInput(
-                        "--pgoptions has no fence to claim: add --fence jdbc:postgresql://…"));
+            .orElseThrow(() ->
+                CommandFailedException.badInput(
+                    "--pgoptions has no fence to claim: add --fence jdbc:postgresql://…"));
     String scope = fence.opened.scope().replace("\\", "\\\\").replace(" ", "\\ ");
     pgOptions =
         Optional.of(

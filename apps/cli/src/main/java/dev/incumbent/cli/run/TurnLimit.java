@@ -109,11 +109,10 @@ final class TurnLimit {
   /** What blocked the election at the limit, as the end of a sentence; empty if unknown. */
   String obstacle() {
     return seen.filter(TurnLimit::isTaken)
-        .map(
-            view ->
-                view.holder()
-                    .map(it -> ": '" + it.candidate() + "' leads with token " + it.token())
-                    .orElse(": " + ConditionsText.brief(view)))
+        .map(view ->
+            view.holder()
+                .map(it -> ": '" + it.candidate() + "' leads with token " + it.token())
+                .orElse(": " + ConditionsText.brief(view)))
         .orElse("");
   }
 

@@ -135,17 +135,17 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
   @Override
   public void event(ElectionEvent event) {
     switch (event.kind()) {
-case GRANTED  -> leads(event.token().map(token -> new Leader(event.candidate(), token)));
-case ENDED  -> {
-      leads(Optional.empty());
-      if (event.reason().equals(Optional.of(EndReason.PROMOTION_FAILED))
-          && event.candidate().equals(config.candidate())) {
-        checkMissingFence();
+      case GRANTED -> leads(event.token().map(token -> new Leader(event.candidate(), token)));
+      case ENDED -> {
+        leads(Optional.empty());
+        if (event.reason().equals(Optional.of(EndReason.PROMOTION_FAILED))
+            && event.candidate().equals(config.candidate())) {
+          checkMissingFence();
+        }
       }
+      case PROMOTED -> config.fences().reset();
+      default -> {}
     }
-case PROMOTED  -> config.fences().reset();
-default -> {}
-}
   }
 
   /** A job exits, so that its scheduler reports it. A service waits for {@code fence retire}. */

@@ -122,11 +122,10 @@ record ServerSettings(
   }
 
   private static <T> T require(Optional<T> value, String name) {
-    return value.orElseThrow(
-        () ->
-            CommandFailedException.badInput(
-                "--"
-                    + name
-                    + " is missing: pass --listen and --data, or set both in the --config file"));
+    return value.orElseThrow(() ->
+        CommandFailedException.badInput(
+            "--"
+                + name
+                + " is missing: pass --listen and --data, or set both in the --config file"));
   }
 }

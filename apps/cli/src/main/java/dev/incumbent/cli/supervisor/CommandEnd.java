@@ -61,14 +61,14 @@ public sealed interface CommandEnd {
       Function<? super NotStarted, ? extends T> notStarted,
       Function<? super Stuck, ? extends T> stuck,
       Function<? super Unsupervised, ? extends T> unsupervised) {
-return switch (this) {
-case Exited end -> exited.apply(end);
-case Signalled end -> signalled.apply(end);
-case NotExecuted end -> notExecuted.apply(end);
-case NotStarted end -> notStarted.apply(end);
-case Stuck end -> stuck.apply(end);
-case Unsupervised end -> unsupervised.apply(end);
-};
+    return switch (this) {
+      case Exited end -> exited.apply(end);
+      case Signalled end -> signalled.apply(end);
+      case NotExecuted end -> notExecuted.apply(end);
+      case NotStarted end -> notStarted.apply(end);
+      case Stuck end -> stuck.apply(end);
+      case Unsupervised end -> unsupervised.apply(end);
+    };
   }
 
   /**

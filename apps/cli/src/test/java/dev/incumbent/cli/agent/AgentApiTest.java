@@ -350,11 +350,10 @@ class AgentApiTest {
   @Test
   void boundsTheWatchedElections() {
     AgentProcess watcher = another();
-    Await.until(
-        () ->
-            IntStream.range(0, 257)
-                .mapToObj(i -> "/v1/elections/watched-" + i + "?while=0&waitMillis=0")
-                .anyMatch(it -> watcher.send("GET", it, "").join().statusCode() == 429));
+    Await.until(() ->
+        IntStream.range(0, 257)
+            .mapToObj(i -> "/v1/elections/watched-" + i + "?while=0&waitMillis=0")
+            .anyMatch(it -> watcher.send("GET", it, "").join().statusCode() == 429));
     watcher.child().signal("TERM");
   }
 }

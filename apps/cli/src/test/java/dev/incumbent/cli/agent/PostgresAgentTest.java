@@ -111,10 +111,9 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     JsonObject run = own.await(worker, "leading");
     String remedy = "user may not terminate the sessions of shop. Grant it pg_signal_backend";
     long startNanos = System.nanoTime();
-    Await.until(
-        () ->
-            own.get(worker).has("run")
-                && System.nanoTime() - startNanos > Duration.ofSeconds(5).toNanos());
+    Await.until(() ->
+        own.get(worker).has("run")
+            && System.nanoTime() - startNanos > Duration.ofSeconds(5).toNanos());
     assertThat(own.output()).containsOnlyOnce(remedy);
 
     own.post(worker + "/stopped", token(run, ",'error':'connection lost'"));

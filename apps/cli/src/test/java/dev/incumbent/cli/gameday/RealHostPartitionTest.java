@@ -95,11 +95,10 @@ class RealHostPartitionTest {
     for (Host host : List.of(a, b)) {
       java(host, MAIN + "run nightly --ttl 60s --as on-" + host + " -- sleep 600");
     }
-    Await.until(
-        () -> {
-          String shown = Shell.ask(command(a, MAIN + "show nightly --json")).text();
-          return List.of("on-a", "on-b", "\"promoted\":true").stream().allMatch(shown::contains);
-        });
+    Await.until(() -> {
+      String shown = Shell.ask(command(a, MAIN + "show nightly --json")).text();
+      return List.of("on-a", "on-b", "\"promoted\":true").stream().allMatch(shown::contains);
+    });
   }
 
   @AfterAll

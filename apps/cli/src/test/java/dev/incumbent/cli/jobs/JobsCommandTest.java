@@ -191,11 +191,8 @@ class JobsCommandTest {
     assertThat(jobs(repeat + "0 --json").err()).startsWith("{\"error\":").hasLineCount(1);
 
     mayEnd.countDown();
-    Await.until(
-        () ->
-            jobs("history invoices --limit 1")
-                .out()
-                .startsWith("3  2020-02-29T03:00:00Z  succeeded"));
+    Await.until(() ->
+        jobs("history invoices --limit 1").out().startsWith("3  2020-02-29T03:00:00Z  succeeded"));
     assertThat(jobs(repeat + "60s").err()).contains("run 3 for this instant has succeeded");
     Await.until(() -> runs.get() == 4);
     assertThat(jobs("run invoices --for 2020-03-01T03:00Z --wait 60s").err()).isEmpty();

@@ -106,13 +106,12 @@ final class ReleasedControlsTest {
 
       Leadership key = Released.lead(coordinator, "orders/lock/7", database.fence());
       String insert = "INSERT INTO invoice VALUES (1)";
-      key.call(
-          () -> {
-            try (Connection connection = database.getConnection()) {
-              assertThatThrownBy(() -> update(connection, INSERT)).hasMessageContaining("scope is");
-              return assertThat(update(connection, insert)).isOne();
-            }
-          });
+      key.call(() -> {
+        try (Connection connection = database.getConnection()) {
+          assertThatThrownBy(() -> update(connection, INSERT)).hasMessageContaining("scope is");
+          return assertThat(update(connection, insert)).isOne();
+        }
+      });
       assertThatThrownBy(() -> update(other, insert)).hasMessageContaining("has no grant");
       assertThat(CommandLineRun.at(server.url(), "doctor").out())
           .contains(
@@ -137,12 +136,11 @@ final class ReleasedControlsTest {
       Leadership key = Released.lead(coordinator, "orders/lock/136", database.fence());
 
       assertThat(key.token().value()).isGreaterThan(3);
-      key.call(
-          () -> {
-            try (Connection connection = database.getConnection()) {
-              return assertThat(update(connection, insert)).isOne();
-            }
-          });
+      key.call(() -> {
+        try (Connection connection = database.getConnection()) {
+          return assertThat(update(connection, insert)).isOne();
+        }
+      });
       assertThatThrownBy(() -> update(other, insert)).hasMessageContaining("has no grant");
     }
   }

@@ -66,10 +66,9 @@ final class ReleasedJobsTest {
           JobDefinition.of("invoices", "*/2 * * * * *", ZoneOffset.UTC),
           (run, connection) -> scheduled.add(run.scheduledFor()));
       assertThat(jobs.runNow("invoices", lastRun.plusSeconds(1))).isTrue();
-      Await.until(
-          () ->
-              jobs.history("invoices", 100).stream()
-                  .anyMatch(run -> run.isManual() && run.state() == RunState.SUCCEEDED));
+      Await.until(() ->
+          jobs.history("invoices", 100).stream()
+              .anyMatch(run -> run.isManual() && run.state() == RunState.SUCCEEDED));
     }
     assertThat(scheduled).isNotEmpty().allMatch(lastRun::isBefore);
     assertHistoryIsKept();

@@ -499,9 +499,9 @@ class AlertRulesTest {
       long seconds =
           heldSince.map(it -> Duration.between(it, Instant.now()).toSeconds()).orElse(0L);
       return """
-          incumbent_lock_timeouts_total{name="stock"} %d
-          incumbent_lock_held_longest_seconds{name="stock"} %d
-          """
+      incumbent_lock_timeouts_total{name="stock"} %d
+      incumbent_lock_held_longest_seconds{name="stock"} %d
+      """
           .formatted(timeouts.get(), seconds);
     }
   }
@@ -523,11 +523,10 @@ class AlertRulesTest {
       prometheus.await("absent(" + query + ")");
     }
     fault.inject();
-    names.forEach(
-        (query, name) -> {
-          prometheus.await(query);
-          fired.add(name);
-        });
+    names.forEach((query, name) -> {
+      prometheus.await(query);
+      fired.add(name);
+    });
   }
 
   private static void fail() {

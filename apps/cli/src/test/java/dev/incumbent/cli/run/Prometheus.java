@@ -54,11 +54,10 @@ final class Prometheus implements AutoCloseable {
       }
     }
     StringBuilder config = new StringBuilder(CONFIG);
-    targets.forEach(
-        (job, addresses) ->
-            config.append(
-                "  - {job_name: %s, static_configs: [{targets: ['%s']}]}\n"
-                    .formatted(job, String.join("', '", addresses))));
+    targets.forEach((job, addresses) ->
+        config.append(
+            "  - {job_name: %s, static_configs: [{targets: ['%s']}]}\n"
+                .formatted(job, String.join("', '", addresses))));
     process =
         new ProcessBuilder(
                 ServerProgram.PROMETHEUS.path().toString(),

@@ -271,12 +271,8 @@ class RunCommandTest {
   /** Returns its token. */
   private static long awaitLeader(String election, String name) throws InterruptedException {
     String holder = ".*\"candidate\":\"" + name + "\".*";
-    Await.until(
-        () ->
-            at("list", "--json", "--prefix", election)
-                .out()
-                .lines()
-                .anyMatch(l -> l.matches(holder)));
+    Await.until(() ->
+        at("list", "--json", "--prefix", election).out().lines().anyMatch(l -> l.matches(holder)));
     String line = at("list", "--json", "--prefix", election).out();
     return Long.parseLong(line.replaceAll("(?s).*\"token\":([0-9]+).*", "$1"));
   }

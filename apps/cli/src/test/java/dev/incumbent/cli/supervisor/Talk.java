@@ -22,17 +22,16 @@ final class Talk {
 
   private void collect(InputStream in) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                byte[] chunk = new byte[1024];
-                for (int n = in.read(chunk); n > 0; n = in.read(chunk)) {
-                  note(new String(chunk, 0, n, StandardCharsets.UTF_8));
-                }
-              } catch (IOException e) {
-                note("[closed]");
-              }
-            });
+        new Thread(() -> {
+          try {
+            byte[] chunk = new byte[1024];
+            for (int n = in.read(chunk); n > 0; n = in.read(chunk)) {
+              note(new String(chunk, 0, n, StandardCharsets.UTF_8));
+            }
+          } catch (IOException e) {
+            note("[closed]");
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

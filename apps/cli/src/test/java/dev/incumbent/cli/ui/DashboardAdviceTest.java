@@ -156,10 +156,9 @@ class DashboardAdviceTest {
   void aFailedClaimIsShownWithoutItsPassword() {
     useDatabase();
     Fence broken =
-        fence(
-            () -> {
-              throw new IllegalStateException("no driver for postgres://db?password=Sesame");
-            });
+        fence(() -> {
+          throw new IllegalStateException("no driver for postgres://db?password=Sesame");
+        });
     campaign("orders", it -> it.fencedBy(broken));
     assertThat(await("Blocked") + follow("show")).contains("password=***").doesNotContain("Sesame");
   }
@@ -290,10 +289,9 @@ class DashboardAdviceTest {
         });
     for (int i = 1; i <= 20; i++) {
       int runs = i;
-      Await.until(
-          () ->
-              application.jobs.history("export", 1).stream()
-                  .allMatch(it -> it.finishedAt().isPresent()));
+      Await.until(() ->
+          application.jobs.history("export", 1).stream()
+              .allMatch(it -> it.finishedAt().isPresent()));
       application.jobs.runNow("export");
       Await.until(() -> application.jobs.history("export", 20).size() == runs);
     }
@@ -327,11 +325,8 @@ class DashboardAdviceTest {
   void aClusterWithoutAQuorumIsRestartedOrRestored() throws Exception {
     List<Node> nodes = useCluster();
     run("run orders -- true");
-    Await.until(
-        () ->
-            CommandLineRun.at("incumbent://" + address(0), "list", "--stale")
-                .out()
-                .contains("orders"));
+    Await.until(() ->
+        CommandLineRun.at("incumbent://" + address(0), "list", "--stale").out().contains("orders"));
     nodes.get(1).close();
     nodes.get(2).close();
     await("No quorum");

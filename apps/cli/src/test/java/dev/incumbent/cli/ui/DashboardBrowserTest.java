@@ -65,12 +65,11 @@ class DashboardBrowserTest {
     page = CHROMIUM.newPage();
     page.onPageError(errors::add);
     page.onDialog(dialog -> errors.add("dialog " + dialog.message()));
-    page.onConsoleMessage(
-        message -> {
-          if (message.text().contains("Content Security Policy")) {
-            errors.add(message.text());
-          }
-        });
+    page.onConsoleMessage(message -> {
+      if (message.text().contains("Content Security Policy")) {
+        errors.add(message.text());
+      }
+    });
   }
 
   private void startNode() throws Exception {
@@ -409,15 +408,14 @@ class DashboardBrowserTest {
             "Timeline",
             "nodes",
             "1 of 1 answering")
-        .forEach(
-            (view, text) -> {
-              page.navigate(ui.url() + "#" + view);
-              page.reload();
-              assertThat(main()).containsText(text);
-              Assertions.assertThat(page.evaluate("document.documentElement.scrollWidth"))
-                  .as(view)
-                  .isEqualTo(360);
-            });
+        .forEach((view, text) -> {
+          page.navigate(ui.url() + "#" + view);
+          page.reload();
+          assertThat(main()).containsText(text);
+          Assertions.assertThat(page.evaluate("document.documentElement.scrollWidth"))
+              .as(view)
+              .isEqualTo(360);
+        });
     page.navigate(ui.url() + "#nodes");
     assertThat(page.locator("tbody").getByText("no TLS")).isVisible();
     assertThat(page.locator("body")).hasCSS("background-color", "rgb(245, 246, 249)");

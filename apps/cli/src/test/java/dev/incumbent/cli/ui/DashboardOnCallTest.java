@@ -161,12 +161,11 @@ class DashboardOnCallTest {
     page.navigate(ui.url() + "#jobs");
     assertThat(page.locator("tbody tr")).hasCount(5);
     Map.of("Failed", "broken", "Running", "busy", "Paused", "resting", "Overdue", "late")
-        .forEach(
-            (state, job) -> {
-              page.locator(".chips").getByText(state).click();
-              assertThat(page.locator("tbody .name")).hasText(new String[] {"job/" + job});
-              assertThat(page.locator(".chips [aria-current]")).hasText(state + "1");
-            });
+        .forEach((state, job) -> {
+          page.locator(".chips").getByText(state).click();
+          assertThat(page.locator("tbody .name")).hasText(new String[] {"job/" + job});
+          assertThat(page.locator(".chips [aria-current]")).hasText(state + "1");
+        });
   }
 
   private void assertSelected(Locator item) {
@@ -254,7 +253,8 @@ class DashboardOnCallTest {
           Object.defineProperty(document, 'hidden', {value, configurable: true});
           document.dispatchEvent(new Event('visibilitychange'));
           return document.querySelector('.connection').textContent;
-        }""",
+        }\
+        """,
         hidden);
   }
 
@@ -266,11 +266,10 @@ class DashboardOnCallTest {
     page.waitForResponse("**/data/*", () -> setHidden(true)).finished();
     fail("payouts");
     ui.awaitData("attention", "payouts is down");
-    Await.until(
-        () -> {
-          page.clock().fastForward(4_000);
-          return page.title().startsWith("(1)");
-        });
+    Await.until(() -> {
+      page.clock().fastForward(4_000);
+      return page.title().startsWith("(1)");
+    });
     page.clock().fastForward(15_000);
     Assertions.assertThat((String) setHidden(false)).matches("Reading[1-5]\\d s ago");
     assertThat(page.locator(".connection")).containsText("Live");
@@ -293,11 +292,10 @@ class DashboardOnCallTest {
               403, "HTTP status 403.*Reload",
               200, "another page.*Reload",
               502, "HTTP status 502.*still running")
-          .forEach(
-              (status, text) -> {
-                proxyStatus.set(status);
-                assertThat(page.locator(".banner")).containsText(Pattern.compile(text));
-              });
+          .forEach((status, text) -> {
+            proxyStatus.set(status);
+            assertThat(page.locator(".banner")).containsText(Pattern.compile(text));
+          });
       proxyStatus.set(0);
       assertThat(page.locator(".banner")).hasCount(0);
     } finally {

@@ -95,12 +95,11 @@ class DashboardTest {
       ElectionMonitor monitor = new ElectionMonitor(hanging, "", Duration.ofSeconds(1));
       Supplier<HttpPage> page =
           ElectionMetrics.pages(monitor, Optional.empty(), "").get("/metrics");
-      Await.until(
-          () -> {
-            reads.release();
-            monitor.refresh();
-            return page.get().text().contains("election=\"orders\"");
-          });
+      Await.until(() -> {
+        reads.release();
+        monitor.refresh();
+        return page.get().text().contains("election=\"orders\"");
+      });
 
       Thread reader = new Thread(monitor::refresh);
       reader.start();

@@ -75,19 +75,18 @@ public final class GameDayRules {
         .filter(m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == token)
         .filter(m -> m.text().endsWith("expired"))
         .findFirst()
-        .map(
-            end -> {
-              long early = initial.leaseEndNanos() - end.atNanos();
-              return RuleResult.of(
-                  "S-2",
-                  early <= 0,
-                  early <= 0
-                      ? "it ended "
-                          + -early / 1_000_000
-                          + " ms after the initially observed lease expiry"
-                      : "it ended "
-                          + early / 1_000_000
-                          + " ms before the initially observed lease expiry");
-            });
+        .map(end -> {
+          long early = initial.leaseEndNanos() - end.atNanos();
+          return RuleResult.of(
+              "S-2",
+              early <= 0,
+              early <= 0
+                  ? "it ended "
+                      + -early / 1_000_000
+                      + " ms after the initially observed lease expiry"
+                  : "it ended "
+                      + early / 1_000_000
+                      + " ms before the initially observed lease expiry");
+        });
   }
 }

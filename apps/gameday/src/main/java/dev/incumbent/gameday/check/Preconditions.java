@@ -59,22 +59,21 @@ public final class Preconditions {
     return initial
         .view()
         .holder()
-        .map(
-            h ->
-                new Precondition(
-                    "holder",
-                    h.promoted() && h.withdrawn().isEmpty(),
-                    "'"
-                        + h.candidate()
-                        + "' with token "
-                        + h.token()
-                        + ", "
-                        + EnumNames.of(h.revocation())
-                        + ", lease "
-                        + h.ttlMillis()
-                        + " ms"
-                        + (h.promoted() ? "" : ", not promoted yet")
-                        + (h.withdrawn().isEmpty() ? "" : ", already withdrawn")))
+        .map(h ->
+            new Precondition(
+                "holder",
+                h.promoted() && h.withdrawn().isEmpty(),
+                "'"
+                    + h.candidate()
+                    + "' with token "
+                    + h.token()
+                    + ", "
+                    + EnumNames.of(h.revocation())
+                    + ", lease "
+                    + h.ttlMillis()
+                    + " ms"
+                    + (h.promoted() ? "" : ", not promoted yet")
+                    + (h.withdrawn().isEmpty() ? "" : ", already withdrawn")))
         .orElseGet(() -> new Precondition("holder", false, "the election has no leader"));
   }
 

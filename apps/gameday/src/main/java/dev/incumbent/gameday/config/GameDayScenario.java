@@ -51,14 +51,13 @@ public enum GameDayScenario {
     return Arrays.stream(values())
         .filter(scenario -> scenario.word.equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new GameDayRefusedException(
-                    "scenario '"
-                        + word
-                        + "' is unknown: expected one of "
-                        + Arrays.stream(values())
-                            .map(GameDayScenario::word)
-                            .collect(Collectors.joining(", "))));
+        .orElseThrow(() ->
+            new GameDayRefusedException(
+                "scenario '"
+                    + word
+                    + "' is unknown: expected one of "
+                    + Arrays.stream(values())
+                        .map(GameDayScenario::word)
+                        .collect(Collectors.joining(", "))));
   }
 }

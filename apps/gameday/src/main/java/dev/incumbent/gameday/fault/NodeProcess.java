@@ -57,13 +57,12 @@ public final class NodeProcess {
         return new Scope(ProcessEntry.all(), PROC.resolve("net"));
       }
       return inNamespace(ip)
-          .orElseThrow(
-              () ->
-                  new GameDayRefusedException(
-                      "cannot identify the process of node "
-                          + address
-                          + ": it runs on another machine, or in a network namespace that "
-                          + "only root can inspect"));
+          .orElseThrow(() ->
+              new GameDayRefusedException(
+                  "cannot identify the process of node "
+                      + address
+                      + ": it runs on another machine, or in a network namespace that "
+                      + "only root can inspect"));
     } catch (IOException e) {
       throw new GameDayRefusedException(
           "cannot identify the process of node " + address + ": its host name cannot be resolved");

@@ -28,14 +28,13 @@ public record ProcessEntry(long pid, long parent, long group, long startTicks, c
   /** Returns the process with the given id, if there is one. */
   public static Optional<ProcessEntry> find(long pid) {
     return ProcessFile.stat(pid)
-        .map(
-            fields ->
-                new ProcessEntry(
-                    pid,
-                    Long.parseLong(fields.get(ProcessFile.PARENT)),
-                    Long.parseLong(fields.get(ProcessFile.GROUP)),
-                    Long.parseLong(fields.get(ProcessFile.START)),
-                    fields.get(ProcessFile.STATE).charAt(0)));
+        .map(fields ->
+            new ProcessEntry(
+                pid,
+                Long.parseLong(fields.get(ProcessFile.PARENT)),
+                Long.parseLong(fields.get(ProcessFile.GROUP)),
+                Long.parseLong(fields.get(ProcessFile.START)),
+                fields.get(ProcessFile.STATE).charAt(0)));
   }
 
   /** Returns all processes, in order of id. */

@@ -34,12 +34,9 @@ public record InitialState(List<NodeReport> nodes, long requestNanos, Elections.
     Elections.Listed listed =
         CoordinatorCalls.await(coordinator.elections().find(election, Freshness.LINEARIZABLE))
             .value()
-            .orElseThrow(
-                () ->
-                    new GameDayRefusedException(
-                        "election '"
-                            + election
-                            + "' does not exist: it has never had a candidate"));
+            .orElseThrow(() ->
+                new GameDayRefusedException(
+                    "election '" + election + "' does not exist: it has never had a candidate"));
     return new InitialState(coordinator.nodes(), requestNanos, listed);
   }
 

@@ -68,15 +68,14 @@ public final class LeaseSampler implements Runnable {
         .conditions()
         .lockDelay()
         .filter(d -> d.token().value() > delayedToken)
-        .ifPresent(
-            delay -> {
-              delayedToken = delay.token().value();
-              timeline.add(
-                  TimelineEvent.Kind.NOTE,
-                  "",
-                  delayedToken,
-                  LOCK_DELAY + " of " + delay.millis() + " ms");
-            });
+        .ifPresent(delay -> {
+          delayedToken = delay.token().value();
+          timeline.add(
+              TimelineEvent.Kind.NOTE,
+              "",
+              delayedToken,
+              LOCK_DELAY + " of " + delay.millis() + " ms");
+        });
   }
 
   /** Returns when each leadership's lease would have expired, by token. */

@@ -77,16 +77,15 @@ public final class GameDayPage {
     report.abortSummary().ifPresent(summary -> banner("Aborted: " + summary));
     report.slos().stream()
         .filter(Slos.Outcome::broken)
-        .forEach(
-            slo ->
-                banner(
-                    "SLO violated: "
-                        + slo.name()
-                        + " took "
-                        + slo.worst().toMillis()
-                        + " ms, allowed "
-                        + slo.allowed().toMillis()
-                        + " ms"));
+        .forEach(slo ->
+            banner(
+                "SLO violated: "
+                    + slo.name()
+                    + " took "
+                    + slo.worst().toMillis()
+                    + " ms, allowed "
+                    + slo.allowed().toMillis()
+                    + " ms"));
     if (!report.proof().isEmpty()) {
       html.append("<p class=\"proof\">").append(Markup.escape(report.proof())).append("</p>\n");
     }

@@ -2,7 +2,6 @@ package dev.incumbent.gameday.scenario;
 
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
-import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.gameday.check.Precondition;
 import dev.incumbent.gameday.check.RuleResult;
 import dev.incumbent.gameday.config.GamedayConfig;
@@ -74,10 +73,8 @@ final class HandoverScenario implements ScenarioRun {
 
   private RuleResult checkSuccessor(CandidateName to, Optional<TimelineEvent> promoted) {
     return promoted
-        .map(
-            m ->
-                RuleResult.of(
-                    "L-4", m.candidate().equals(to.value()), "'" + m.candidate() + "' leads"))
+        .map(m ->
+            RuleResult.of("L-4", m.candidate().equals(to.value()), "'" + m.candidate() + "' leads"))
         .orElse(
             RuleResult.notJudged(
                 "L-4",

@@ -65,8 +65,7 @@ public final class ProbeKey {
   /** Deletes the key, and ignores a failure. */
   public void delete(FencedStore.Writer writer) {
     try {
-      var _ =
-          CoordinatorCalls.await(coordinator.store().delete(writer, key, OptionalLong.empty()));
+      var _ = CoordinatorCalls.await(coordinator.store().delete(writer, key, OptionalLong.empty()));
     } catch (CompletionException e) {
       // Only one small key is left behind, and the report names it.
     }

@@ -49,9 +49,8 @@ class GameDayRulesTest {
     }
     assertThat(rules)
         .isNotEmpty()
-        .allSatisfy(
-            id ->
-                assertThat(spec).contains("### " + id + " " + RuleResult.of(id, true, "").title()));
+        .allSatisfy(id ->
+            assertThat(spec).contains("### " + id + " " + RuleResult.of(id, true, "").title()));
   }
 
   private static Optional<RuleResult> leaseRuleForExpiryAfterOneSecond(long leaseLeftMillis) {

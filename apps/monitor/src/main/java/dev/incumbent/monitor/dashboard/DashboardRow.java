@@ -35,13 +35,11 @@ record DashboardRow(
               group -> groups.computeIfAbsent(group, name -> new ArrayList<>()).add(it),
               () -> rows.add(new DashboardRow(it.name(), false, List.of(it), explain.apply(it))));
     }
-    groups.forEach(
-        (name, members) -> {
-          Stream<Concern> all = members.stream().flatMap(it -> explain.apply(it).stream());
-          List<Concern> causes =
-              Concern.byCause(all, it -> it).stream().map(it -> it.get(0)).toList();
-          rows.add(new DashboardRow(name, true, members, causes));
-        });
+    groups.forEach((name, members) -> {
+      Stream<Concern> all = members.stream().flatMap(it -> explain.apply(it).stream());
+      List<Concern> causes = Concern.byCause(all, it -> it).stream().map(it -> it.get(0)).toList();
+      rows.add(new DashboardRow(name, true, members, causes));
+    });
     rows.sort(Comparator.comparing(DashboardRow::name));
     return rows;
   }

@@ -181,10 +181,9 @@ final class DashboardViews {
               return row;
             });
     JsonObject counts = new JsonObject();
-    JOB_STATES.forEach(
-        (name, test) ->
-            counts.addProperty(
-                name, jobs.stream().map(it -> it.elections().get(0)).filter(test).count()));
+    JOB_STATES.forEach((name, test) ->
+        counts.addProperty(
+            name, jobs.stream().map(it -> it.elections().get(0)).filter(test).count()));
     view.add("states", counts);
     return view;
   }
@@ -329,11 +328,10 @@ final class DashboardViews {
     view.add("nodes", array(nodes.stream().map(it -> node(it, redactor))));
     view.add("nodeConcerns", concerns(nodeConcerns));
     ClusterSummary.of(nodes)
-        .ifPresent(
-            cluster -> {
-              view.addProperty("members", cluster.members());
-              view.addProperty("failuresTolerated", cluster.failuresTolerated());
-            });
+        .ifPresent(cluster -> {
+          view.addProperty("members", cluster.members());
+          view.addProperty("failuresTolerated", cluster.failuresTolerated());
+        });
     return view;
   }
 

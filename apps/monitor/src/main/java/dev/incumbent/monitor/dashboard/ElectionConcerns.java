@@ -203,18 +203,17 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
   private static String failure(JobSummary job) {
     String earlier = "An earlier run failed, and none has succeeded since.";
     return job.lastResult()
-        .map(
-            run -> {
-              String subject = "The latest run" + (run.host().isEmpty() ? "" : " on " + run.host());
-              return switch (run.result()) {
-                case "failed" -> subject + " failed" + error(run.error());
-                case "unknown" -> subject + " has an unknown outcome" + error(run.error());
-                case "timed-out" -> subject + " timed out.";
-                case "cut-short" -> subject + " was cut short.";
-                case "missed" -> "The latest scheduled run was missed.";
-                default -> earlier;
-              };
-            })
+        .map(run -> {
+          String subject = "The latest run" + (run.host().isEmpty() ? "" : " on " + run.host());
+          return switch (run.result()) {
+            case "failed" -> subject + " failed" + error(run.error());
+            case "unknown" -> subject + " has an unknown outcome" + error(run.error());
+            case "timed-out" -> subject + " timed out.";
+            case "cut-short" -> subject + " was cut short.";
+            case "missed" -> "The latest scheduled run was missed.";
+            default -> earlier;
+          };
+        })
         .orElse(earlier);
   }
 

@@ -85,7 +85,8 @@ record JobViews(Optional<DashboardJobs> table, UnaryOperator<String> redactor) {
         DashboardViews.page(
             query, failures, it -> failure(it.job(), it.run(), of(lists, it.job())));
     jobs.stream()
-        .flatMap(it -> of(lists, it).stream().min(Comparator.comparingLong(RunRecord::number)).stream())
+        .flatMap(
+            it -> of(lists, it).stream().min(Comparator.comparingLong(RunRecord::number)).stream())
         .filter(it -> it.number() > 1)
         .max(Comparator.comparing(RunRecord::startedAt))
         .ifPresent(it -> view.add("horizon", entry(it)));

@@ -42,11 +42,9 @@ final class NodeRules {
     cluster
         .get()
         .warnings()
-        .forEach(
-            it ->
-                found.add(
-                    concern(
-                        Kind.MEMBERSHIP, CLUSTER, it + ".", "Review the members", "member list")));
+        .forEach(it ->
+            found.add(
+                concern(Kind.MEMBERSHIP, CLUSTER, it + ".", "Review the members", "member list")));
     for (NodeReport report : reports) {
       String address = report.address();
       report

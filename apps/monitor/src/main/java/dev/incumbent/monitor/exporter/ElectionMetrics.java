@@ -161,14 +161,13 @@ public final class ElectionMetrics {
   private void addElection(ElectionHealth it) {
     flag("election_has_leader", "1 if a live candidate leads.", it.leader().isPresent());
     it.leader()
-        .ifPresent(
-            leader ->
-                gauge(
-                    "election_leader_token",
-                    "The fencing token of the leader.",
-                    (double) leader.token().value(),
-                    "candidate",
-                    leader.candidate().value()));
+        .ifPresent(leader ->
+            gauge(
+                "election_leader_token",
+                "The fencing token of the leader.",
+                (double) leader.token().value(),
+                "candidate",
+                leader.candidate().value()));
     gauge("election_standbys", "Candidates that are waiting.", it.standbys());
     seconds(
         "election_renewal_age_seconds",
@@ -199,9 +198,8 @@ public final class ElectionMetrics {
         "job_failed",
         "1 if the latest run did not succeed.",
         job.map(JobSummary::failed).orElse(records.isFailed()));
-    job.ifPresent(
-        status ->
-            flag("job_running", "1 while a run is under way.", status.runningOn().isPresent()));
+    job.ifPresent(status ->
+        flag("job_running", "1 while a run is under way.", status.runningOn().isPresent()));
     seconds(
         "job_period_seconds",
         "The job's period.",

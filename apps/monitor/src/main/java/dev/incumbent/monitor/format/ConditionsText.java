@@ -26,9 +26,8 @@ public final class ConditionsText {
     }
     conditions
         .lockDelay()
-        .ifPresent(
-            delay ->
-                words.add("lock delay of " + delay.millis() + " ms after token " + delay.token()));
+        .ifPresent(delay ->
+            words.add("lock delay of " + delay.millis() + " ms after token " + delay.token()));
     conditions.failedPromotion().ifPresent(failed -> words.add(failedPromotion(failed)));
     if (conditions.raises() > 0) {
       words.add("floor raised " + conditions.raises() + " times in an hour (limit: 3)");

@@ -24,14 +24,13 @@ public final class ElectionText {
     ElectionView view = listed.view();
     String holder =
         view.holder()
-            .map(
-                h ->
-                    (listed.isOverdue() ? "lease overdue: held by " : "led by ")
-                        + h.candidate()
-                        + " with token "
-                        + h.token()
-                        + shown(h.metadata())
-                        + leaseLeft(listed))
+            .map(h ->
+                (listed.isOverdue() ? "lease overdue: held by " : "led by ")
+                    + h.candidate()
+                    + " with token "
+                    + h.token()
+                    + shown(h.metadata())
+                    + leaseLeft(listed))
             .orElse("vacant");
     String kept = ConditionsText.brief(view);
     return view.election()
@@ -59,13 +58,12 @@ public final class ElectionText {
     view.queue().forEach(waiting -> appendWaiting(text, waiting));
     ConditionsText.appendTo(text, view);
     view.lastRun()
-        .ifPresent(
-            run ->
-                text.append("last run   started ")
-                    .append(time(run.beganAtMillis()))
-                    .append(", completed with token ")
-                    .append(run.token())
-                    .append('\n'));
+        .ifPresent(run ->
+            text.append("last run   started ")
+                .append(time(run.beganAtMillis()))
+                .append(", completed with token ")
+                .append(run.token())
+                .append('\n'));
     text.append("history    ").append(view.history().isEmpty() ? "empty" : "newest first");
     view.history().forEach(past -> appendPast(text, past));
     return text.toString();

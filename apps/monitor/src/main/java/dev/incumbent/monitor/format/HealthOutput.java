@@ -112,11 +112,10 @@ public final class HealthOutput {
         .ifPresent(lock -> object.add("locks", LockOutput.usage(lock)));
     it.lastError().ifPresent(error -> object.addProperty("lastError", error));
     it.job()
-        .ifPresent(
-            job -> {
-              object.addProperty("failed", job.failed());
-              object.addProperty("overdue", job.overdue());
-            });
+        .ifPresent(job -> {
+          object.addProperty("failed", job.failed());
+          object.addProperty("overdue", job.overdue());
+        });
     return object;
   }
 

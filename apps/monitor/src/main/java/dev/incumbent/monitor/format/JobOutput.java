@@ -20,14 +20,13 @@ final class JobOutput {
     JobStatus runs = it.endedRuns();
     return runs.lastSuccess().map(run -> "; last success " + JobStatus.text(run.start())).orElse("")
         + runs.lastFailure()
-            .map(
-                run ->
-                    (runs.isFailed() ? "; FAILED" : "")
-                        + "; last failure "
-                        + JobStatus.text(it.timeOfFailure(run))
-                        + " ("
-                        + run.outcome()
-                        + ")")
+            .map(run ->
+                (runs.isFailed() ? "; FAILED" : "")
+                    + "; last failure "
+                    + JobStatus.text(it.timeOfFailure(run))
+                    + " ("
+                    + run.outcome()
+                    + ")")
             .orElse("");
   }
 

@@ -70,11 +70,10 @@ public record ClusterSummary(
         warnings.stream().distinct().toList(),
         voters.stream()
             .map(NodeView.Voter::address)
-            .filter(
-                address ->
-                    inQuorum.isEmpty()
-                        && views.stream()
-                            .anyMatch(it -> it.counters().containsKey("member.lost:" + address)))
+            .filter(address ->
+                inQuorum.isEmpty()
+                    && views.stream()
+                        .anyMatch(it -> it.counters().containsKey("member.lost:" + address)))
             .toList());
   }
 

@@ -140,10 +140,9 @@ public record ElectionHealth(
     return Stream.concat(
         view.holder().stream().map(ElectionView.Holder::candidate),
         view.history().stream()
-            .filter(
-                it ->
-                    it.candidate().value().endsWith(LockNames.CANDIDATE_SUFFIX)
-                        || !JobStatus.isCutShort(it.reason()))
+            .filter(it ->
+                it.candidate().value().endsWith(LockNames.CANDIDATE_SUFFIX)
+                    || !JobStatus.isCutShort(it.reason()))
             .map(ElectionView.Past::candidate));
   }
 
@@ -254,9 +253,8 @@ public record ElectionHealth(
   public Optional<String> lastError() {
     return leader()
         .flatMap(ServiceErrors::of)
-        .or(
-            () ->
-                view().history().stream().flatMap(it -> ServiceErrors.of(it).stream()).findFirst());
+        .or(() ->
+            view().history().stream().flatMap(it -> ServiceErrors.of(it).stream()).findFirst());
   }
 
   /**

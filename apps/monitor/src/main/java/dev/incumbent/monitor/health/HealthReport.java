@@ -64,15 +64,14 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
         .filter(isExpected)
         .forEach(name -> all.computeIfAbsent(name, HealthReport::vacant));
     List<ElectionHealth> judged = new ArrayList<>();
-    all.forEach(
-        (name, listed) -> {
-          boolean isRetired =
-              ShardName.parse(name)
-                  .filter(it -> it.number() >= counts.getOrDefault(it.group(), Integer.MAX_VALUE))
-                  .isPresent();
-          JobStatus records = parse(listed.view(), earlier.get(name));
-          judged.add(ElectionHealth.of(listed, records, isRetired, readAt));
-        });
+    all.forEach((name, listed) -> {
+      boolean isRetired =
+          ShardName.parse(name)
+              .filter(it -> it.number() >= counts.getOrDefault(it.group(), Integer.MAX_VALUE))
+              .isPresent();
+      JobStatus records = parse(listed.view(), earlier.get(name));
+      judged.add(ElectionHealth.of(listed, records, isRetired, readAt));
+    });
     return new HealthReport(List.copyOf(judged), readAt);
   }
 
@@ -125,10 +124,9 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
       ShardName.parse(view.election().value())
           // Longer names are not those of Shards, and their shards' names could be invalid.
           .filter(it -> it.isSlot() && it.group().getBytes(StandardCharsets.UTF_8).length <= 200)
-          .ifPresent(
-              slot ->
-                  members(view, !listed.isOverdue())
-                      .forEach(it -> newest.merge(slot.group(), it, Joined::later)));
+          .ifPresent(slot ->
+              members(view, !listed.isOverdue())
+                  .forEach(it -> newest.merge(slot.group(), it, Joined::later)));
     }
     return newest.entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().count()));
@@ -144,15 +142,13 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
   private static Stream<Joined> members(ElectionView slot, boolean isLive) {
     return Stream.concat(
         slot.holder().stream()
-            .flatMap(
-                it ->
-                    count(it.metadata().toUtf8())
-                        .map(count -> new Joined(isLive, it.grantedAtMillis(), count))),
+            .flatMap(it ->
+                count(it.metadata().toUtf8())
+                    .map(count -> new Joined(isLive, it.grantedAtMillis(), count))),
         slot.history().stream()
-            .flatMap(
-                it ->
-                    count(it.candidate().value())
-                        .map(count -> new Joined(false, it.endedAtMillis(), count))));
+            .flatMap(it ->
+                count(it.candidate().value())
+                    .map(count -> new Joined(false, it.endedAtMillis(), count))));
   }
 
   private static Stream<Integer> count(String text) {

@@ -28,14 +28,13 @@ public record RecentError(String text, Instant at) {
         election
             .leader()
             .flatMap(ServiceErrors::of)
-            .or(
-                () ->
-                    election
-                        .view()
-                        .conditions()
-                        .failedPromotion()
-                        .filter(it -> election.problems().contains(ElectionHealth.Problem.BLOCKED))
-                        .map(Conditions.FailedPromotion::detail));
+            .or(() ->
+                election
+                    .view()
+                    .conditions()
+                    .failedPromotion()
+                    .filter(it -> election.problems().contains(ElectionHealth.Problem.BLOCKED))
+                    .map(Conditions.FailedPromotion::detail));
     return Stream.of(
             current.map(it -> new RecentError(it, now)).stream(),
             election.view().history().stream().flatMap(it -> of(it).stream()).limit(1),

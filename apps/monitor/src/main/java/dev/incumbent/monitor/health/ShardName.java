@@ -11,10 +11,9 @@ public record ShardName(String group, boolean isSlot, int number) {
   public static Optional<ShardName> parse(String election) {
     return Optional.of(FORMAT.matcher(election))
         .filter(Matcher::matches)
-        .map(
-            it ->
-                new ShardName(
-                    it.group(1), it.group(2).equals("member"), Integer.parseInt(it.group(3))));
+        .map(it ->
+            new ShardName(
+                it.group(1), it.group(2).equals("member"), Integer.parseInt(it.group(3))));
   }
 
   /** The prefix of the slots of the group's members. */

@@ -34,15 +34,14 @@ public record TlsStatus(
   public static Optional<TlsStatus> of(NodeView view) {
     Map<String, Long> counters = view.counters();
     return instant(counters, "tls.expiry.epoch.seconds")
-        .map(
-            expiry ->
-                new TlsStatus(
-                    counters.getOrDefault("tls.required", 0L) > 0,
-                    counters.getOrDefault("tls.plain.connections", 0L),
-                    expiry,
-                    instant(counters, "tls.peer.expiry.epoch.seconds"),
-                    clientExpiries(counters),
-                    counters.getOrDefault("tls.reload.failed", 0L) > 0));
+        .map(expiry ->
+            new TlsStatus(
+                counters.getOrDefault("tls.required", 0L) > 0,
+                counters.getOrDefault("tls.plain.connections", 0L),
+                expiry,
+                instant(counters, "tls.peer.expiry.epoch.seconds"),
+                clientExpiries(counters),
+                counters.getOrDefault("tls.reload.failed", 0L) > 0));
   }
 
   private static Map<String, Instant> clientExpiries(Map<String, Long> counters) {
@@ -78,19 +77,17 @@ public record TlsStatus(
           "the certificate of node %s expires %s. Replace its credential file"
               .formatted(node, when(expiry, now)));
     }
-    clientExpiries.forEach(
-        (name, at) ->
-            warnings.add(
-                "the certificate of client '%s' expires %s. Issue a new one"
-                    .formatted(name, when(at, now))));
+    clientExpiries.forEach((name, at) ->
+        warnings.add(
+            "the certificate of client '%s' expires %s. Issue a new one"
+                .formatted(name, when(at, now))));
     peerExpiry
         .filter(
             it -> it.isBefore(horizon) && it.isBefore(expiry) && !clientExpiries.containsValue(it))
-        .ifPresent(
-            it ->
-                warnings.add(
-                    "the certificate of a client or peer of node %s expires %s. Issue a new one"
-                        .formatted(node, when(it, now))));
+        .ifPresent(it ->
+            warnings.add(
+                "the certificate of a client or peer of node %s expires %s. Issue a new one"
+                    .formatted(node, when(it, now))));
     if (reloadFailed) {
       warnings.add(
           "node %s cannot use its changed credential file and keeps the previous one. See its log"
@@ -119,12 +116,11 @@ public record TlsStatus(
   /** The counters that start with {@code prefix}, by the rest of their names. */
   private static Map<String, Long> named(Map<String, Long> counters, String prefix) {
     Map<String, Long> found = new TreeMap<>();
-    counters.forEach(
-        (name, value) -> {
-          if (name.startsWith(prefix)) {
-            found.put(name.substring(prefix.length()), value);
-          }
-        });
+    counters.forEach((name, value) -> {
+      if (name.startsWith(prefix)) {
+        found.put(name.substring(prefix.length()), value);
+      }
+    });
     return found;
   }
 }

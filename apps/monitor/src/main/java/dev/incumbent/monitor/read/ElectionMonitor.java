@@ -133,9 +133,8 @@ public final class ElectionMonitor {
       Coordinator coordinator, String prefix, Freshness freshness, Output output) {
     var pages = readAll(coordinator, prefix, freshness);
     unreadable(pages)
-        .forEach(
-            (name, it) ->
-                output.warn("'" + name + "' is left out: " + it.replaceAll("\\p{Cc}", " ")));
+        .forEach((name, it) ->
+            output.warn("'" + name + "' is left out: " + it.replaceAll("\\p{Cc}", " ")));
     return pages;
   }
 

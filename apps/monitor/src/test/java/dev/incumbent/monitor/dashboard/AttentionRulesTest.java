@@ -95,11 +95,10 @@ class AttentionRulesTest {
             new Listing("-x").conditions(false, false, delay, null),
                 "incumbent confirm-dead --token 7 -- -x",
             new Listing("orders").conditions(false, false, null, failed), "incumbent show orders")
-        .forEach(
-            (blocked, remedy) -> {
-              assertThat(kinds(blocked)).containsExactly(Kind.BLOCKED);
-              assertThat(command(blocked)).isEqualTo(remedy);
-            });
+        .forEach((blocked, remedy) -> {
+          assertThat(kinds(blocked)).containsExactly(Kind.BLOCKED);
+          assertThat(command(blocked)).isEqualTo(remedy);
+        });
   }
 
   @Test

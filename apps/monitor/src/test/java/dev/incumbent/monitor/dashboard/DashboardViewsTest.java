@@ -20,11 +20,10 @@ class DashboardViewsTest {
   private static final DashboardViews VIEWS =
       views(
           IntStream.range(0, 10_000)
-              .mapToObj(
-                  n ->
-                      n == 9_999
-                          ? new Listing("tenant-9999")
-                          : new Listing("tenant-%04d".formatted(n)).led(1)));
+              .mapToObj(n ->
+                  n == 9_999
+                      ? new Listing("tenant-9999")
+                      : new Listing("tenant-%04d".formatted(n)).led(1)));
 
   private static DashboardViews views(Stream<Listing> listings) {
     return new DashboardViews(
@@ -80,10 +79,9 @@ class DashboardViewsTest {
             + " server is read-only";
     Stream<Listing> blocked =
         Stream.of("mail", "orders")
-            .map(
-                it ->
-                    new Listing(it)
-                        .ended(EndReason.PROMOTION_FAILED, Duration.ZERO, error.formatted(it)));
+            .map(it ->
+                new Listing(it)
+                    .ended(EndReason.PROMOTION_FAILED, Duration.ZERO, error.formatted(it)));
 
     assertThat(values(views(blocked).attention(), "concerns", "affected")).containsExactly("2");
   }
@@ -115,14 +113,10 @@ class DashboardViewsTest {
     DashboardViews views =
         views(
             IntStream.range(0, 60)
-                .mapToObj(
-                    n ->
-                        new Listing("e" + n)
-                            .conditions(
-                                false,
-                                false,
-                                new Conditions.LockDelay(Listing.TOKEN, n + 1),
-                                null)));
+                .mapToObj(n ->
+                    new Listing("e" + n)
+                        .conditions(
+                            false, false, new Conditions.LockDelay(Listing.TOKEN, n + 1), null)));
     assertThat(values(views.attention(), "concerns", "subject")).hasSize(50);
     assertThat(views.counts().get("concerns").getAsInt()).isEqualTo(60);
   }
@@ -132,11 +126,10 @@ class DashboardViewsTest {
     DashboardViews views =
         views(
             IntStream.range(0, 300)
-                .mapToObj(
-                    n ->
-                        n < 10
-                            ? new Listing("mail/shard/" + n).led(1)
-                            : new Listing("mail/shard/" + n)));
+                .mapToObj(n ->
+                    n < 10
+                        ? new Listing("mail/shard/" + n).led(1)
+                        : new Listing("mail/shard/" + n)));
     assertThat(views.elections(Map.of()).get("rows").toString())
         .containsOnlyOnce("\"name\"")
         .contains("\"shards\":300,\"owners\":{\"anna\":10}");

@@ -111,14 +111,13 @@ final class PeerConversation implements Runnable {
         server
             .appendEntriesAsync(AppendEntriesRequestProto.parseFrom(request.body()))
             .thenApply(this::synced)
-            .whenComplete(
-                (reply, error) -> {
-                  if (error == null) {
-                    reply(request, reply);
-                  } else {
-                    send(PeerFrame.failure(request.call(), error.toString()));
-                  }
-                });
+            .whenComplete((reply, error) -> {
+              if (error == null) {
+                reply(request, reply);
+              } else {
+                send(PeerFrame.failure(request.call(), error.toString()));
+              }
+            });
   }
 
   private AppendEntriesReplyProto synced(AppendEntriesReplyProto reply) {

@@ -39,14 +39,13 @@ final class PeerLines implements Closeable {
   CompletableFuture<byte[]> callQuickly(PeerFrame.Kind kind, byte[] body, long timeoutMillis) {
     return quick
         .call(kind, body, timeoutMillis)
-        .whenComplete(
-            (reply, error) -> {
-              if (error == null) {
-                failures.succeeded();
-              } else {
-                failures.failed(error);
-              }
-            });
+        .whenComplete((reply, error) -> {
+          if (error == null) {
+            failures.succeeded();
+          } else {
+            failures.failed(error);
+          }
+        });
   }
 
   @Override

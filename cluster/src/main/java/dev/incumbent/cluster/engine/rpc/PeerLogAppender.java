@@ -291,14 +291,13 @@ final class PeerLogAppender extends LogAppenderBase {
     var _ =
         rpc()
             .append(request)
-            .whenComplete(
-                (reply, error) -> {
-                  if (error == null) {
-                    answered(request, sent, reply);
-                  } else {
-                    failed(heartbeat, error);
-                  }
-                })
+            .whenComplete((reply, error) -> {
+              if (error == null) {
+                answered(request, sent, reply);
+              } else {
+                failed(heartbeat, error);
+              }
+            })
             .exceptionally(this::untaken);
   }
 

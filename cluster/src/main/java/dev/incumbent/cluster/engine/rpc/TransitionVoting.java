@@ -139,10 +139,9 @@ final class TransitionVoting {
 
   static TermIndex lastEntry(RaftServer.Division node) {
     return Optional.ofNullable(node.getRaftLog().getLastEntryTermIndex())
-        .or(
-            () ->
-                Optional.ofNullable(node.getStateMachine().getLatestSnapshot())
-                    .map(SnapshotInfo::getTermIndex))
+        .or(() ->
+            Optional.ofNullable(node.getStateMachine().getLatestSnapshot())
+                .map(SnapshotInfo::getTermIndex))
         .orElse(TermIndex.INITIAL_VALUE);
   }
 

@@ -35,11 +35,10 @@ class PeerLineTest {
 
   private final AtomicBoolean timerStarted = new AtomicBoolean();
   private final ScheduledExecutorService timer =
-      Daemon.timer(
-          task -> {
-            timerStarted.set(true);
-            return Daemon.thread("test-timer", task);
-          });
+      Daemon.timer(task -> {
+        timerStarted.set(true);
+        return Daemon.thread("test-timer", task);
+      });
 
   private ServerSocketChannel peer;
   private PeerLine line;

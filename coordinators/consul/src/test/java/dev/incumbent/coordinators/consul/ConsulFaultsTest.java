@@ -40,11 +40,10 @@ final class ConsulFaultsTest extends StoreFaultsKit {
     return StoreUnderFaults.of(servers, Duration.ofSeconds(6))
         .failingOverBy(servers::failOver)
         .deletedBy(election -> servers.first().delete(ConsulServer.PREFIX, election))
-        .restoredBy(
-            election -> {
-              Path backup = servers.first().save();
-              return () -> servers.first().restore(backup);
-            })
+        .restoredBy(election -> {
+          Path backup = servers.first().save();
+          return () -> servers.first().restore(backup);
+        })
         .patience(Duration.ofMinutes(3))
         .closedBy(AT_ONCE::release);
   }

@@ -147,7 +147,8 @@ final class DynamoLeaseStore implements LeaseStore {
         cluster -> storeId(cluster, home, Map.of()));
   }
 
-  private boolean storeId(String cluster, Optional<String> owner, Map<String, AttributeValue> expected) {
+  private boolean storeId(
+      String cluster, Optional<String> owner, Map<String, AttributeValue> expected) {
     Map<String, AttributeValue> item = new HashMap<>(Map.of(CLUSTER, fromS(cluster)));
     owner.ifPresent(it -> item.put(HOME, fromS(it)));
     try {
@@ -176,7 +177,10 @@ final class DynamoLeaseStore implements LeaseStore {
     String cluster = verifyClusterId();
     if (home.isEmpty()
         && isCandidatesGrant(election, next)
-        && !storeId(cluster, Optional.of(region), Map.of(CLUSTER, fromS(cluster), HOME, DynamoTable.ABSENT))) {
+        && !storeId(
+            cluster,
+            Optional.of(region),
+            Map.of(CLUSTER, fromS(cluster), HOME, DynamoTable.ABSENT))) {
       var _ = verifyClusterId();
     }
     String owner = home.orElse(region);
@@ -191,7 +195,9 @@ final class DynamoLeaseStore implements LeaseStore {
     }
   }
 
-  /** An operator's command can run in any region. Its writes keep the token, except for doctor's. */
+  /**
+   * An operator's command can run in any region. Its writes keep the token, except for doctor's.
+   */
   private boolean isCandidatesGrant(ElectionName election, StoredRecord next) {
     return !next.holder().isEmpty()
         && !election.value().equals("incumbent-doctor")

@@ -80,11 +80,10 @@ final class DynamoTable implements AutoCloseable {
     this.credentials =
         address
             .credentials()
-            .orElseGet(
-                () ->
-                    DefaultCredentialsProvider.builder()
-                        .profileFile(ProfileFileSupplier.defaultSupplier())
-                        .build());
+            .orElseGet(() ->
+                DefaultCredentialsProvider.builder()
+                    .profileFile(ProfileFileSupplier.defaultSupplier())
+                    .build());
   }
 
   synchronized DynamoDbClient client() {
@@ -135,16 +134,15 @@ final class DynamoTable implements AutoCloseable {
       Map<String, String> names = new HashMap<>();
       Map<String, AttributeValue> values = new HashMap<>();
       List<String> terms = new ArrayList<>();
-      expected.forEach(
-          (name, value) -> {
-            names.put("#" + name, name);
-            if (value.equals(ABSENT)) {
-              terms.add("attribute_not_exists(#" + name + ")");
-            } else {
-              values.put(":" + name, value);
-              terms.add("#" + name + " = :" + name);
-            }
-          });
+      expected.forEach((name, value) -> {
+        names.put("#" + name, name);
+        if (value.equals(ABSENT)) {
+          terms.add("attribute_not_exists(#" + name + ")");
+        } else {
+          values.put(":" + name, value);
+          terms.add("#" + name + " = :" + name);
+        }
+      });
       request
           .conditionExpression(String.join(" AND ", terms))
           .expressionAttributeNames(names)

@@ -88,18 +88,15 @@ final class DynaliteServer implements StoreServer {
 
   void createTable(String name, String sortKey) {
     var unused =
-        call(
-            dynamo ->
-                dynamo.createTable(
-                    it ->
-                        it.tableName(name)
-                            .billingMode(BillingMode.PAY_PER_REQUEST)
-                            .attributeDefinitions(text("pk"), text(sortKey))
-                            .keySchema(keyPart("pk", "HASH"), keyPart(sortKey, "RANGE"))));
-    Await.until(
-        () ->
-            call(dynamo -> dynamo.describeTable(it -> it.tableName(name))).table().tableStatus()
-                == TableStatus.ACTIVE);
+        call(dynamo ->
+            dynamo.createTable(it ->
+                it.tableName(name)
+                    .billingMode(BillingMode.PAY_PER_REQUEST)
+                    .attributeDefinitions(text("pk"), text(sortKey))
+                    .keySchema(keyPart("pk", "HASH"), keyPart(sortKey, "RANGE"))));
+    Await.until(() ->
+        call(dynamo -> dynamo.describeTable(it -> it.tableName(name))).table().tableStatus()
+            == TableStatus.ACTIVE);
   }
 
   private static AttributeDefinition text(String name) {

@@ -87,15 +87,13 @@ final class DynamoRegionTest {
 
       // As in the manual.
       var unused =
-          server.call(
-              dynamo ->
-                  dynamo.updateItem(
-                      it ->
-                          it.tableName(TABLE)
-                              .key(key)
-                              .updateExpression("SET home_region = :region")
-                              .conditionExpression("attribute_exists(sk)")
-                              .expressionAttributeValues(Map.of(":region", fromS(AMERICA)))));
+          server.call(dynamo ->
+              dynamo.updateItem(it ->
+                  it.tableName(TABLE)
+                      .key(key)
+                      .updateExpression("SET home_region = :region")
+                      .conditionExpression("attribute_exists(sk)")
+                      .expressionAttributeValues(Map.of(":region", fromS(AMERICA)))));
 
       assertThat(write(patient, 1, "a")).as("a renewal costs no read").isTrue();
       assertDenied(patient, 2, AMERICA);

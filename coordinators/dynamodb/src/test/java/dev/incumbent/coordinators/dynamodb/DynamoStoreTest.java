@@ -16,9 +16,8 @@ final class DynamoStoreTest extends LeaseStoreKit {
             server.port(),
             (port, timeout) -> DynaliteServer.open(port, DynaliteServer.TABLE, prefix, timeout))
         .deletedBy(name -> server.delete(prefix, DynamoLeaseStore.ELECTIONS + name.value()))
-        .damagedBy(
-            name ->
-                server.put(DynaliteServer.key(prefix, DynamoLeaseStore.ELECTIONS + name.value())))
+        .damagedBy(name ->
+            server.put(DynaliteServer.key(prefix, DynamoLeaseStore.ELECTIONS + name.value())))
         .keepingIdleConnections();
   }
 }

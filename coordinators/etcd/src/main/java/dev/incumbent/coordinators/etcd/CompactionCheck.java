@@ -122,20 +122,18 @@ final class CompactionCheck {
   private CompletableFuture<Boolean> check(long revision) {
     return CompletableFuture.completedFuture(revision)
         .thenCompose(this::exceedsBudget)
-        .thenCompose(
-            exceeds ->
-                exceeds
-                    ? CompletableFuture.runAsync(
-                        () -> exceeded(EtcdSpace.read(connection, address)),
-                        work -> Daemon.start("incumbent-etcd-space", work))
-                    : CompletableFuture.runAsync(this::resume, Runnable::run))
-        .handle(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.log(Level.DEBUG, "cannot check etcd's compaction", failure);
-              }
-              return failure == null;
-            });
+        .thenCompose(exceeds ->
+            exceeds
+                ? CompletableFuture.runAsync(
+                    () -> exceeded(EtcdSpace.read(connection, address)),
+                    work -> Daemon.start("incumbent-etcd-space", work))
+                : CompletableFuture.runAsync(this::resume, Runnable::run))
+        .handle((done, failure) -> {
+          if (failure != null) {
+            LOG.log(Level.DEBUG, "cannot check etcd's compaction", failure);
+          }
+          return failure == null;
+        });
   }
 
   private CompletableFuture<Boolean> exceedsBudget(long revision) {
@@ -151,11 +149,10 @@ final class CompactionCheck {
         .Then(Op.get(key, old))
         .commit()
         .thenApply(kept -> true)
-        .exceptionallyCompose(
-            failure ->
-                EtcdErrors.isAbsent(failure)
-                    ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            EtcdErrors.isAbsent(failure)
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private synchronized void exceeded(Optional<EtcdSpace> space) {

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -120,14 +119,13 @@ final class EtcdConnection implements AutoCloseable {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(new CallLimits.NeverSent(e));
     }
-    return answer.whenComplete(
-        (response, failure) -> {
-          if (failure == null || EtcdErrors.isRefusedByAll(failure)) {
-            used.answeredNanos().set(System.nanoTime());
-          } else if (used.isOver(failure)) {
-            leave(used);
-          }
-        });
+    return answer.whenComplete((response, failure) -> {
+      if (failure == null || EtcdErrors.isRefusedByAll(failure)) {
+        used.answeredNanos().set(System.nanoTime());
+      } else if (used.isOver(failure)) {
+        leave(used);
+      }
+    });
   }
 
   /** Returns the current client. */

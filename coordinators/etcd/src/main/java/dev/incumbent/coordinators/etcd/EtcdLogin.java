@@ -164,18 +164,17 @@ final class EtcdLogin implements ClientInterceptor {
       CompletableFuture<String> login = token(channel);
       used = Optional.of(login);
       var _ =
-          login.whenComplete(
-              (token, failure) -> {
-                if (failure == null) {
-                  Metadata headers = new Metadata();
-                  if (!token.equals(NO_TOKEN)) {
-                    headers.put(TOKEN, token);
-                  }
-                  applier.apply(headers);
-                } else {
-                  applier.fail(statusOf(failure));
-                }
-              });
+          login.whenComplete((token, failure) -> {
+            if (failure == null) {
+              Metadata headers = new Metadata();
+              if (!token.equals(NO_TOKEN)) {
+                headers.put(TOKEN, token);
+              }
+              applier.apply(headers);
+            } else {
+              applier.fail(statusOf(failure));
+            }
+          });
     }
 
     /** gRPC replaces most other codes from credentials with {@code INTERNAL}. */

@@ -106,17 +106,15 @@ final class MemberResolver extends NameResolver {
     Executor offload = Objects.requireNonNull(args.getOffloadExecutor());
     // An error here would close the channel permanently.
     Executor blocking = work -> ThreadStarts.soon(() -> offload.execute(work));
-    blocking.execute(
-        () -> {
-          ResolutionResult result =
-              ResolutionResult.newBuilder().setAddressesOrError(resolve()).build();
-          args.getSynchronizationContext()
-              .execute(
-                  () -> {
-                    resolving = false;
-                    listener.ifPresent(it -> it.onResult2(result));
-                  });
-        });
+    blocking.execute(() -> {
+      ResolutionResult result =
+          ResolutionResult.newBuilder().setAddressesOrError(resolve()).build();
+      args.getSynchronizationContext()
+          .execute(() -> {
+            resolving = false;
+            listener.ifPresent(it -> it.onResult2(result));
+          });
+    });
   }
 
   @Override

@@ -297,14 +297,13 @@ final class CompactionCheckTest {
       assertThat(remedy).contains("--auto-compaction-retention=");
       assertThat(RETENTION.matcher(remedy).results())
           .hasSize(3)
-          .allSatisfy(
-              advice -> {
-                long seconds = Duration.parse("PT" + advice.group(1)).toSeconds();
-                // etcd compacts once per retention, to a revision that it samples ten times as
-                // often. A restart delays the next compaction by another retention.
-                double kept = 3.3 * seconds * Long.parseLong(advice.group(2));
-                assertThat(kept).isLessThan(CompactionCheck.BUDGET);
-              });
+          .allSatisfy(advice -> {
+            long seconds = Duration.parse("PT" + advice.group(1)).toSeconds();
+            // etcd compacts once per retention, to a revision that it samples ten times as
+            // often. A restart delays the next compaction by another retention.
+            double kept = 3.3 * seconds * Long.parseLong(advice.group(2));
+            assertThat(kept).isLessThan(CompactionCheck.BUDGET);
+          });
     }
   }
 

@@ -37,7 +37,8 @@ final class H2StoreDialect implements StoreDialect {
         token BIGINT NOT NULL,
         holder VARCHAR(255) NOT NULL,
         body VARBINARY(1048576) NOT NULL
-      )""";
+      )\
+      """;
 
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(false, Duration.ofMillis(100), Duration.ofSeconds(1));

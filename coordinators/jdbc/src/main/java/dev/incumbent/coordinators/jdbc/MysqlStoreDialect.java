@@ -48,7 +48,8 @@ final class MysqlStoreDialect implements StoreDialect {
         token BIGINT NOT NULL,
         holder VARCHAR(255) CHARACTER SET utf8mb4 NOT NULL,
         body MEDIUMBLOB NOT NULL
-      ) ENGINE = InnoDB""";
+      ) ENGINE = InnoDB\
+      """;
 
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(false, Duration.ofMillis(100), Duration.ofSeconds(1));

@@ -36,11 +36,10 @@ final class PoolCheck {
   static void start(JdbcAddress address, StoreTimeouts timeouts) {
     address
         .pool()
-        .ifPresent(
-            it ->
-                CHECKS
-                    .computeIfAbsent(it, key -> new PoolCheck())
-                    .start(it, address.dialect(), timeouts));
+        .ifPresent(it ->
+            CHECKS
+                .computeIfAbsent(it, key -> new PoolCheck())
+                .start(it, address.dialect(), timeouts));
   }
 
   private synchronized void start(DataSource source, StoreDialect dialect, StoreTimeouts timeouts) {

@@ -38,7 +38,8 @@ final class SqliteStoreDialect implements StoreDialect {
         token INTEGER NOT NULL,
         holder TEXT NOT NULL,
         body BLOB NOT NULL
-      )""";
+      )\
+      """;
 
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(false, Duration.ofMillis(100), Duration.ofSeconds(1));
@@ -131,15 +132,18 @@ final class SqliteStoreDialect implements StoreDialect {
     } catch (SQLException | LinkageError e) {
       int code = e instanceof SQLException failure ? failure.getErrorCode() : 0;
       switch (code) {
-case NOT_A_DATABASE  -> throw JdbcAddress.refused(address.label(), "the file is not a SQLite database");
-case CANNOT_OPEN  -> throw JdbcAddress.refused(address.label(), "it cannot be opened (" + e.getMessage() + ")");
-case 0  -> {
-        Throwable cause = e.getCause() == null ? e : e.getCause();
-        throw JdbcAddress.refused(
-            address.label(), "the SQLite driver does not work on this system (" + cause + ")");
+        case NOT_A_DATABASE ->
+            throw JdbcAddress.refused(address.label(), "the file is not a SQLite database");
+        case CANNOT_OPEN ->
+            throw JdbcAddress.refused(
+                address.label(), "it cannot be opened (" + e.getMessage() + ")");
+        case 0 -> {
+          Throwable cause = e.getCause() == null ? e : e.getCause();
+          throw JdbcAddress.refused(
+              address.label(), "the SQLite driver does not work on this system (" + cause + ")");
+        }
+        default -> {}
       }
-default -> {}
-}
       // The file is locked temporarily.
     }
   }

@@ -55,12 +55,11 @@ final class StoreSchema {
   /** The cluster id, for a client that must create nothing. */
   static String requireCluster(Connection connection, StoreDialect dialect) throws SQLException {
     return existingCluster(connection, dialect)
-        .orElseThrow(
-            () ->
-                new SQLException(
-                    "no candidate has used this database yet. Check the URL, or start the"
-                        + " application",
-                    "08004"));
+        .orElseThrow(() ->
+            new SQLException(
+                "no candidate has used this database yet. Check the URL, or start the"
+                    + " application",
+                "08004"));
   }
 
   /** Empty if the tables were created manually or by a migration, and are still unused. */

@@ -9,7 +9,8 @@ final class StoreStatements {
       CREATE TABLE IF NOT EXISTS incumbent_coordinator (
         one SMALLINT PRIMARY KEY CHECK (one = 1),
         cluster_id VARCHAR(64) NOT NULL
-      )""";
+      )\
+      """;
 
   static final String FIND_CLUSTER = "SELECT cluster_id FROM incumbent_coordinator WHERE one = 1";
 

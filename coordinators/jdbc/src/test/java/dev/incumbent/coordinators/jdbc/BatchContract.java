@@ -69,11 +69,10 @@ abstract class BatchContract {
     }
     database = new TappedDatabase(to);
     store = database.open(callTimeout);
-    Await.until(
-        () -> {
-          Stores.connect(store);
-          return !store.sightLater(ABSENT).toCompletableFuture().handle((a, e) -> e != null).join();
-        });
+    Await.until(() -> {
+      Stores.connect(store);
+      return !store.sightLater(ABSENT).toCompletableFuture().handle((a, e) -> e != null).join();
+    });
   }
 
   String through(int port) {

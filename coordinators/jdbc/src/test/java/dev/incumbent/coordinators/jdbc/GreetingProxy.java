@@ -28,12 +28,11 @@ final class GreetingProxy implements AutoCloseable {
   }
 
   GreetingProxy(int target) throws IOException {
-    start(
-        () -> {
-          while (true) {
-            connect(listener.accept(), new Socket(InetAddress.getLoopbackAddress(), target));
-          }
-        });
+    start(() -> {
+      while (true) {
+        connect(listener.accept(), new Socket(InetAddress.getLoopbackAddress(), target));
+      }
+    });
   }
 
   int port() {

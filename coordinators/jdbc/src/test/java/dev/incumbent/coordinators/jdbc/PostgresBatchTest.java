@@ -144,13 +144,12 @@ final class PostgresBatchTest extends BatchContract {
       statement.execute("LISTEN " + PostgresStoreDialect.CHANNEL);
       answers(asOneBatch(() -> each(5, row -> write(row, row == 0 ? 7 : 1, 2))));
       List<String> names = new ArrayList<>();
-      Await.until(
-          () -> {
-            for (var one : listener.unwrap(PGConnection.class).getNotifications(10)) {
-              names.add(one.getParameter());
-            }
-            return names.size() >= 2 + 4;
-          });
+      Await.until(() -> {
+        for (var one : listener.unwrap(PGConnection.class).getNotifications(10)) {
+          names.add(one.getParameter());
+        }
+        return names.size() >= 2 + 4;
+      });
       assertThat(names.subList(2, names.size())).containsExactlyInAnyOrder("e1", "e2", "e3", "e4");
     }
   }

@@ -85,20 +85,18 @@ final class PostgresLargeTableTest extends LargeTableContract {
 
       Stores.execute(url, "DELETE FROM incumbent_election WHERE election <> 'z'");
       // Other sessions publish their counters late, and can thereby undo a vacuum's.
-      Await.until(
-          () -> {
-            Stores.execute(url, "VACUUM ANALYZE incumbent_election");
-            return store.scanHeld("", "", 1_000, true).end().isEmpty();
-          });
+      Await.until(() -> {
+        Stores.execute(url, "VACUUM ANALYZE incumbent_election");
+        return store.scanHeld("", "", 1_000, true).end().isEmpty();
+      });
 
       // The counter also receives the vacuum's pages, some time after its session has ended.
-      Await.until(
-          () -> {
-            long before = pagesRead(store);
-            assertThat(store.scanHeld("", "", 1_000, true).names())
-                .containsExactly(new ElectionName("z"));
-            return pagesRead(store) - before < 20;
-          });
+      Await.until(() -> {
+        long before = pagesRead(store);
+        assertThat(store.scanHeld("", "", 1_000, true).names())
+            .containsExactly(new ElectionName("z"));
+        return pagesRead(store) - before < 20;
+      });
       assertThat(Long.parseLong(query(store, "SELECT pg_relation_size('incumbent_election')")))
           .isGreaterThan(PostgresPageScan.RANGE_PAGES * 8_192L);
     }

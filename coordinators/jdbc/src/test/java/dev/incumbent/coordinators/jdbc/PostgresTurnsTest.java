@@ -24,12 +24,11 @@ final class PostgresTurnsTest {
       near.onChange(changes::add, requests::add);
       Stores.connect(near);
 
-      Await.until(
-          () -> {
-            other.requestYield("from another schema");
-            far.requestYield("1 2 0 Zoë's orders");
-            return requests.size() > 1;
-          });
+      Await.until(() -> {
+        other.requestYield("from another schema");
+        far.requestYield("1 2 0 Zoë's orders");
+        return requests.size() > 1;
+      });
 
       assertThat(requests).containsOnly("1 2 0 Zoë's orders");
       assertThat(changes).isEmpty();

@@ -107,10 +107,9 @@ abstract class StalledPrimaryContract {
     // The second store starts when the primary is already known to be silent.
     for (int i = 0; i < 2; i++) {
       try (JdbcLeaseStore store = Stores.open(url, TIMEOUTS)) {
-        Await.until(
-            () ->
-                String.valueOf(catchThrowable(store::clusterId))
-                    .contains(port + " is a writable replica"));
+        Await.until(() ->
+            String.valueOf(catchThrowable(store::clusterId))
+                .contains(port + " is a writable replica"));
       }
     }
     execute(pair.replica(), "STOP REPLICA");

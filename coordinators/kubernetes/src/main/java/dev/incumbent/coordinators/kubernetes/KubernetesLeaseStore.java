@@ -201,11 +201,10 @@ final class KubernetesLeaseStore implements LeaseStore {
   Optional<ForeignHolder> foreignHolder(ElectionName election) {
     return Optional.of(look(election).lease())
         .filter(LeaseView::isHeldByAnother)
-        .map(
-            it ->
-                new ForeignHolder(
-                    it.holder(),
-                    Optional.ofNullable(it.spec().getRenewTime()).map(ZonedDateTime::toInstant)));
+        .map(it ->
+            new ForeignHolder(
+                it.holder(),
+                Optional.ofNullable(it.spec().getRenewTime()).map(ZonedDateTime::toInstant)));
   }
 
   @Override

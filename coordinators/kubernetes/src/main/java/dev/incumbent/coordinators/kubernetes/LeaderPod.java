@@ -90,8 +90,7 @@ final class LeaderPod {
   }
 
   private void lookAgainLater() {
-    ScheduledFuture<?> _ =
-        thread.schedule(this::lookAgain, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+    ScheduledFuture<?> _ = thread.schedule(this::lookAgain, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void lookAgain() {

@@ -152,12 +152,11 @@ final class LeaseApi {
 
   private Optional<UnavailableException> throttled(KubernetesClientException e) {
     return retryAfter(e.getCode())
-        .map(
-            wait ->
-                new StoreThrottledException(
-                    "the API server is overloaded (%s) and asks clients to wait %s s"
-                        .formatted(e.getCode(), wait.toSeconds()),
-                    wait));
+        .map(wait ->
+            new StoreThrottledException(
+                "the API server is overloaded (%s) and asks clients to wait %s s"
+                    .formatted(e.getCode(), wait.toSeconds()),
+                wait));
   }
 
   Lease create(Lease lease) {

@@ -45,9 +45,8 @@ final class LeaseSpecs {
       RecordState state = RecordState.decode(election, body);
       return state
           .lease()
-          .map(
-              it ->
-                  new Leading(it.token().value(), it.ttlMillis(), it.heartbeat() == state.index()));
+          .map(it ->
+              new Leading(it.token().value(), it.ttlMillis(), it.heartbeat() == state.index()));
     } catch (CodecException e) {
       return Optional.empty();
     }

@@ -46,15 +46,14 @@ interface Cluster {
             (at, callTimeout) ->
                 KubernetesLeaseStore.open(
                     KubernetesAddress.of(URI.create(url(at, namespace))), callTimeout))
-        .damagedBy(
-            election -> {
-              try (KubernetesClient client = client()) {
-                var lease =
-                    client.leases().inNamespace(namespace).withName(LeaseNames.of(election)).get();
-                lease.getMetadata().getAnnotations().put(LeaseFormat.VERSION, "foreign");
-                client.resource(lease).update();
-              }
-            });
+        .damagedBy(election -> {
+          try (KubernetesClient client = client()) {
+            var lease =
+                client.leases().inNamespace(namespace).withName(LeaseNames.of(election)).get();
+            lease.getMetadata().getAnnotations().put(LeaseFormat.VERSION, "foreign");
+            client.resource(lease).update();
+          }
+        });
   }
 
   /** A client of the library's own. */

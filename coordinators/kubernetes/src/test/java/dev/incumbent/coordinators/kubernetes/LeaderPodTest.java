@@ -65,9 +65,8 @@ final class LeaderPodTest {
         .pods()
         .inNamespace(namespace)
         .withName("web-2")
-        .edit(
-            it ->
-                new PodBuilder(it).editMetadata().addToLabels(LABEL, "true").endMetadata().build());
+        .edit(it ->
+            new PodBuilder(it).editMetadata().addToLabels(LABEL, "true").endMetadata().build());
     String url = cluster.url(cluster.port(), namespace);
     Coordinator one = Leading.connect(url + "&pod=web-0");
     try (Coordinator two = Leading.connect(url + "&pod=web-1")) {
@@ -96,9 +95,8 @@ final class LeaderPodTest {
           .pods()
           .inNamespace(namespace)
           .withName("web-0")
-          .edit(
-              it ->
-                  new PodBuilder(it).editMetadata().removeFromLabels(LABEL).endMetadata().build());
+          .edit(it ->
+              new PodBuilder(it).editMetadata().removeFromLabels(LABEL).endMetadata().build());
       Leading.awaitThat("it is back", () -> labelled(namespace).equals(List.of("web-0")));
     }
   }

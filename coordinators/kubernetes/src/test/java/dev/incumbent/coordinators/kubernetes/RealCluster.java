@@ -78,11 +78,10 @@ final class RealCluster implements Cluster {
   @Override
   public synchronized void stop() {
     try (KubernetesClient client = client()) {
-      namespaces.forEach(
-          it -> {
-            client.leases().inNamespace(it).delete();
-            client.namespaces().withName(it).delete();
-          });
+      namespaces.forEach(it -> {
+        client.leases().inNamespace(it).delete();
+        client.namespaces().withName(it).delete();
+      });
     }
   }
 }

@@ -262,13 +262,12 @@ final class RealElectorsTest {
           .leases()
           .inNamespace(namespace)
           .withName(LeaseNames.COORDINATOR)
-          .edit(
-              it ->
-                  new LeaseBuilder(it)
-                      .editMetadata()
-                      .addToAnnotations(LeaseFormat.CLUSTER, "another")
-                      .endMetadata()
-                      .build());
+          .edit(it ->
+              new LeaseBuilder(it)
+                  .editMetadata()
+                  .addToAnnotations(LeaseFormat.CLUSTER, "another")
+                  .endMetadata()
+                  .build());
       assertThat(first.stopSignal().await(Duration.ofMinutes(2))).isTrue();
       assertThat(first.stopSignal().cause()).contains(StopSignal.Cause.LOST);
     }

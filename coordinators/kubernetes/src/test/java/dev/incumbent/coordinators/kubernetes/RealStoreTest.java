@@ -53,8 +53,8 @@ final class RealStoreTest extends LeaseStoreKit {
                   // The library ignores a kubeconfig's tokenFile.
                   String script =
                       """
-     test -e %2$s && printf '{"apiVersion": "%1$s", "status": {"token": "%%s"}}' "$(cat %2$s)"
-     """
+                      test -e %2$s && printf '{"apiVersion": "%1$s", "status": {"token": "%%s"}}' "$(cat %2$s)"
+                      """
                           .formatted(EXEC_API, file);
                   Path program = Files.writeString(file.resolveSibling("token.sh"), script);
                   AuthInfo user =

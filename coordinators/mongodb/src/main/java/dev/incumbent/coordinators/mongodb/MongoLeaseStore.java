@@ -112,13 +112,11 @@ final class MongoLeaseStore implements LeaseStore {
   }
 
   private String verifyClusterId() {
-    return reading(
-        () ->
-            id.verify(
-                () -> findClusterId(eq(ID, CLUSTER_KEY)),
-                () -> findClusterId(exists(CLUSTER)),
-                it ->
-                    insert(new BsonDocument(ID, CLUSTER_KEY).append(CLUSTER, new BsonString(it)))));
+    return reading(() ->
+        id.verify(
+            () -> findClusterId(eq(ID, CLUSTER_KEY)),
+            () -> findClusterId(exists(CLUSTER)),
+            it -> insert(new BsonDocument(ID, CLUSTER_KEY).append(CLUSTER, new BsonString(it)))));
   }
 
   private Optional<String> findClusterId(Bson filter) {
@@ -238,19 +236,18 @@ final class MongoLeaseStore implements LeaseStore {
   }
 
   private List<String> keys(String prefix, String after, int limit) {
-    return reading(
-        () ->
-            records()
-                .withReadConcern(ReadConcern.MAJORITY) // Linearizable reads cover one document.
-                .find(and(gte(ID, prefix), gt(ID, after)))
-                .projection(Projections.include(ID))
-                .sort(Sorts.ascending(ID))
-                .limit(limit)
-                .map(it -> it.getString(ID).getValue())
-                .into(new ArrayList<>())
-                .stream()
-                .takeWhile(name -> name.startsWith(prefix))
-                .toList());
+    return reading(() ->
+        records()
+            .withReadConcern(ReadConcern.MAJORITY) // Linearizable reads cover one document.
+            .find(and(gte(ID, prefix), gt(ID, after)))
+            .projection(Projections.include(ID))
+            .sort(Sorts.ascending(ID))
+            .limit(limit)
+            .map(it -> it.getString(ID).getValue())
+            .into(new ArrayList<>())
+            .stream()
+            .takeWhile(name -> name.startsWith(prefix))
+            .toList());
   }
 
   @Override

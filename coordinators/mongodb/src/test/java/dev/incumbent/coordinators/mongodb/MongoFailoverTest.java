@@ -88,10 +88,9 @@ final class MongoFailoverTest {
         boolean isFirst = MongoServer.isPrimary(members.get(0).run(new Document("hello", 1)));
         MongoServer secondary = members.get(isFirst ? 1 : 0);
         secondary.stop();
-        Await.until(
-            () ->
-                String.valueOf(catchThrowable(store::ping))
-                    .matches("(?s).*no majority .* arbiter .* " + secondary.host() + "\\. .*"));
+        Await.until(() ->
+            String.valueOf(catchThrowable(store::ping))
+                .matches("(?s).*no majority .* arbiter .* " + secondary.host() + "\\. .*"));
       }
     } finally {
       members.forEach(MongoServer::stop);
@@ -107,10 +106,9 @@ final class MongoFailoverTest {
       store.onChange(changes::add);
       AtomicInteger names = new AtomicInteger();
       StoredRecord record = new StoredRecord(1, 1, "a", Bytes.EMPTY);
-      Await.until(
-          () ->
-              store.compareAndSet(new ElectionName("e" + names.incrementAndGet()), 0, record)
-                  && changes.size() > 3);
+      Await.until(() ->
+          store.compareAndSet(new ElectionName("e" + names.incrementAndGet()), 0, record)
+              && changes.size() > 3);
     }
   }
 

@@ -16,18 +16,16 @@ final class MongoListenerTest {
     String url = server.url(server.port(), MongoServer.newDatabase());
     AtomicInteger changes = new AtomicInteger();
     try (MongoLeaseStore store = MongoStores.open(url, Duration.ofSeconds(30))) {
-      store.onChange(
-          name -> {
-            if (changes.incrementAndGet() == 1) {
-              throw new StackOverflowError("planted");
-            }
-          });
-      Await.until(
-          () -> {
-            Document record = new Document("_id", UUID.randomUUID().toString());
-            var unused = MongoStores.edit(url, it -> it.insertOne(record));
-            return changes.get() > 1;
-          });
+      store.onChange(name -> {
+        if (changes.incrementAndGet() == 1) {
+          throw new StackOverflowError("planted");
+        }
+      });
+      Await.until(() -> {
+        Document record = new Document("_id", UUID.randomUUID().toString());
+        var unused = MongoStores.edit(url, it -> it.insertOne(record));
+        return changes.get() > 1;
+      });
     }
   }
 }

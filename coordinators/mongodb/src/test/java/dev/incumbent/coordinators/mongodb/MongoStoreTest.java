@@ -17,13 +17,11 @@ final class MongoStoreTest extends LeaseStoreKit {
     return StoreUnderTest.at(
             server.port(), (port, timeout) -> MongoStores.open(server.url(port, database), timeout))
         .deletedBy(name -> MongoStores.delete(server.url(server.port(), database), name.value()))
-        .damagedBy(
-            name -> {
-              Document key = new Document("_id", name.value());
-              var unused =
-                  MongoStores.edit(
-                      server.url(server.port(), database), it -> it.replaceOne(key, key));
-            })
+        .damagedBy(name -> {
+          Document key = new Document("_id", name.value());
+          var unused =
+              MongoStores.edit(server.url(server.port(), database), it -> it.replaceOne(key, key));
+        })
         .rotatedBy(
             () -> server.rotate(database),
             file ->

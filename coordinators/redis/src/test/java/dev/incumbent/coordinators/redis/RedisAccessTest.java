@@ -82,10 +82,9 @@ final class RedisAccessTest {
         Queue<ElectionName> changes = new ConcurrentLinkedQueue<>();
         store.onChange(changes::add);
         AtomicLong version = new AtomicLong();
-        Await.until(
-            () ->
-                store.compareAndSet(ORDERS, version.get(), record(version.incrementAndGet()))
-                    && changes.contains(ORDERS));
+        Await.until(() ->
+            store.compareAndSet(ORDERS, version.get(), record(version.incrementAndGet()))
+                && changes.contains(ORDERS));
         assertThat(store.list("", "", 5)).containsExactly(ORDERS);
         assertThat(server.text("INFO", "keyspace")).contains("db2:keys=3");
       }

@@ -20,12 +20,11 @@ final class ReplaceableServer implements StoreServer {
     return StoreUnderFaults.of(server, Duration.ofSeconds(3))
         .failingOverBy(server::failOver)
         .deletedBy(election -> server.current.call("FLUSHALL"))
-        .restoredBy(
-            election -> {
-              String key = "incumbent:election:" + election.value();
-              Object backup = server.current.call("DUMP", key);
-              return () -> server.current.call("RESTORE", key, 0, backup, "REPLACE");
-            })
+        .restoredBy(election -> {
+          String key = "incumbent:election:" + election.value();
+          Object backup = server.current.call("DUMP", key);
+          return () -> server.current.call("RESTORE", key, 0, backup, "REPLACE");
+        })
         .closedBy(() -> server.current.close());
   }
 

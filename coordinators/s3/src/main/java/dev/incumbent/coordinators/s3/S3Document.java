@@ -43,11 +43,10 @@ public final class S3Document {
     Map<String, String> fields = new TreeMap<>(values);
     fields.put(WRITE, UUID.randomUUID().toString());
     StringBuilder line = new StringBuilder(kind);
-    fields.forEach(
-        (name, value) -> {
-          String encoded = URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
-          line.append(' ').append(name).append('=').append(encoded);
-        });
+    fields.forEach((name, value) -> {
+      String encoded = URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
+      line.append(' ').append(name).append('=').append(encoded);
+    });
     byte[] header = line.append('\n').toString().getBytes(StandardCharsets.UTF_8);
     byte[] bytes = Arrays.copyOf(header, header.length + content.length);
     System.arraycopy(content, 0, bytes, header.length, content.length);

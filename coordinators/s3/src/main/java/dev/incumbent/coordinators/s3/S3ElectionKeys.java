@@ -34,7 +34,8 @@ record S3ElectionKeys(String prefix) {
 
   /** Whether the key is truncated, so that only the record contains the full name. */
   boolean isHashed(String key) {
-    return key.substring(prefix.length()).matches(".{" + MAX_READABLE + "}" + HASHED + "[0-9a-f]{64}");
+    return key.substring(prefix.length())
+        .matches(".{" + MAX_READABLE + "}" + HASHED + "[0-9a-f]{64}");
   }
 
   /** Returns the name of a key that is not hashed; empty if no election has this key. */

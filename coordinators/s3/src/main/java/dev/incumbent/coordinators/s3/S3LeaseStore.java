@@ -67,7 +67,9 @@ final class S3LeaseStore implements LeaseStore {
   private final S3Conditions conditions;
   private final StoredClusterId id;
 
-  /** Whether the id was last read from a replica: its own object, or a record if that is missing. */
+  /**
+   * Whether the id was last read from a replica: its own object, or a record if that is missing.
+   */
   private volatile boolean isReplica;
 
   /** Does not contact the server. */
@@ -155,16 +157,18 @@ final class S3LeaseStore implements LeaseStore {
           bucket.uriOf(keys.prefix())
               + " is a replica from another bucket, so this one would elect a second leader. Use"
               + " the source bucket. If no client uses that any more, download its object "
-              + idKey + " and upload it here");
+              + idKey
+              + " and upload it here");
     }
   }
 
   /** Replication copies only new writes, so a replica can have the records without the id. */
   private Optional<String> idOfRecords(Supplier<Duration> timeLeft) {
-    Optional<Found> any = bucket.list(keys.prefix(), timeLeft).stream()
-        .filter(it -> keys.isHashed(it.key()) || keys.nameOf(it.key()).isPresent())
-        .findFirst()
-        .flatMap(it -> get(it.key(), timeLeft, S3LeaseStore::parse));
+    Optional<Found> any =
+        bucket.list(keys.prefix(), timeLeft).stream()
+            .filter(it -> keys.isHashed(it.key()) || keys.nameOf(it.key()).isPresent())
+            .findFirst()
+            .flatMap(it -> get(it.key(), timeLeft, S3LeaseStore::parse));
     isReplica = any.filter(Found::isReplica).isPresent();
     return any.map(Found::cluster);
   }

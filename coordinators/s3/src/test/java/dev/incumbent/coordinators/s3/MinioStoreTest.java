@@ -84,12 +84,11 @@ final class MinioStoreTest extends LeaseStoreKit {
             .build();
     SignedRequest signed =
         AwsV4HttpSigner.create()
-            .sign(
-                it ->
-                    it.request(unsigned)
-                        .identity(AwsBasicCredentials.create("candidate", S3Server.SECRET))
-                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
-                        .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"));
+            .sign(it ->
+                it.request(unsigned)
+                    .identity(AwsBasicCredentials.create("candidate", S3Server.SECRET))
+                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                    .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"));
     StringBuilder head = new StringBuilder("PUT " + put.getRawPath() + " HTTP/1.1\r\n");
     signed
         .request()

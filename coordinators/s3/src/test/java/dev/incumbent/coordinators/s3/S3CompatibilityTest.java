@@ -94,12 +94,11 @@ final class S3CompatibilityTest {
     quirk.set(collides);
     assertThatThrownBy(() -> advance(ORDERS, 0)).isExactlyInstanceOf(UnavailableException.class);
     AtomicInteger probes = new AtomicInteger();
-    quirk.set(
-        (head, server) ->
-            (head.startsWith("PUT") && probes.incrementAndGet() % 2 == 1
-                    ? collides
-                    : S3Quirks.ignores("If-"))
-                .respond(head, server));
+    quirk.set((head, server) ->
+        (head.startsWith("PUT") && probes.incrementAndGet() % 2 == 1
+                ? collides
+                : S3Quirks.ignores("If-"))
+            .respond(head, server));
     assertThatThrownBy(() -> advance(ORDERS, 0)).hasMessageContaining("ignores");
     assertThat(puts("orders")).isEmpty();
   }
@@ -132,10 +131,9 @@ final class S3CompatibilityTest {
   @Test
   void neverDropsTheQuotesIfTheServerThenIgnoresTheEtag() {
     assertThat(advance(ORDERS, 0)).isTrue();
-    quirk.set(
-        (head, server) ->
-            S3Quirks.REJECTS_QUOTED_ETAGS.respond(
-                head, () -> S3Quirks.ignores("If-Match").respond(head, server)));
+    quirk.set((head, server) ->
+        S3Quirks.REJECTS_QUOTED_ETAGS.respond(
+            head, () -> S3Quirks.ignores("If-Match").respond(head, server)));
     assertThatThrownBy(() -> advance(ORDERS, 1)).hasMessageContaining("ignores If-Match");
   }
 

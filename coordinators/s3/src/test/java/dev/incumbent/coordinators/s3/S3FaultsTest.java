@@ -18,12 +18,11 @@ final class S3FaultsTest extends StoreFaultsKit {
     SeaweedServer server = SeaweedServer.shared();
     return StoreUnderFaults.of(server, Duration.ofSeconds(6))
         .deletedBy(election -> server.delete(S3Stores.key("incumbent", election)))
-        .restoredBy(
-            election -> {
-              String key = S3Stores.key("incumbent", election);
-              byte[] backup = server.get(key);
-              return () -> server.put(key, backup);
-            })
+        .restoredBy(election -> {
+          String key = S3Stores.key("incumbent", election);
+          byte[] backup = server.get(key);
+          return () -> server.put(key, backup);
+        })
         .patience(Duration.ofMinutes(2));
   }
 }

@@ -31,8 +31,7 @@ final class S3ReplicaTest {
     try (RequestProxy proxy = new RequestProxy(SeaweedServer.shared().port(), marks);
         S3LeaseStore store =
             S3Stores.open(
-                SeaweedServer.url("candidate", proxy.port(), prefix),
-                Duration.ofSeconds(60))) {
+                SeaweedServer.url("candidate", proxy.port(), prefix), Duration.ofSeconds(60))) {
       assertThat(write(store, ORDERS, 0)).isTrue();
       assertThat(write(store, ORDERS, 1)).isTrue();
 

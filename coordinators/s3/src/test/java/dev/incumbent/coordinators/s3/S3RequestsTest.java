@@ -54,16 +54,15 @@ final class S3RequestsTest {
 
   private void abandonAnUpload() {
     AtomicBoolean started = new AtomicBoolean();
-    assertThatThrownBy(
-            () ->
-                requests.send(
-                    "PUT",
-                    LARGE,
-                    () -> started.get() ? Duration.ZERO : Duration.ofMinutes(1),
-                    timeout -> {
-                      started.set(true);
-                      return reply.join();
-                    }))
+    assertThatThrownBy(() ->
+            requests.send(
+                "PUT",
+                LARGE,
+                () -> started.get() ? Duration.ZERO : Duration.ofMinutes(1),
+                timeout -> {
+                  started.set(true);
+                  return reply.join();
+                }))
         .isInstanceOf(OutcomeUnknownException.class);
   }
 

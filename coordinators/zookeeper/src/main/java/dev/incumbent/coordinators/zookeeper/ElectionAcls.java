@@ -38,16 +38,14 @@ final class ElectionAcls {
   CompletableFuture<Code> write(
       SessionRequests requests, String election, Function<List<ACL>, List<Op>> operations) {
     return current(requests)
-        .thenCompose(
-            acl ->
-                acl.write(entries -> requests.all(operations.apply(entries)))
-                    .thenApply(
-                        code -> {
-                          if (code == Code.OK) {
-                            written(requests, election, acl.source());
-                          }
-                          return code;
-                        }));
+        .thenCompose(acl ->
+            acl.write(entries -> requests.all(operations.apply(entries)))
+                .thenApply(code -> {
+                  if (code == Code.OK) {
+                    written(requests, election, acl.source());
+                  }
+                  return code;
+                }));
   }
 
   private CompletableFuture<InheritedAcl> current(SessionRequests requests) {
@@ -78,18 +76,16 @@ final class ElectionAcls {
   private CompletableFuture<Boolean> update(SessionRequests requests, String election) {
     return requests
         .node(election)
-        .thenCompose(
-            node ->
-                node.filter(it -> own.contains(election, it)).isEmpty()
-                    ? CompletableFuture.completedFuture(true)
-                    : copyTo(requests, election)
-                        .thenCompose(
-                            done -> forEachChild(requests, election, it -> copyTo(requests, it))))
-        .exceptionallyCompose(
-            e ->
-                e.getCause() instanceof NoAuthException
-                    ? CompletableFuture.completedFuture(true)
-                    : CompletableFuture.failedFuture(e));
+        .thenCompose(node ->
+            node.filter(it -> own.contains(election, it)).isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : copyTo(requests, election)
+                    .thenCompose(
+                        done -> forEachChild(requests, election, it -> copyTo(requests, it))))
+        .exceptionallyCompose(e ->
+            e.getCause() instanceof NoAuthException
+                ? CompletableFuture.completedFuture(true)
+                : CompletableFuture.failedFuture(e));
   }
 
   /** Reads the root again, so that a slow update does not undo a later change. */
@@ -103,13 +99,12 @@ final class ElectionAcls {
       SessionRequests requests, String parent, Function<String, CompletableFuture<Boolean>> step) {
     return requests
         .children(parent)
-        .thenCompose(
-            found -> {
-              CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
-              for (String child : found.map(SessionRequests.Children::names).orElse(List.of())) {
-                all = all.thenCompose(done -> step.apply(parent + "/" + child));
-              }
-              return all;
-            });
+        .thenCompose(found -> {
+          CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+          for (String child : found.map(SessionRequests.Children::names).orElse(List.of())) {
+            all = all.thenCompose(done -> step.apply(parent + "/" + child));
+          }
+          return all;
+        });
   }
 }

@@ -43,17 +43,16 @@ final class ElectionList {
     }
     return requests
         .children(root)
-        .thenApply(
-            nodes -> {
-              List<ElectionName> names =
-                  nodes.map(SessionRequests.Children::names).orElse(List.of()).stream()
-                      .flatMap(node -> ElectionNodes.decode(node).stream())
-                      .sorted()
-                      .toList();
-              // The names may be newer than the stat. That only causes one extra fetch.
-              known = new Known(made, changed, names);
-              return names;
-            });
+        .thenApply(nodes -> {
+          List<ElectionName> names =
+              nodes.map(SessionRequests.Children::names).orElse(List.of()).stream()
+                  .flatMap(node -> ElectionNodes.decode(node).stream())
+                  .sorted()
+                  .toList();
+          // The names may be newer than the stat. That only causes one extra fetch.
+          known = new Known(made, changed, names);
+          return names;
+        });
   }
 
   static List<ElectionName> page(List<ElectionName> names, String prefix, String after, int limit) {

@@ -21,16 +21,15 @@ final class ElectionNodes {
     }
     StringBuilder node = new StringBuilder();
     name.codePoints()
-        .forEach(
-            c -> {
-              if (isAllowed(c)) {
-                node.appendCodePoint(c);
-              } else {
-                for (byte one : Character.toString(c).getBytes(StandardCharsets.UTF_8)) {
-                  node.append(String.format("%%%02X", one));
-                }
-              }
-            });
+        .forEach(c -> {
+          if (isAllowed(c)) {
+            node.appendCodePoint(c);
+          } else {
+            for (byte one : Character.toString(c).getBytes(StandardCharsets.UTF_8)) {
+              node.append(String.format("%%%02X", one));
+            }
+          }
+        });
     return node.toString();
   }
 

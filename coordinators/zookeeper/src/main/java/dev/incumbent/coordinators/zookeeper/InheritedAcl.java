@@ -106,11 +106,10 @@ public final class InheritedAcl {
     }
     return request
         .apply(entries())
-        .thenCompose(
-            code ->
-                code == Code.INVALIDACL
-                    ? request.apply(withoutCreator())
-                    : CompletableFuture.completedFuture(code));
+        .thenCompose(code ->
+            code == Code.INVALIDACL
+                ? request.apply(withoutCreator())
+                : CompletableFuture.completedFuture(code));
   }
 
   List<ACL> source() {
@@ -126,13 +125,12 @@ public final class InheritedAcl {
     SessionRequests requests = new SessionRequests(session);
     return requests
         .acl(node)
-        .thenCompose(
-            found ->
-                found
-                    .filter(it -> !it.isEmpty())
-                    .flatMap(this::findReplacement)
-                    .map(acl -> requests.setAcl(node, acl))
-                    .orElseGet(() -> CompletableFuture.completedFuture(Code.OK)));
+        .thenCompose(found ->
+            found
+                .filter(it -> !it.isEmpty())
+                .flatMap(this::findReplacement)
+                .map(acl -> requests.setAcl(node, acl))
+                .orElseGet(() -> CompletableFuture.completedFuture(Code.OK)));
   }
 
   private Optional<List<ACL>> findReplacement(List<ACL> found) {

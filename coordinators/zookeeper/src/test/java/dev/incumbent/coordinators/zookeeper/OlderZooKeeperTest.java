@@ -28,10 +28,9 @@ final class OlderZooKeeperTest {
       ZooKeeperProcess old = ZooKeeperProcess.server("3.5.10", directory, port, "");
       try (old) {
         store.onChange(changed -> {});
-        Await.until(
-            () ->
-                catchThrowable(() -> store.read(ORDERS)) instanceof StoreDeniedException denied
-                    && denied.getMessage().contains("older than ZooKeeper 3.6"));
+        Await.until(() ->
+            catchThrowable(() -> store.read(ORDERS)) instanceof StoreDeniedException denied
+                && denied.getMessage().contains("older than ZooKeeper 3.6"));
       }
       ZooKeeperProcess upgraded = ZooKeeperProcess.server("3.6.4", directory, port, "");
       try (upgraded) {

@@ -31,15 +31,14 @@ final class ZooKeeperStoreTest extends LeaseStoreKit {
     return StoreUnderTest.at(
             server.port(), (port, call) -> ZooKeeperServer.open(server.url(port) + path, call))
         .deletedBy(election -> server.delete("/incumbent" + path, election))
-        .damagedBy(
-            election -> {
-              String node = "/incumbent" + path + "/" + ElectionNodes.encode(election);
-              try (Nodes nodes = new Nodes(server.port())) {
-                nodes.delete(node);
-                nodes.make(node, "");
-                nodes.make(node + "/1", "foreign");
-              }
-            })
+        .damagedBy(election -> {
+          String node = "/incumbent" + path + "/" + ElectionNodes.encode(election);
+          try (Nodes nodes = new Nodes(server.port())) {
+            nodes.delete(node);
+            nodes.make(node, "");
+            nodes.make(node + "/1", "foreign");
+          }
+        })
         .rotatedBy(
             () -> rotate(path, password),
             file ->

@@ -84,12 +84,11 @@ public final class Heartbeats {
   public OptionalLong ageMillis(RecordState state) {
     return watchOf(state)
         .map(HeartbeatWatch::ageMillis)
-        .orElseGet(
-            () ->
-                state.quiescentHint().stream()
-                    .flatMapToLong(it -> own.confirmedNanos(it).stream())
-                    .map(it -> (step.nanos() - it) / 1_000_000)
-                    .findFirst());
+        .orElseGet(() ->
+            state.quiescentHint().stream()
+                .flatMapToLong(it -> own.confirmedNanos(it).stream())
+                .map(it -> (step.nanos() - it) / 1_000_000)
+                .findFirst());
   }
 
   /** False if the record alone would make another session's live lease look overdue. */

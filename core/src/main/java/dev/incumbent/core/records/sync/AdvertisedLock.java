@@ -152,12 +152,11 @@ public final class AdvertisedLock {
     if (!isWanted(campaigns)) {
       return Optional.empty();
     }
-    unloggedReason.ifPresent(
-        reason ->
-            step.warn(
-                "Fast failover is not available: "
-                    + reason
-                    + ". If this process crashes, it is replaced when its lease ends."));
+    unloggedReason.ifPresent(reason ->
+        step.warn(
+            "Fast failover is not available: "
+                + reason
+                + ". If this process crashes, it is replaced when its lease ends."));
     unloggedReason = Optional.empty();
     return key.stream().filter(it -> isAdvertised()).mapToObj(Long::toHexString).findFirst();
   }

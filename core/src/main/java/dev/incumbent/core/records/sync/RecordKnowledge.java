@@ -119,9 +119,8 @@ final class RecordKnowledge {
   Optional<KnownRecord> known() {
     return undone.isEmpty()
         ? known
-        : known.map(
-            it ->
-                new KnownRecord(it.version(), healed(it.state(), undone.get()), it.eventNumber()));
+        : known.map(it ->
+            new KnownRecord(it.version(), healed(it.state(), undone.get()), it.eventNumber()));
   }
 
   /** Whether the known record is the result of a call that started at that event or later. */
@@ -395,12 +394,11 @@ final class RecordKnowledge {
   void wasNotWritten() {
     staleReads
         .endTest()
-        .ifPresent(
-            before -> {
-              newestBeforeDoubt = Optional.empty();
-              known = Optional.of(before.known());
-              deadlines = before.deadlines();
-            });
+        .ifPresent(before -> {
+          newestBeforeDoubt = Optional.empty();
+          known = Optional.of(before.known());
+          deadlines = before.deadlines();
+        });
   }
 
   void checkInvariants() {

@@ -44,47 +44,43 @@ class ShedLockFencingTest {
   void checksAWriteThatIsFlushedAtTheCommit() {
     application
         .withUserConfiguration(Ordered.class)
-        .run(
-            context -> {
-              Jobs jobs = context.getBean(Jobs.class);
-              assertThatThrownBy(() -> jobs.run(() -> jobs.writeAtCommit(1) && overtake(jobs)))
-                  .isInstanceOf(StaleTokenException.class);
-              assertThat(jobs.numbers()).containsExactly(2L);
-            });
+        .run(context -> {
+          Jobs jobs = context.getBean(Jobs.class);
+          assertThatThrownBy(() -> jobs.run(() -> jobs.writeAtCommit(1) && overtake(jobs)))
+              .isInstanceOf(StaleTokenException.class);
+          assertThat(jobs.numbers()).containsExactly(2L);
+        });
   }
 
   @Test
   void aReplicaThatDoesNotGetTheLockClaimsNothing() {
     application
         .withUserConfiguration(Ordered.class)
-        .run(
-            context -> {
-              Jobs jobs = context.getBean(Jobs.class);
-              jobs.run(() -> jobs.write(1) && rivalWrites(jobs) && jobs.write(3));
-              assertThat(jobs.numbers()).containsExactly(1L, 3L);
-            });
+        .run(context -> {
+          Jobs jobs = context.getBean(Jobs.class);
+          jobs.run(() -> jobs.write(1) && rivalWrites(jobs) && jobs.write(3));
+          assertThat(jobs.numbers()).containsExactly(1L, 3L);
+        });
   }
 
   @Test
   void commitsAnOverrunWithoutARival() {
     application
         .withUserConfiguration(Ordered.class)
-        .run(
-            context -> {
-              Jobs jobs = context.getBean(Jobs.class);
-              jobs.run(() -> elsewhere(jobs::expireLock) && jobs.write(1));
-              assertThat(jobs.numbers()).containsExactly(1L);
-            });
+        .run(context -> {
+          Jobs jobs = context.getBean(Jobs.class);
+          jobs.run(() -> elsewhere(jobs::expireLock) && jobs.write(1));
+          assertThat(jobs.numbers()).containsExactly(1L);
+        });
   }
 
   @Test
   void failsIfTheLockDoesNotComeFirst() {
     application
         .withUserConfiguration(Unordered.class)
-        .run(
-            context ->
-                assertThatThrownBy(() -> context.getBean(Jobs.class).run(() -> true))
-                    .hasMessageContaining("The task is not locked"));
+        .run(context ->
+            assertThatThrownBy(() -> context.getBean(Jobs.class).run(() -> true))
+                .hasMessageContaining("The task is not locked"));
   }
 
   private static boolean overtake(Jobs jobs) throws Exception {
@@ -92,11 +88,10 @@ class ShedLockFencingTest {
   }
 
   private static boolean rivalWrites(Jobs jobs) throws Exception {
-    return elsewhere(
-        () -> {
-          jobs.run(() -> jobs.write(2));
-          return true;
-        });
+    return elsewhere(() -> {
+      jobs.run(() -> jobs.write(2));
+      return true;
+    });
   }
 
   @EnableSchedulerLock(defaultLockAtMostFor = "10m", order = 0)

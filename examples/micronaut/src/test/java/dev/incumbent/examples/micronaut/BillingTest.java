@@ -87,12 +87,11 @@ class BillingTest {
   }
 
   private boolean readReports() {
-    return reports.executeRead(
-        status -> {
-          try (Statement statement = status.getConnection().createStatement()) {
-            return statement.execute("SELECT 1");
-          }
-        });
+    return reports.executeRead(status -> {
+      try (Statement statement = status.getConnection().createStatement()) {
+        return statement.execute("SELECT 1");
+      }
+    });
   }
 
   @Test

@@ -44,13 +44,12 @@ public class DevModeTest {
   @RegisterExtension
   static final QuarkusDevModeTest DEV_MODE =
       new QuarkusDevModeTest()
-          .withApplicationRoot(
-              root ->
-                  root.addClasses(Start.class)
-                      .addClasses(HeartbeatService.class, InvoiceJob.class, Orders.class)
-                      .addClasses(Heartbeat.class, Invoice.class, Payment.class)
-                      .addAsResource(
-                          new StringAsset(PROPERTIES.formatted(PORT)), "application.properties"));
+          .withApplicationRoot(root ->
+              root.addClasses(Start.class)
+                  .addClasses(HeartbeatService.class, InvoiceJob.class, Orders.class)
+                  .addClasses(Heartbeat.class, Invoice.class, Payment.class)
+                  .addAsResource(
+                      new StringAsset(PROPERTIES.formatted(PORT)), "application.properties"));
 
   @Test
   void leavesNoCandidateBehindAfterAReloadOrAFailedStart() throws Exception {

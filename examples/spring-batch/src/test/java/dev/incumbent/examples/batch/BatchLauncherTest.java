@@ -82,11 +82,10 @@ class BatchLauncherTest {
           WHEN (NEW.state = 'succeeded' AND NEW.attempts = 1) EXECUTE FUNCTION stall()
         """);
     jobs.runNow("billing");
-    Await.until(
-        () ->
-            !outside
-                .queryForList("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
-                .isEmpty());
+    Await.until(() ->
+        !outside
+            .queryForList("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+            .isEmpty());
     wakeUps.add(coordinator.pause(ELECTION));
 
     start("b", 0);

@@ -191,12 +191,11 @@ public final class FileFence implements ContentFence {
   }
 
   private void closeAppenders(Predicate<GrantId> which) {
-    appenders.forEach(
-        (key, appender) -> {
-          if (which.test(key.grant())) {
-            appender.close();
-            appenders.remove(key);
-          }
-        });
+    appenders.forEach((key, appender) -> {
+      if (which.test(key.grant())) {
+        appender.close();
+        appenders.remove(key);
+      }
+    });
   }
 }

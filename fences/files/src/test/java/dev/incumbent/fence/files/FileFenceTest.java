@@ -84,10 +84,9 @@ class FileFenceTest {
 
     assertThat(regularFiles())
         .hasSize(2)
-        .allSatisfy(
-            file ->
-                assertThat(Files.getLastModifiedTime(file).toInstant())
-                    .isAfter(old.toInstant().plus(Duration.ofDays(7))));
+        .allSatisfy(file ->
+            assertThat(Files.getLastModifiedTime(file).toInstant())
+                .isAfter(old.toInstant().plus(Duration.ofDays(7))));
     assertThat(fence.findState().orElseThrow().space()).isEqualTo(SPACE);
   }
 
@@ -111,17 +110,16 @@ class FileFenceTest {
   void aWriteErrorThatAPrintWriterHidesKeepsTheOldFile() throws IOException {
     five.replace("report", bytes("old"));
 
-    assertThatThrownBy(
-            () ->
-                five.replace(
-                    "report",
-                    out -> {
-                      out.write(bytes("first half"));
-                      out.close();
-                      PrintWriter hiding = new PrintWriter(out, false, UTF_8);
-                      hiding.print("second half");
-                      hiding.flush();
-                    }))
+    assertThatThrownBy(() ->
+            five.replace(
+                "report",
+                out -> {
+                  out.write(bytes("first half"));
+                  out.close();
+                  PrintWriter hiding = new PrintWriter(out, false, UTF_8);
+                  hiding.print("second half");
+                  hiding.flush();
+                }))
         .isInstanceOf(IOException.class);
 
     assertThat(root.resolve("report")).hasContent("old");
@@ -345,8 +343,7 @@ class FileFenceTest {
             "/mnt/my shared", "ext4",
             "/data/hidden/reports", "cifs",
             "/data/local/reports", "tmpfs")
-        .forEach(
-            (path, type) ->
-                assertThat(LocalFiles.mountedType(Path.of(path), table)).as(path).contains(type));
+        .forEach((path, type) ->
+            assertThat(LocalFiles.mountedType(Path.of(path), table)).as(path).contains(type));
   }
 }

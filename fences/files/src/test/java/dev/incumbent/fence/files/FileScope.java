@@ -59,9 +59,8 @@ final class FileScope {
         .endsStaleLeaderships(
             (leader, effect, callback) -> write(fence.as(leader), effect, callback))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints(
-            (leader, effect, callback) ->
-                write(fence.as(WriterIdentity.of(leader)), effect, callback))
+        .writesLastCheckpoints((leader, effect, callback) ->
+            write(fence.as(WriterIdentity.of(leader)), effect, callback))
         .misconfiguredBy(() -> FileFence.of(directory.root().resolve("missing")))
         .splitWrites(this::checkThenWrite)
         .lostBy(() -> Files.delete(LocalFiles.list(directory.heads()).get(0)))
@@ -100,11 +99,10 @@ final class FileScope {
           }
         };
     FutureTask<Boolean> task =
-        new FutureTask<>(
-            () -> {
-              write(observed(writer, pause), effect);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          write(observed(writer, pause), effect);
+          return true;
+        });
     Thread thread = new Thread(task);
     thread.setDaemon(true);
     thread.start();

@@ -164,74 +164,62 @@ final class FileService implements AutoCloseable {
   FenceUnderTest underTest() {
     return withLeaderChecks()
         .splitWrites((claim, effect) -> write("/split", claim, effect))
-        .refusesWithoutToken(
-            (claim, effect) -> {
-              HttpResponse<String> response =
-                  CLIENT.send(post("/fenced", effect, new byte[1]), BodyHandlers.ofString());
-              assertThat(response.statusCode()).isEqualTo(400);
-              throw FencingResult.parse(
-                      response.headers().firstValue(FencingResult.NAME).orElseThrow())
-                  .toException();
-            })
+        .refusesWithoutToken((claim, effect) -> {
+          HttpResponse<String> response =
+              CLIENT.send(post("/fenced", effect, new byte[1]), BodyHandlers.ofString());
+          assertThat(response.statusCode()).isEqualTo(400);
+          throw FencingResult.parse(response.headers().firstValue(FencingResult.NAME).orElseThrow())
+              .toException();
+        })
         .losesWriteReplies(
             (claim, effect) -> {
               dropsReply.set(true);
               write("/fenced", claim, effect);
             },
             this::count)
-        .losesClaimReplies(
-            () -> {
-              dropsReply.set(true);
-              return fence;
-            })
-        .obstructedBy(
-            () -> {
-              gate = new CompletableFuture<>();
-              return () -> gate.complete(true);
-            })
-        .lostBy(
-            () ->
-                Files.move(
-                    root.resolve(".incumbent"), root.resolveSibling(root.getFileName() + "-lost")))
-        .clearedBy(
-            () -> {
-              for (String effect : effects()) {
-                Files.delete(root.resolve(effect));
-              }
-            })
+        .losesClaimReplies(() -> {
+          dropsReply.set(true);
+          return fence;
+        })
+        .obstructedBy(() -> {
+          gate = new CompletableFuture<>();
+          return () -> gate.complete(true);
+        })
+        .lostBy(() ->
+            Files.move(
+                root.resolve(".incumbent"), root.resolveSibling(root.getFileName() + "-lost")))
+        .clearedBy(() -> {
+          for (String effect : effects()) {
+            Files.delete(root.resolve(effect));
+          }
+        })
         .closedBy(this::close);
   }
 
   private FenceUnderTest withLeaderChecks() {
     return FenceUnderTest.of(
             SPACE, () -> fence, (claim, effect) -> write("/fenced", claim, effect), this::effects)
-        .endsStaleLeaderships(
-            (leader, effect, callback) ->
-                fence.send(leader, post("/fenced", effect, new byte[1]), BodyHandlers.discarding()))
+        .endsStaleLeaderships((leader, effect, callback) ->
+            fence.send(leader, post("/fenced", effect, new byte[1]), BodyHandlers.discarding()))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints(
-            (leader, effect, callback) ->
-                fence.send(
-                    WriterIdentity.of(leader),
-                    post("/fenced", effect, new byte[1]),
-                    BodyHandlers.discarding()))
-        .waitsForSlowWrites(
-            (claim, effect) -> {
-              gate =
-                  new CompletableFuture<Boolean>()
-                      .completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
-              write("/fenced", claim, effect);
-            })
-        .abandonsUnansweredWrites(
-            (claim, effect) -> {
-              gate = new CompletableFuture<>();
-              write("/fenced", claim, effect);
-            })
-        .misconfiguredBy(
-            () -> {
-              route("/private", exchange -> new FencingResponse(401, Map.of(), ""));
-              return HttpFence.of(CLIENT, uri("/private"));
-            });
+        .writesLastCheckpoints((leader, effect, callback) ->
+            fence.send(
+                WriterIdentity.of(leader),
+                post("/fenced", effect, new byte[1]),
+                BodyHandlers.discarding()))
+        .waitsForSlowWrites((claim, effect) -> {
+          gate =
+              new CompletableFuture<Boolean>().completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
+          write("/fenced", claim, effect);
+        })
+        .abandonsUnansweredWrites((claim, effect) -> {
+          gate = new CompletableFuture<>();
+          write("/fenced", claim, effect);
+        })
+        .misconfiguredBy(() -> {
+          route("/private", exchange -> new FencingResponse(401, Map.of(), ""));
+          return HttpFence.of(CLIENT, uri("/private"));
+        });
   }
 
   long count(String effect) {

@@ -40,10 +40,9 @@ final class HttpFenceCredentialsTest {
   void passesOnOtherFailuresOfTheCredentials() {
     var failure = new IllegalArgumentException("the vault has no such path");
     HttpFence failing =
-        fence.authenticatedBy(
-            it -> {
-              throw failure;
-            });
+        fence.authenticatedBy(it -> {
+          throw failure;
+        });
 
     assertThatThrownBy(failing::rehearse).isSameAs(failure);
   }

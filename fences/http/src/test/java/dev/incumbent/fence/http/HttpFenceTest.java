@@ -84,10 +84,8 @@ final class HttpFenceTest {
             RejectedException.class,
             429,
             UnavailableException.class)
-        .forEach(
-            (status, type) ->
-                assertThatThrownBy(() -> answering(status).claim(TestClaims.of(1)))
-                    .isInstanceOf(type));
+        .forEach((status, type) ->
+            assertThatThrownBy(() -> answering(status).claim(TestClaims.of(1))).isInstanceOf(type));
   }
 
   @Test
@@ -233,10 +231,9 @@ final class HttpFenceTest {
   void aRejectionIsNotPassedToTheBodyHandler(@TempDir Path downloads) throws Exception {
     service.fence.claim(TestClaims.of(2));
     HttpRequest request = service.post("/fenced", "x", new byte[0]);
-    assertThatThrownBy(
-            () ->
-                service.fence.send(
-                    writer(1), request, BodyHandlers.ofFile(downloads.resolve("report"))))
+    assertThatThrownBy(() ->
+            service.fence.send(
+                writer(1), request, BodyHandlers.ofFile(downloads.resolve("report"))))
         .isInstanceOf(StaleTokenException.class);
     assertThat(downloads).isEmptyDirectory();
   }

@@ -18,12 +18,16 @@ final class ChangedRows {
 
   static boolean areCertain(List<String> commands, Statement statement, @Nullable Object result)
       throws SQLException {
-    boolean hasRows = switch (result) {
-case Number count -> count.longValue() > 0;
-case int[] counts -> Arrays.stream(counts).anyMatch(it -> it > 0 || (it < 0 && inserts(commands)));
-case long[] counts -> Arrays.stream(counts).anyMatch(it -> it > 0 || (it < 0 && inserts(commands)));
-case null, default -> Boolean.FALSE.equals(result) ? statement.getUpdateCount() > 0 : inserts(commands);
-};
+    boolean hasRows =
+        switch (result) {
+          case Number count -> count.longValue() > 0;
+          case int[] counts ->
+              Arrays.stream(counts).anyMatch(it -> it > 0 || (it < 0 && inserts(commands)));
+          case long[] counts ->
+              Arrays.stream(counts).anyMatch(it -> it > 0 || (it < 0 && inserts(commands)));
+          case null, default ->
+              Boolean.FALSE.equals(result) ? statement.getUpdateCount() > 0 : inserts(commands);
+        };
     return hasRows && commands.stream().anyMatch(SqlCommands::isApplicationWrite);
   }
 

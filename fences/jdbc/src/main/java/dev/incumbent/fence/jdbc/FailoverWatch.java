@@ -150,10 +150,9 @@ final class FailoverWatch {
         .filter(it -> grant.equals(it.grant))
         .filter(it -> it.sinceNanos - limitNanos < 0 && it.verifiedNanos - limitNanos < 0)
         .findAny()
-        .map(
-            it ->
-                "A database call has waited for more than %s s, and %s."
-                    .formatted(REPORT_SECONDS, it.describeDoubt()));
+        .map(it ->
+            "A database call has waited for more than %s s, and %s."
+                .formatted(REPORT_SECONDS, it.describeDoubt()));
   }
 
   private boolean hasWork() {

@@ -49,7 +49,8 @@ final class FenceStatements {
                 1000 * EXTRACT(EPOCH FROM CAST(current_setting('idle_in_transaction_session_timeout')
                 AS interval)) AS bigint), 0)) AS text), true);
             END IF;
-          END $incumbent$""");
+          END $incumbent$\
+          """);
 
   /** MySQL has no conditional SIGNAL outside a routine, so an invalid setting raises the error. */
   private static final List<String> MYSQL =
@@ -78,7 +79,8 @@ final class FenceStatements {
           """
           DO $incumbent$ BEGIN
             RAISE 'The transaction is not fenced. Roll back.' USING ERRCODE = 'IN002';
-          END $incumbent$""");
+          END $incumbent$\
+          """);
 
   /**
    * A plain rollback would let later writes commit. In autocommit mode the release fails, so that

@@ -41,10 +41,9 @@ public final class JtaSuspension implements AutoCloseable {
   /** Returns the calling thread's transaction, or null if it has none. */
   static @Nullable Object findTransaction(DataSource pool) {
     return managers(pool).stream()
-        .flatMap(
-            each ->
-                Stream.of("getTransaction", "getCompositeTransaction")
-                    .flatMap(it -> Stream.ofNullable(ConnectionLoan.call(each, it))))
+        .flatMap(each ->
+            Stream.of("getTransaction", "getCompositeTransaction")
+                .flatMap(it -> Stream.ofNullable(ConnectionLoan.call(each, it))))
         .findFirst()
         .orElse(null);
   }

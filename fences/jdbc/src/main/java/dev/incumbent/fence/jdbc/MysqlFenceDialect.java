@@ -50,22 +50,23 @@ final class MysqlFenceDialect implements FenceDialect {
    */
   private static final String MYSQL_HOLDERS =
       """
-          SELECT /*+ MAX_EXECUTION_TIME(%s) */ DISTINCT STRAIGHT_JOIN session.PROCESSLIST_ID
-            FROM performance_schema.threads AS waiting
-            JOIN performance_schema.data_locks AS asked
-              ON asked.THREAD_ID = waiting.THREAD_ID AND asked.LOCK_TYPE = 'TABLE'
-            JOIN performance_schema.data_lock_waits AS waits
-              ON waits.REQUESTING_ENGINE_TRANSACTION_ID = asked.ENGINE_TRANSACTION_ID
-            JOIN performance_schema.data_locks AS held
-              ON held.ENGINE_LOCK_ID = waits.BLOCKING_ENGINE_LOCK_ID
-            JOIN performance_schema.data_locks AS owned FORCE INDEX (OBJECT_SCHEMA)
-              ON owned.OBJECT_SCHEMA = held.OBJECT_SCHEMA AND owned.OBJECT_NAME = 'incumbent_fence'
-             AND owned.ENGINE_TRANSACTION_ID = held.ENGINE_TRANSACTION_ID
-             AND owned.LOCK_TYPE = 'TABLE'
-            JOIN performance_schema.threads AS session ON session.THREAD_ID = owned.THREAD_ID
-           WHERE waiting.PROCESSLIST_ID = ?
-             AND held.LOCK_STATUS = 'GRANTED' AND held.OBJECT_NAME = 'incumbent_fence'
-             AND (SELECT token FROM {table} WHERE scope = ?) < ?"""
+      SELECT /*+ MAX_EXECUTION_TIME(%s) */ DISTINCT STRAIGHT_JOIN session.PROCESSLIST_ID
+        FROM performance_schema.threads AS waiting
+        JOIN performance_schema.data_locks AS asked
+          ON asked.THREAD_ID = waiting.THREAD_ID AND asked.LOCK_TYPE = 'TABLE'
+        JOIN performance_schema.data_lock_waits AS waits
+          ON waits.REQUESTING_ENGINE_TRANSACTION_ID = asked.ENGINE_TRANSACTION_ID
+        JOIN performance_schema.data_locks AS held
+          ON held.ENGINE_LOCK_ID = waits.BLOCKING_ENGINE_LOCK_ID
+        JOIN performance_schema.data_locks AS owned FORCE INDEX (OBJECT_SCHEMA)
+          ON owned.OBJECT_SCHEMA = held.OBJECT_SCHEMA AND owned.OBJECT_NAME = 'incumbent_fence'
+         AND owned.ENGINE_TRANSACTION_ID = held.ENGINE_TRANSACTION_ID
+         AND owned.LOCK_TYPE = 'TABLE'
+        JOIN performance_schema.threads AS session ON session.THREAD_ID = owned.THREAD_ID
+       WHERE waiting.PROCESSLIST_ID = ?
+         AND held.LOCK_STATUS = 'GRANTED' AND held.OBJECT_NAME = 'incumbent_fence'
+         AND (SELECT token FROM {table} WHERE scope = ?) < ?\
+      """
           .formatted(HolderEviction.SEARCH_MILLIS);
 
   /**
@@ -74,17 +75,18 @@ final class MysqlFenceDialect implements FenceDialect {
    */
   private static final String MARIADB_HOLDERS =
       """
-          SELECT DISTINCT holder.trx_mysql_thread_id
-            FROM information_schema.INNODB_TRX AS waiting
-            JOIN information_schema.INNODB_LOCK_WAITS AS waits
-              ON waits.requesting_trx_id = waiting.trx_id
-            JOIN information_schema.INNODB_LOCKS AS held ON held.lock_id = waits.blocking_lock_id
-            JOIN information_schema.INNODB_TRX AS holder ON holder.trx_id = waits.blocking_trx_id
-           WHERE waiting.trx_mysql_thread_id = ? AND waits.blocking_trx_id <> 0
-             AND held.lock_table RLIKE '[.][`"]*incumbent_fence[`"]*$'
-             AND waits.blocking_lock_id NOT IN
-                 (SELECT requested_lock_id FROM information_schema.INNODB_LOCK_WAITS)
-             AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
+      SELECT DISTINCT holder.trx_mysql_thread_id
+        FROM information_schema.INNODB_TRX AS waiting
+        JOIN information_schema.INNODB_LOCK_WAITS AS waits
+          ON waits.requesting_trx_id = waiting.trx_id
+        JOIN information_schema.INNODB_LOCKS AS held ON held.lock_id = waits.blocking_lock_id
+        JOIN information_schema.INNODB_TRX AS holder ON holder.trx_id = waits.blocking_trx_id
+       WHERE waiting.trx_mysql_thread_id = ? AND waits.blocking_trx_id <> 0
+         AND held.lock_table RLIKE '[.][`"]*incumbent_fence[`"]*$'
+         AND waits.blocking_lock_id NOT IN
+             (SELECT requested_lock_id FROM information_schema.INNODB_LOCK_WAITS)
+         AND (SELECT token FROM {table} WHERE scope = ?) < ?\
+      """;
 
   /** Fails without the privilege for {@link #MYSQL_HOLDERS}; false if performance_schema is off. */
   private static final String MYSQL_SEES_LOCKS =

@@ -21,11 +21,10 @@ final class ThreadTransactions {
 
   void add(ConnectionTransaction transaction) {
     List<WeakReference<ConnectionTransaction>> own = taken.get();
-    own.removeIf(
-        reference -> {
-          ConnectionTransaction earlier = reference.get();
-          return earlier == null || earlier.isClosed();
-        });
+    own.removeIf(reference -> {
+      ConnectionTransaction earlier = reference.get();
+      return earlier == null || earlier.isClosed();
+    });
     if (own.size() == MAX_TRACKED) {
       own.remove(0);
     }
@@ -55,12 +54,10 @@ final class ThreadTransactions {
     private boolean isCallingListeners() {
       return isReached
           && StackWalker.getInstance()
-              .walk(
-                  all ->
-                      all.anyMatch(
-                          it ->
-                              it.getClassName().equals(SPRING_CALLBACKS)
-                                  && it.getMethodName().startsWith("invokeAfter")));
+              .walk(all ->
+                  all.anyMatch(it ->
+                      it.getClassName().equals(SPRING_CALLBACKS)
+                          && it.getMethodName().startsWith("invokeAfter")));
     }
 
     void noteCall(String method, boolean hasArguments) {

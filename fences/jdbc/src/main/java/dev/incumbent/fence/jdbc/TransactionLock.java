@@ -141,8 +141,7 @@ final class TransactionLock {
       }
     }
     for (ElectionRow row : taken) {
-      var _ =
-          row.fence().hold(watched, /* mayBeReadOnly= */ false, /* isOneStatement= */ true);
+      var _ = row.fence().hold(watched, /* mayBeReadOnly= */ false, /* isOneStatement= */ true);
       row.fence().requireClaimVisible(target);
     }
   }

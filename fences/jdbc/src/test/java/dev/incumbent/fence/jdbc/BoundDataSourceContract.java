@@ -125,11 +125,10 @@ abstract class BoundDataSourceContract {
       TransactionTemplate transactions = new TransactionTemplate(new JdbcTransactionManager(pool));
       Runnable replaced =
           () ->
-              transactions.executeWithoutResult(
-                  status -> {
-                    write(pool, "stale lock");
-                    lock.claim(21);
-                  });
+              transactions.executeWithoutResult(status -> {
+                write(pool, "stale lock");
+                lock.claim(21);
+              });
       assertStale(20, () -> lock.lead(20, Executors.callable(replaced)));
       write(pool, "after");
     }
@@ -191,11 +190,10 @@ abstract class BoundDataSourceContract {
       assertStale(
           10,
           () ->
-              transactions.executeWithoutResult(
-                  status -> {
-                    write(pool, "paused before the commit");
-                    engine.claim(11);
-                  }));
+              transactions.executeWithoutResult(status -> {
+                write(pool, "paused before the commit");
+                engine.claim(11);
+              }));
     }
     assertThat(engine.entries()).containsExactly("committed");
   }
@@ -203,11 +201,10 @@ abstract class BoundDataSourceContract {
   @Test
   final void joinsTheTransactionOfAnotherBindingOfTheSameLeadership() throws Exception {
     TransactionTemplate transactions = new TransactionTemplate(new JdbcTransactionManager(bound));
-    transactions.executeWithoutResult(
-        status -> {
-          write(engine.dataSource().boundTo(leadership), "rolled back");
-          status.setRollbackOnly();
-        });
+    transactions.executeWithoutResult(status -> {
+      write(engine.dataSource().boundTo(leadership), "rolled back");
+      status.setRollbackOnly();
+    });
     engine.claim(11);
     assertStale(10, () -> transactions.executeWithoutResult(status -> write(bound, "stale")));
     assertThat(engine.entries()).isEmpty();

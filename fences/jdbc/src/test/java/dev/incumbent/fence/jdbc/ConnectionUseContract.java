@@ -142,27 +142,23 @@ abstract class ConnectionUseContract {
     inner.setPropagationBehavior(job.value());
     String insert = "INSERT INTO ledger VALUES (?, ?, 5)";
     new TransactionTemplate(manager)
-        .executeWithoutResult(
-            caller -> {
-              jdbc.queryForList("SELECT entry FROM ledger WHERE 1 = 0");
-              lead(
-                  scene,
-                  () -> inner.execute(it -> jdbc.update(insert, scene.ledger().scope(), entry)));
-            });
+        .executeWithoutResult(caller -> {
+          jdbc.queryForList("SELECT entry FROM ledger WHERE 1 = 0");
+          lead(
+              scene, () -> inner.execute(it -> jdbc.update(insert, scene.ledger().scope(), entry)));
+        });
   }
 
   @Test
   final void s3_keepsAnAdoptedTransactionFencedUntilItEnds() throws Exception {
     FencedScene scene = claimed();
-    assertThatThrownBy(
-            () ->
-                transactions(scene)
-                    .executeWithoutResult(
-                        status -> {
-                          insert(scene, "the caller's", 0);
-                          lead(scene, () -> insert(scene, "the leader's", 5));
-                          scene.claim(6);
-                        }))
+    assertThatThrownBy(() ->
+            transactions(scene)
+                .executeWithoutResult(status -> {
+                  insert(scene, "the caller's", 0);
+                  lead(scene, () -> insert(scene, "the leader's", 5));
+                  scene.claim(6);
+                }))
         .isInstanceOf(StaleTokenException.class);
     assertThat(scene.entries()).isEmpty();
   }
@@ -310,9 +306,8 @@ abstract class ConnectionUseContract {
       connection.setAutoCommit(false);
       scene.lead(5, () -> write(scene, connection, "fenced"));
       scene.claim(6);
-      assertThatThrownBy(
-              () ->
-                  scene.lead(5, () -> FencedDataSource.withoutFence(() -> run(connection::commit))))
+      assertThatThrownBy(() ->
+              scene.lead(5, () -> FencedDataSource.withoutFence(() -> run(connection::commit))))
           .isInstanceOf(StaleTokenException.class);
     }
     assertThat(scene.entries()).isEmpty();

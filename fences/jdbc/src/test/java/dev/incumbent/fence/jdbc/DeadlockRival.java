@@ -83,12 +83,11 @@ final class DeadlockRival implements AutoCloseable {
   FutureTask<Boolean> contend(Connection victim) throws SQLException {
     execute(victim, OPENING_UPDATE);
     FutureTask<Boolean> waiting =
-        new FutureTask<>(
-            () -> {
-              awaitVictim();
-              connection.rollback();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          awaitVictim();
+          connection.rollback();
+          return true;
+        });
     new Thread(waiting).start();
     return waiting;
   }

@@ -168,11 +168,10 @@ final class FailoverWatchTest {
     FencedDataSource source = claimed(new DriverManagerDataSource(url));
     Future<Boolean> call = lead(() -> execute(source, "SELECT pg_sleep(35)"));
 
-    Await.until(
-        () -> {
-          assertThat(source.fence().findProblem(Scene.grant(5))).isEmpty();
-          return call.isDone();
-        });
+    Await.until(() -> {
+      assertThat(source.fence().findProblem(Scene.grant(5))).isEmpty();
+      return call.isDone();
+    });
     assertThat(call.get()).isTrue();
   }
 
@@ -212,14 +211,13 @@ final class FailoverWatchTest {
   private void switchPoolerToSecond(PgBouncer pooler) {
     address.leadTo(second.port());
     address.reset();
-    Await.until(
-        () -> {
-          try {
-            return execute(new DriverManagerDataSource(first.url(pooler.port())), "SELECT 1");
-          } catch (SQLException e) {
-            return false;
-          }
-        });
+    Await.until(() -> {
+      try {
+        return execute(new DriverManagerDataSource(first.url(pooler.port())), "SELECT 1");
+      } catch (SQLException e) {
+        return false;
+      }
+    });
   }
 
   private void vanishTo(PostgresServer next) {

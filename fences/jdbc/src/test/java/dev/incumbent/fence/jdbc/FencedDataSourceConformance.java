@@ -20,10 +20,9 @@ abstract class FencedDataSourceConformance extends FenceKit {
     FencedDataSource claiming =
         FencedDataSource.builder(database().dataSource()).claimsThrough(gate).build();
     return FenceUnderTest.of(scene.space(), claiming::fence, scene::write, scene::entries)
-        .endsStaleLeaderships(
-            (leader, effect, callback) ->
-                leader.call(
-                    () -> FencedDataSourceContract.insert(scene, effect, leader.token().value())))
+        .endsStaleLeaderships((leader, effect, callback) ->
+            leader.call(
+                () -> FencedDataSourceContract.insert(scene, effect, leader.token().value())))
         .halfWrites(fateOfPassedWrites(), scene::beginWrite)
         .obstructedBy(gate::shut)
         .ofEveryElection();

@@ -367,14 +367,13 @@ abstract class FencedDataSourceContract {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
     for (String command : List.of("BEGIN", "START TRANSACTION", "COMMIT", "rollback")) {
-      assertThatThrownBy(
-              () ->
-                  scene.lead(
-                      5,
-                      () -> {
-                        new JdbcTemplate(scene.dataSource()).execute(command);
-                        return true;
-                      }))
+      assertThatThrownBy(() ->
+              scene.lead(
+                  5,
+                  () -> {
+                    new JdbcTemplate(scene.dataSource()).execute(command);
+                    return true;
+                  }))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining(command)
           .hasMessageContaining("commit()");
@@ -390,12 +389,10 @@ abstract class FencedDataSourceContract {
     Callable<Boolean> define =
         () ->
             transactions(scene)
-                .execute(
-                    status -> {
-                      template.execute(
-                          "/* staging */ CREATE TABLE IF NOT EXISTS by_a_leader (i INT)");
-                      return insert(scene, "with its table", 5);
-                    });
+                .execute(status -> {
+                  template.execute("/* staging */ CREATE TABLE IF NOT EXISTS by_a_leader (i INT)");
+                  return insert(scene, "with its table", 5);
+                });
     if (database().dialect().dialect().commitsImplicitly("CREATE TABLE t (i INT)")) {
       assertThatThrownBy(() -> scene.lead(5, define))
           .isInstanceOf(RejectedException.class)
@@ -464,20 +461,19 @@ abstract class FencedDataSourceContract {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
     AtomicReference<Duration> left = new AtomicReference<>(Scene.PLENTY);
-    assertThatThrownBy(
-            () ->
-                scene.lead(
-                    5,
-                    left::get,
-                    () -> {
-                      try (Connection connection = scene.dataSource().getConnection()) {
-                        connection.setAutoCommit(false);
-                        scene.ledger().write(connection, "late", 5);
-                        left.set(Duration.ZERO);
-                        connection.setAutoCommit(true);
-                        return true;
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            scene.lead(
+                5,
+                left::get,
+                () -> {
+                  try (Connection connection = scene.dataSource().getConnection()) {
+                    connection.setAutoCommit(false);
+                    scene.ledger().write(connection, "late", 5);
+                    left.set(Duration.ZERO);
+                    connection.setAutoCommit(true);
+                    return true;
+                  }
+                }))
         .isInstanceOf(LeadershipLostException.class);
     assertThat(scene.entries()).isEmpty();
   }
@@ -556,16 +552,14 @@ abstract class FencedDataSourceContract {
         5,
         () ->
             transactions(scene)
-                .execute(
-                    status -> {
-                      nested.executeWithoutResult(
-                          inner -> {
-                            insert(scene, "dropped", 5);
-                            inner.setRollbackOnly();
-                          });
-                      beforeCommit.run();
-                      return insert(scene, "kept", 5);
-                    }));
+                .execute(status -> {
+                  nested.executeWithoutResult(inner -> {
+                    insert(scene, "dropped", 5);
+                    inner.setRollbackOnly();
+                  });
+                  beforeCommit.run();
+                  return insert(scene, "kept", 5);
+                }));
   }
 
   /** So that a wait for a lock fails soon. */

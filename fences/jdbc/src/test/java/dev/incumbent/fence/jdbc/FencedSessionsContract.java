@@ -52,20 +52,18 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
     for (Duration later : new Duration[] {Scene.PLENTY, Duration.ZERO}) {
       long successor = scene.ledger().fenceTokenOf(scene.space().election().value()) + 1;
       left.set(Scene.PLENTY);
-      assertThatThrownBy(
-              () ->
-                  scene.lead(
-                      successor - 1,
-                      left::get,
-                      () ->
-                          transactions(scene)
-                              .execute(
-                                  status -> {
-                                    insert(scene, "half done", successor - 1);
-                                    scene.claim(successor);
-                                    left.set(later);
-                                    return true;
-                                  })))
+      assertThatThrownBy(() ->
+              scene.lead(
+                  successor - 1,
+                  left::get,
+                  () ->
+                      transactions(scene)
+                          .execute(status -> {
+                            insert(scene, "half done", successor - 1);
+                            scene.claim(successor);
+                            left.set(later);
+                            return true;
+                          })))
           .isInstanceOf(StaleTokenException.class)
           .hasMessageContaining("token " + successor);
     }
@@ -76,18 +74,16 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
   final void s3_refusesTheNextStatementOfALeaderThatWasPaused() throws Exception {
     FencedScene scene = FencedScene.created(database());
     scene.claim(5);
-    assertThatThrownBy(
-            () ->
-                scene.lead(
-                    5,
-                    () ->
-                        transactions(scene)
-                            .execute(
-                                status -> {
-                                  insert(scene, "half done", 5);
-                                  scene.claim(6);
-                                  return insert(scene, "too late", 5);
-                                })))
+    assertThatThrownBy(() ->
+            scene.lead(
+                5,
+                () ->
+                    transactions(scene)
+                        .execute(status -> {
+                          insert(scene, "half done", 5);
+                          scene.claim(6);
+                          return insert(scene, "too late", 5);
+                        })))
         .isInstanceOf(StaleTokenException.class);
     assertThat(scene.entries()).isEmpty();
   }
@@ -98,19 +94,17 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
     EndedBeforeUse pool = new EndedBeforeUse(database());
     FencedScene scene = FencedScene.created(database(), pool);
     scene.claim(5);
-    assertThatThrownBy(
-            () ->
-                scene.lead(
-                    5,
-                    () ->
-                        transactions(scene)
-                            .execute(
-                                status -> {
-                                  insert(scene, "half done", 5);
-                                  scene.claim(6);
-                                  pool.endNext();
-                                  return insert(scene, "too late", 5);
-                                })))
+    assertThatThrownBy(() ->
+            scene.lead(
+                5,
+                () ->
+                    transactions(scene)
+                        .execute(status -> {
+                          insert(scene, "half done", 5);
+                          scene.claim(6);
+                          pool.endNext();
+                          return insert(scene, "too late", 5);
+                        })))
         .isInstanceOf(StaleTokenException.class);
     assertThat(scene.entries()).isEmpty();
   }
@@ -136,30 +130,26 @@ abstract class FencedSessionsContract extends FencedDataSourceContract {
         5,
         () ->
             transactions(scene)
-                .execute(
-                    status -> {
-                      insert(scene, "dropped", 5);
-                      suspending.execute(
-                          second -> {
-                            insert(scene, "second", 5);
-                            return suspending.execute(third -> insert(scene, "third", 5));
-                          });
-                      status.setRollbackOnly();
-                      return true;
-                    }));
+                .execute(status -> {
+                  insert(scene, "dropped", 5);
+                  suspending.execute(second -> {
+                    insert(scene, "second", 5);
+                    return suspending.execute(third -> insert(scene, "third", 5));
+                  });
+                  status.setRollbackOnly();
+                  return true;
+                }));
     assertThat(scene.entries()).containsExactly("second", "third");
-    assertThatThrownBy(
-            () ->
-                scene.lead(
-                    5,
-                    () ->
-                        transactions(scene)
-                            .execute(
-                                status -> {
-                                  insert(scene, "outer", 5);
-                                  scene.claim(6);
-                                  return suspending.execute(second -> insert(scene, "too late", 5));
-                                })))
+    assertThatThrownBy(() ->
+            scene.lead(
+                5,
+                () ->
+                    transactions(scene)
+                        .execute(status -> {
+                          insert(scene, "outer", 5);
+                          scene.claim(6);
+                          return suspending.execute(second -> insert(scene, "too late", 5));
+                        })))
         .isInstanceOf(StaleTokenException.class);
     assertThat(scene.entries()).containsExactly("second", "third");
   }

@@ -19,20 +19,19 @@ final class H2TransactionTest extends TransactionContract {
   @Test
   void findsOutThatAStatementEndedTheTransaction() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "before", 5);
-                          try (Statement statement = connection.createStatement()) {
-                            statement.execute("CREATE TABLE IF NOT EXISTS by_the_way (i INT)");
-                          }
-                          scene.write(connection, "after", 5);
-                          return true;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "before", 5);
+                      try (Statement statement = connection.createStatement()) {
+                        statement.execute("CREATE TABLE IF NOT EXISTS by_the_way (i INT)");
+                      }
+                      scene.write(connection, "after", 5);
+                      return true;
+                    }))
         .isInstanceOf(OutcomeUnknownException.class)
         .hasMessageContaining("DDL");
     assertThat(scene.ledger()).containsExactly("before");

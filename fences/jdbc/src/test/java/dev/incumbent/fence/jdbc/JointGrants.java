@@ -58,10 +58,8 @@ final class JointGrants {
     if (isFaulty) {
       joint
           .findOffer(space, List.of("database"))
-          .map(
-              it ->
-                  new Offer(
-                      it.fence(), it.table(), "SELECT name AS scope FROM grants", it.insert()))
+          .map(it ->
+              new Offer(it.fence(), it.table(), "SELECT name AS scope FROM grants", it.insert()))
           .ifPresent(it -> joint.offer(space, it));
     }
     CompletableFuture<Claim> granted = new CompletableFuture<>();

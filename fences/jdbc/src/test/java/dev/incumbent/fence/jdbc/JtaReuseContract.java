@@ -96,12 +96,11 @@ abstract class JtaReuseContract {
       int session = DeadlockRival.prepareVictim(database(), connection);
       manager.begin();
       scene.ledger().write(connection, "before", 5);
-      assertThatThrownBy(
-              () ->
-                  rival.defeat(
-                      connection,
-                      session,
-                      () -> DeadlockRival.execute(connection, DeadlockRival.CLOSING_UPDATE)))
+      assertThatThrownBy(() ->
+              rival.defeat(
+                  connection,
+                  session,
+                  () -> DeadlockRival.execute(connection, DeadlockRival.CLOSING_UPDATE)))
           .isInstanceOf(SQLException.class);
       assertThatThrownBy(() -> scene.ledger().write(connection, "after", 5))
           .isInstanceOf(SQLException.class);

@@ -108,11 +108,10 @@ abstract class ManyBlockedClaimsContract {
   }
 
   private Future<Boolean> claim(Scene row) {
-    return threads.submit(
-        () -> {
-          fence.claimScope(row.scope(), Scene.claim(6));
-          return true;
-        });
+    return threads.submit(() -> {
+      fence.claimScope(row.scope(), Scene.claim(6));
+      return true;
+    });
   }
 
   private void assertAllClaimed(List<Future<Boolean>> claims) throws Exception {

@@ -58,16 +58,15 @@ final class MariadbReconnectTest {
     try (TcpProxy proxy = new TcpProxy(database.port())) {
       JdbcFence fence = JdbcFence.of(through(proxy, PATIENT + settings), scene.scope(), "ledger");
       Throwable told =
-          catchThrowable(
-              () ->
-                  fence.transaction(
-                      Scene.writer(5),
-                      connection -> {
-                        scene.write(connection, "while it led", 5);
-                        claim6(scene);
-                        scene.write(connection, "too late", 5);
-                        return true;
-                      }));
+          catchThrowable(() ->
+              fence.transaction(
+                  Scene.writer(5),
+                  connection -> {
+                    scene.write(connection, "while it led", 5);
+                    claim6(scene);
+                    scene.write(connection, "too late", 5);
+                    return true;
+                  }));
       assertThat(scene.ledger()).isEmpty();
       return told;
     }

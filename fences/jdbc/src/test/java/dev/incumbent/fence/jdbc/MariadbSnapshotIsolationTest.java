@@ -97,17 +97,16 @@ final class MariadbSnapshotIsolationTest {
   @Test
   void commitsNothingOfAFencedTransactionThatCatchesAConflict() throws Exception {
     Scene scene = Scene.claimed(database, 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          loseConflict(connection);
-                          scene.write(connection, "after", 5);
-                          return true;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      loseConflict(connection);
+                      scene.write(connection, "after", 5);
+                      return true;
+                    }))
         .isInstanceOfAny(SQLException.class, IncumbentException.class);
     assertThat(scene.ledger()).isEmpty();
   }

@@ -21,11 +21,10 @@ final class MariadbSqlModeTest {
   static Stream<MysqlDatabase> databases() {
     return Stream.of("ORACLE", "EMPTY_STRING_IS_NULL", "'ORACLE,EMPTY_STRING_IS_NULL'")
         .map(mode -> "sessionVariables=sql_mode=" + mode)
-        .flatMap(
-            it ->
-                Stream.of(
-                    MysqlDatabase.mariadb().with(it + "&useServerPrepStmts=true"),
-                    MysqlDatabase.mysql().with(it)));
+        .flatMap(it ->
+            Stream.of(
+                MysqlDatabase.mariadb().with(it + "&useServerPrepStmts=true"),
+                MysqlDatabase.mysql().with(it)));
   }
 
   @ParameterizedTest

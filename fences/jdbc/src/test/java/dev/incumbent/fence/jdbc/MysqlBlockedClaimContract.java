@@ -78,11 +78,10 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
       assertThat(warnings).isEmpty();
 
       FutureTask<?> blocked =
-          new FutureTask<>(
-              () -> {
-                fence.claim(Scene.claim(7));
-                return true;
-              });
+          new FutureTask<>(() -> {
+            fence.claim(Scene.claim(7));
+            return true;
+          });
       try (Connection holder = database().dataSource().getConnection()) {
         holder.setAutoCommit(false);
         scene.fence().check(holder, Scene.writer(6));
@@ -156,10 +155,8 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
   final void findsTheWaitersOfAHolderWhosePageWasSplit() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     FutureTask<Set<String>> claim =
-        new FutureTask<>(
-            () ->
-                NewLeaders.WAITING_CLAIM.claimAndRead(
-                    scene, Connection.TRANSACTION_READ_COMMITTED));
+        new FutureTask<>(() ->
+            NewLeaders.WAITING_CLAIM.claimAndRead(scene, Connection.TRANSACTION_READ_COMMITTED));
     try (Connection holder = scene.openTransactionOfToken5();
         Connection other = database().dataSource().getConnection()) {
       int session = database().sessionId(holder);

@@ -24,18 +24,17 @@ abstract class MysqlTransactionContract extends TransactionContract {
       })
   final void findsOutThatAStatementEndedTheTransaction(String statement) throws Exception {
     Scene scene = Scene.claimed(database(), 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "before", 5);
-                          try (Statement ending = connection.createStatement()) {
-                            return ending.execute(statement);
-                          }
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "before", 5);
+                      try (Statement ending = connection.createStatement()) {
+                        return ending.execute(statement);
+                      }
+                    }))
         .isInstanceOf(OutcomeUnknownException.class)
         .hasMessageContaining("DDL");
     assertThat(scene.ledger()).containsExactly("before");

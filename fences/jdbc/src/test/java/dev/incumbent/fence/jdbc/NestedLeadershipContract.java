@@ -76,12 +76,11 @@ abstract class NestedLeadershipContract {
     Callable<Boolean> work =
         () ->
             transactions(outer)
-                .execute(
-                    status -> {
-                      write("late");
-                      expiring.giveUp("expired");
-                      return true;
-                    });
+                .execute(status -> {
+                  write("late");
+                  expiring.giveUp("expired");
+                  return true;
+                });
     assertThatThrownBy(() -> CurrentLeadership.call(expiring, () -> inner.lead(20, work)))
         .isInstanceOf(LeadershipLostException.class);
     assertThat(outer.entries()).isEmpty();

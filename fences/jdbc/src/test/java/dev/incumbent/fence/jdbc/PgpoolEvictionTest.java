@@ -72,20 +72,19 @@ final class PgpoolEvictionTest {
       CompletableFuture<String> shown = new CompletableFuture<>();
       CompletableFuture<Void> woken = new CompletableFuture<>();
       var write =
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  frozen.transaction(
-                      WRITER,
-                      it -> {
-                        String query = "SHOW idle_in_transaction_session_timeout";
-                        shown.complete(UnnamedStatements.column(it, query).get(0));
-                        return woken.join();
-                      });
-                } catch (SQLException e) {
-                  throw new IllegalStateException(e);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try {
+              frozen.transaction(
+                  WRITER,
+                  it -> {
+                    String query = "SHOW idle_in_transaction_session_timeout";
+                    shown.complete(UnnamedStatements.column(it, query).get(0));
+                    return woken.join();
+                  });
+            } catch (SQLException e) {
+              throw new IllegalStateException(e);
+            }
+          });
       try {
         assertThat(Await.answer(shown)).isEqualTo(limit);
         successor.claim(Scene.claim(6));

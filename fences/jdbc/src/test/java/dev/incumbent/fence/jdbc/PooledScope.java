@@ -24,22 +24,20 @@ final class PooledScope {
                 return scene.read(connection);
               }
             })
-        .splitWrites(
-            (claim, effect) -> {
-              // The control: the check commits, and the write follows in a transaction of its own.
-              fence.transaction(Scene.writer(claim), connection -> true);
-              // Stands for a short pause: a write is late only if a claim and a read fit in here.
-              TimeUnit.MILLISECONDS.sleep(effect.hashCode() & 31);
-              try (Connection connection = pool.getConnection()) {
-                scene.write(connection, effect, claim.token().value());
-              }
-            })
+        .splitWrites((claim, effect) -> {
+          // The control: the check commits, and the write follows in a transaction of its own.
+          fence.transaction(Scene.writer(claim), connection -> true);
+          // Stands for a short pause: a write is late only if a claim and a read fit in here.
+          TimeUnit.MILLISECONDS.sleep(effect.hashCode() & 31);
+          try (Connection connection = pool.getConnection()) {
+            scene.write(connection, effect, claim.token().value());
+          }
+        })
         .clearedBy(() -> database.run("DELETE FROM ledger WHERE scope = '" + scene.scope() + "'"))
-        .closedBy(
-            () -> {
-              pool.close();
-              reader.close();
-            });
+        .closedBy(() -> {
+          pool.close();
+          reader.close();
+        });
   }
 
   private static HikariDataSource pool(Database database) {

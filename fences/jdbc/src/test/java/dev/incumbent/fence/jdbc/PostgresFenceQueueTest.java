@@ -192,11 +192,10 @@ final class PostgresFenceQueueTest {
   }
 
   private Future<?> claimPatiently() {
-    return threads.submit(
-        () -> {
-          patient.claim(new Claim(SHIP, new FencingToken(2), Scene.grant(2), () -> Scene.PLENTY));
-          return true;
-        });
+    return threads.submit(() -> {
+      patient.claim(new Claim(SHIP, new FencingToken(2), Scene.grant(2), () -> Scene.PLENTY));
+      return true;
+    });
   }
 
   private void awaitWaiters(String lockType, int count) {

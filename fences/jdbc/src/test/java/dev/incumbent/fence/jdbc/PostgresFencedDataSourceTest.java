@@ -31,13 +31,12 @@ final class PostgresFencedDataSourceTest extends FencedSessionsContract {
             "DELETE FROM once",
             "INSERT INTO once VALUES (1)");
     JdbcTemplate template = new JdbcTemplate(scene.dataSource());
-    assertThatThrownBy(
-            () ->
-                scene.lead(
-                    5,
-                    () ->
-                        transactions(scene)
-                            .execute(status -> template.update("INSERT INTO once VALUES (1)"))))
+    assertThatThrownBy(() ->
+            scene.lead(
+                5,
+                () ->
+                    transactions(scene)
+                        .execute(status -> template.update("INSERT INTO once VALUES (1)"))))
         .isInstanceOf(DataIntegrityViolationException.class);
     scene.lead(5, () -> inTransaction(scene, "the next", 5));
     assertThat(scene.entries()).containsExactly("the next");

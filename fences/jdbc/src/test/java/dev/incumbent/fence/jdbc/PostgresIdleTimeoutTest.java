@@ -87,11 +87,10 @@ final class PostgresIdleTimeoutTest {
     Logger log = Logger.getLogger(ClaimSurvey.class.getName());
     // Other tests' fences see this peer too; a claim's thread has the name of its fence.
     Handler handler = new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter());
-    handler.setFilter(
-        it ->
-            Thread.currentThread().getName().endsWith(id)
-                && it.getMessage().contains("peer_" + id)
-                && warnings.add(it.getMessage()));
+    handler.setFilter(it ->
+        Thread.currentThread().getName().endsWith(id)
+            && it.getMessage().contains("peer_" + id)
+            && warnings.add(it.getMessage()));
     log.addHandler(handler);
     Connection replica = peer.getConnection();
     try (replica) {

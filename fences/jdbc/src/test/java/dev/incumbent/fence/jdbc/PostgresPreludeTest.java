@@ -49,11 +49,10 @@ final class PostgresPreludeTest {
       execute(other, leader.sql("INSERT INTO {} VALUES (1)"));
       int session = PostgresDatabase.require().sessionId(other);
       FutureTask<List<String>> job =
-          new FutureTask<>(
-              () -> {
-                leader.run("SET LOCAL lock_timeout = '1min'", "/* archive */ LOCK TABLE {};");
-                return leader.read("SELECT id FROM {}");
-              });
+          new FutureTask<>(() -> {
+            leader.run("SET LOCAL lock_timeout = '1min'", "/* archive */ LOCK TABLE {};");
+            return leader.read("SELECT id FROM {}");
+          });
       new Thread(job).start();
       Await.until(() -> PostgresDatabase.require().isAnybodyWaitingFor(session));
       other.commit();

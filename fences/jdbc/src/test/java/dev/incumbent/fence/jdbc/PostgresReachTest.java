@@ -17,14 +17,14 @@ final class PostgresReachTest extends ReachContract {
     database()
         .run(
             """
-        CREATE TABLE reach (id INT PRIMARY KEY, n INT, lob OID, list INT[]);
-        INSERT INTO reach VALUES (1, 0, lo_create(0), '{1}');
-        CREATE FUNCTION reach_update() RETURNS void LANGUAGE sql AS 'UPDATE reach SET n = n + 1';
-        CREATE FUNCTION reach_lob() RETURNS OID LANGUAGE sql AS 'SELECT lob FROM reach';
-        CREATE FUNCTION reach_list() RETURNS INT[] LANGUAGE sql AS 'SELECT list FROM reach';
-        CREATE FUNCTION reach_cur() RETURNS refcursor LANGUAGE plpgsql
-          AS 'DECLARE c refcursor; BEGIN OPEN c FOR SELECT 1; RETURN c; END'
-        """);
+            CREATE TABLE reach (id INT PRIMARY KEY, n INT, lob OID, list INT[]);
+            INSERT INTO reach VALUES (1, 0, lo_create(0), '{1}');
+            CREATE FUNCTION reach_update() RETURNS void LANGUAGE sql AS 'UPDATE reach SET n = n + 1';
+            CREATE FUNCTION reach_lob() RETURNS OID LANGUAGE sql AS 'SELECT lob FROM reach';
+            CREATE FUNCTION reach_list() RETURNS INT[] LANGUAGE sql AS 'SELECT list FROM reach';
+            CREATE FUNCTION reach_cur() RETURNS refcursor LANGUAGE plpgsql
+              AS 'DECLARE c refcursor; BEGIN OPEN c FOR SELECT 1; RETURN c; END'
+            """);
   }
 
   @Override

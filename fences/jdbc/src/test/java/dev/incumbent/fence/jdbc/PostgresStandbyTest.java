@@ -246,11 +246,10 @@ final class PostgresStandbyTest {
 
   private static FutureTask<Void> creating(JdbcFence fence) {
     FutureTask<Void> creation =
-        new FutureTask<>(
-            () -> {
-              fence.create();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          fence.create();
+          return null;
+        });
     new Thread(creation).start();
     return creation;
   }
@@ -264,13 +263,12 @@ final class PostgresStandbyTest {
   }
 
   private static CompletableFuture<Void> claiming(Scene scene, Claim claim) {
-    return CompletableFuture.runAsync(
-        () -> {
-          try {
-            scene.fence().claim(claim);
-          } catch (InterruptedException e) {
-            throw new CompletionException(e);
-          }
-        });
+    return CompletableFuture.runAsync(() -> {
+      try {
+        scene.fence().claim(claim);
+      } catch (InterruptedException e) {
+        throw new CompletionException(e);
+      }
+    });
   }
 }

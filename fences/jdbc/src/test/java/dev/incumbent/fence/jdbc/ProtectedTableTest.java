@@ -174,10 +174,8 @@ final class ProtectedTableTest {
             + " FOR EACH ROW EXECUTE FUNCTION ship()");
     db.claim("other", 3);
     FencedDataSource fenced = db.fenced(db.dataSource());
-    assertThatThrownBy(
-            () ->
-                db.lead(
-                    "other", 3, () -> ProtectedSchema.run(fenced, "INSERT INTO note VALUES (1)")))
+    assertThatThrownBy(() ->
+            db.lead("other", 3, () -> ProtectedSchema.run(fenced, "INSERT INTO note VALUES (1)")))
         .isInstanceOfSatisfying(
             SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo(OTHER_SCOPE));
   }

@@ -134,11 +134,10 @@ abstract class ReachContract {
       write(statement.getConnection());
     } else if (reached instanceof ResultSet rows) {
       Throwable unused =
-          catchThrowable(
-              () -> {
-                rows.updateInt("n", -1_000 * writes);
-                rows.updateRow();
-              });
+          catchThrowable(() -> {
+            rows.updateInt("n", -1_000 * writes);
+            rows.updateRow();
+          });
       write(rows.getStatement());
     } else if (reached instanceof DatabaseMetaData database) {
       write(database.getConnection());

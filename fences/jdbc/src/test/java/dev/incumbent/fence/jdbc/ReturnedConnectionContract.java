@@ -140,14 +140,13 @@ abstract class ReturnedConnectionContract {
     try (Connection next = leader.pool.source().getConnection()) {
       // The former borrower keeps using its handle, so the fence mostly finds it in a call.
       var unused =
-          threads.submit(
-              () -> {
-                while (!threads.isShutdown()) {
-                  Throwable closed = catchThrowable(leader.connection::createStatement);
-                  assertThat(closed).isNotNull();
-                  Thread.yield();
-                }
-              });
+          threads.submit(() -> {
+            while (!threads.isShutdown()) {
+              Throwable closed = catchThrowable(leader.connection::createStatement);
+              assertThat(closed).isNotNull();
+              Thread.yield();
+            }
+          });
       leader.end(Work.LOCK);
       awaitAnAbort();
 
@@ -240,15 +239,14 @@ abstract class ReturnedConnectionContract {
         leader.scene.ledger().write(next, "next", 5);
 
         var unused =
-            catchThrowable(
-                () -> {
-                  switch (call) {
-                    case "execute" -> kept.execute("SELECT 1");
-                    case "commit" -> leader.connection.commit();
-                    case "rollback" -> leader.connection.rollback();
-                    default -> leader.connection.setAutoCommit(true);
-                  }
-                });
+            catchThrowable(() -> {
+              switch (call) {
+                case "execute" -> kept.execute("SELECT 1");
+                case "commit" -> leader.connection.commit();
+                case "rollback" -> leader.connection.rollback();
+                default -> leader.connection.setAutoCommit(true);
+              }
+            });
         unused = catchThrowable(leader.connection::close);
 
         assertThat(leader.scene.entries()).as(call).doesNotContain("next");

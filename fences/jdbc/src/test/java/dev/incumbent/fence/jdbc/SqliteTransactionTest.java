@@ -26,19 +26,17 @@ final class SqliteTransactionTest {
   void findsOutThatAStatementEndedTheTransaction(String statement) throws Exception {
     Scene scene = Scene.claimed(DATABASE, 5);
     String same = "'" + scene.scope() + "', 'before', 5";
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "before", 5);
-                          execute(
-                              connection.unwrap(Connection.class), String.format(statement, same));
-                          scene.write(connection, "after", 5);
-                          return true;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "before", 5);
+                      execute(connection.unwrap(Connection.class), String.format(statement, same));
+                      scene.write(connection, "after", 5);
+                      return true;
+                    }))
         .isInstanceOf(OutcomeUnknownException.class);
     // The driver lets what comes after commit by itself: only the answer tells.
     assertThat(scene.ledger()).contains("after");
@@ -47,18 +45,17 @@ final class SqliteTransactionTest {
   @Test
   void s3_findsOutThatTheWorkCommitted() throws Exception {
     Scene scene = Scene.claimed(DATABASE, 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "while it led", 5);
-                          connection.unwrap(Connection.class).commit();
-                          scene.write(connection, "too late", 5);
-                          return true;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "while it led", 5);
+                      connection.unwrap(Connection.class).commit();
+                      scene.write(connection, "too late", 5);
+                      return true;
+                    }))
         .isInstanceOf(OutcomeUnknownException.class);
     assertThat(scene.ledger()).containsExactly("while it led");
   }
@@ -66,17 +63,16 @@ final class SqliteTransactionTest {
   @Test
   void s3_refusesAStatementThatWouldLetTheLockGo() throws Exception {
     Scene scene = Scene.claimed(DATABASE, 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "half done", 5);
-                          execute(connection, "COMMIT");
-                          return true;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "half done", 5);
+                      execute(connection, "COMMIT");
+                      return true;
+                    }))
         .isInstanceOf(RejectedException.class);
     assertThat(scene.ledger()).isEmpty();
   }

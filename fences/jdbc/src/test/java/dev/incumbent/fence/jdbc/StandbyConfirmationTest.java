@@ -55,11 +55,10 @@ final class StandbyConfirmationTest {
               current::get,
               () -> current.getAndSet(JdbcFence.of(pair.promote(), scene.scope(), "ledger")));
       FutureTask<Boolean> check =
-          new FutureTask<>(
-              () -> {
-                kit.l11_takesNoAnswerFromAStandby();
-                return true;
-              });
+          new FutureTask<>(() -> {
+            kit.l11_takesNoAnswerFromAStandby();
+            return true;
+          });
 
       new Thread(check).start();
 

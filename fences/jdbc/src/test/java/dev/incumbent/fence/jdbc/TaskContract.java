@@ -324,16 +324,15 @@ abstract class TaskContract {
   final void s3_theReleaseWaitsForACommitThatIsBeingChecked() throws Exception {
     List<Boolean> wouldWait = new ArrayList<>();
     use(
-        around(
-            it ->
-                ConnectionAround.beforeCommit(
-                    it,
-                    c -> {
-                      if (!Lineage.current().isEmpty()) {
-                        Lineage.detach(work);
-                        wouldWait.add(isAwaited(work));
-                      }
-                    })));
+        around(it ->
+            ConnectionAround.beforeCommit(
+                it,
+                c -> {
+                  if (!Lineage.current().isEmpty()) {
+                    Lineage.detach(work);
+                    wouldWait.add(isAwaited(work));
+                  }
+                })));
     inTask(work, () -> insert(scene, "receipt", 0));
 
     assertThat(wouldWait).containsExactly(true);
@@ -395,15 +394,14 @@ abstract class TaskContract {
     @Test
     final void s3_aClaimEndsATransactionThatHasPassedItsCheck() throws Exception {
       use(
-          around(
-              it ->
-                  ConnectionAround.beforeCommit(
-                      it,
-                      c -> {
-                        if (!Lineage.current().isEmpty()) {
-                          CompletableFuture.runAsync(() -> scene.claim(6)).join();
-                        }
-                      })));
+          around(it ->
+              ConnectionAround.beforeCommit(
+                  it,
+                  c -> {
+                    if (!Lineage.current().isEmpty()) {
+                      CompletableFuture.runAsync(() -> scene.claim(6)).join();
+                    }
+                  })));
 
       assertThatThrownBy(() -> inTask(work, () -> write(Way.COMMIT, "paused")))
           .isInstanceOf(SQLException.class);
@@ -414,15 +412,14 @@ abstract class TaskContract {
     final void aRunningStatementNeitherDelaysTheNextHolderNorIsLost() throws Exception {
       List<Boolean> wouldWait = new ArrayList<>();
       use(
-          around(
-              it ->
-                  ConnectionAround.beforePrepared(
-                      it,
-                      "INSERT INTO ledger",
-                      c -> {
-                        boolean unused = endLock();
-                        wouldWait.add(isAwaited(work));
-                      })));
+          around(it ->
+              ConnectionAround.beforePrepared(
+                  it,
+                  "INSERT INTO ledger",
+                  c -> {
+                    boolean unused = endLock();
+                    wouldWait.add(isAwaited(work));
+                  })));
       inTask(work, () -> insert(scene, "receipt", 0));
 
       assertThat(wouldWait).containsExactly(false);
@@ -536,9 +533,8 @@ abstract class TaskContract {
         .dataSource()
         .unwrap(StatementObservers.class)
         .open()
-        .add(
-            sql ->
-                SqlCommands.isApplicationWrite(sql) ? Optional.of(fenced::add) : Optional.empty());
+        .add(sql ->
+            SqlCommands.isApplicationWrite(sql) ? Optional.of(fenced::add) : Optional.empty());
     return fenced;
   }
 

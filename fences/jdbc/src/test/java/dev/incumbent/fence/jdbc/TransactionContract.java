@@ -79,16 +79,15 @@ abstract class TransactionContract {
   final void rollsBackWhatThrows() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     IllegalStateException ours = new IllegalStateException("no");
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "half done", 5);
-                          throw ours;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "half done", 5);
+                      throw ours;
+                    }))
         .isSameAs(ours);
     assertThat(scene.ledger()).isEmpty();
   }
@@ -115,17 +114,16 @@ abstract class TransactionContract {
       })
   final void s3_refusesWhatWouldLetTheLockGo(String call) throws Exception {
     Scene scene = Scene.claimed(database(), 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "half done", 5);
-                          endEarly(connection, call);
-                          return true;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "half done", 5);
+                      endEarly(connection, call);
+                      return true;
+                    }))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining(call);
     assertThat(scene.ledger()).isEmpty();
@@ -136,21 +134,20 @@ abstract class TransactionContract {
   @ValueSource(strings = {"", "COMMIT", "/* done */ -- ;\n end", "rollback work", "ABORT"})
   final void s3_refusesAStatementThatWouldLetTheLockGo(String command) throws Exception {
     Scene scene = Scene.claimed(database(), 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "half done", 5);
-                          try (Statement statement = connection.createStatement()) {
-                            if (command.isEmpty()) {
-                              statement.getConnection().commit();
-                            }
-                            return statement.execute(command);
-                          }
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "half done", 5);
+                      try (Statement statement = connection.createStatement()) {
+                        if (command.isEmpty()) {
+                          statement.getConnection().commit();
+                        }
+                        return statement.execute(command);
+                      }
+                    }))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("return to commit");
     assertThat(scene.ledger()).isEmpty();
@@ -160,19 +157,18 @@ abstract class TransactionContract {
   @Test
   final void s3_findsOutThatTheWorkCommitted() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          scene.write(connection, "while it led", 5);
-                          connection.unwrap(Connection.class).commit();
-                          claim6(scene);
-                          scene.write(connection, "too late", 5);
-                          return true;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence()
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      scene.write(connection, "while it led", 5);
+                      connection.unwrap(Connection.class).commit();
+                      claim6(scene);
+                      scene.write(connection, "too late", 5);
+                      return true;
+                    }))
         .isInstanceOf(OutcomeUnknownException.class)
         .hasMessageContaining("COMMIT");
     assertThat(scene.ledger()).containsExactly("while it led");
@@ -219,17 +215,16 @@ abstract class TransactionContract {
   final void notifiesTheLeaderWhoseSessionAClaimTerminated() throws Exception {
     Scene scene = Scene.claimed(database(), 5);
     RecordingCounters counters = new RecordingCounters();
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence(counters)
-                    .transaction(
-                        Scene.writer(5),
-                        connection -> {
-                          claim6(scene);
-                          scene.write(connection, "too late", 5);
-                          return true;
-                        }))
+    assertThatThrownBy(() ->
+            scene
+                .fence(counters)
+                .transaction(
+                    Scene.writer(5),
+                    connection -> {
+                      claim6(scene);
+                      scene.write(connection, "too late", 5);
+                      return true;
+                    }))
         .isInstanceOf(StaleTokenException.class)
         .hasMessageContaining("token 5 is stale")
         .hasMessageContaining("token 6")

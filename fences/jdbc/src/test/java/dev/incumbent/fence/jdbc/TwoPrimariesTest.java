@@ -91,11 +91,10 @@ final class TwoPrimariesTest {
       connection.setAutoCommit(false);
       // The commit runs this query.
       execute(connection, "DECLARE slow CURSOR WITH HOLD FOR SELECT " + SLEEP);
-      FencedDataSource.withoutFence(
-          () -> {
-            connection.commit();
-            return true;
-          });
+      FencedDataSource.withoutFence(() -> {
+        connection.commit();
+        return true;
+      });
     }
   }
 

@@ -79,19 +79,18 @@ final class FenceTopicChange {
    * @return false if the grant had already claimed the fence, and no producer was opened
    */
   boolean claim(Claim claim, Opener producer, FenceState claimed) throws InterruptedException {
-    return run(
-        topic -> {
-          FenceTopicView view = read(topic);
-          boolean raises = require(scope, view).mustRaise(claim);
-          if (raises) {
-            view = initialize(topic, producer, claimed);
-            if (require(scope, view).mustRaise(claim)) {
-              throw new IllegalStateException("the topic was replaced during the claim");
-            }
-          }
-          fencePredecessors(topic, view);
-          return raises;
-        });
+    return run(topic -> {
+      FenceTopicView view = read(topic);
+      boolean raises = require(scope, view).mustRaise(claim);
+      if (raises) {
+        view = initialize(topic, producer, claimed);
+        if (require(scope, view).mustRaise(claim)) {
+          throw new IllegalStateException("the topic was replaced during the claim");
+        }
+      }
+      fencePredecessors(topic, view);
+      return raises;
+    });
   }
 
   /**
@@ -102,13 +101,12 @@ final class FenceTopicChange {
    */
   void resume(WriterIdentity holder, Opener producer) throws InterruptedException {
     var _ =
-        run(
-            topic -> {
-              FenceTopicView view = initialize(topic, producer, requireHeld(holder, read(topic)));
-              FenceState held = requireHeld(holder, view);
-              fencePredecessors(topic, view);
-              return held;
-            });
+        run(topic -> {
+          FenceTopicView view = initialize(topic, producer, requireHeld(holder, read(topic)));
+          FenceState held = requireHeld(holder, view);
+          fencePredecessors(topic, view);
+          return held;
+        });
   }
 
   private FenceState requireHeld(WriterIdentity holder, FenceTopicView view) {
@@ -129,38 +127,35 @@ final class FenceTopicChange {
   }
 
   long move(TokenSpace to, OptionalLong wanted) throws InterruptedException {
-    return run(
-        topic -> {
-          FenceTopicView view = read(topic);
-          long floor = wanted.orElse(0);
-          boolean moved = wanted.isPresent() && require(scope, view).isMovedTo(to, floor);
-          while (!moved) {
-            floor = require(scope, view).floorForMove(wanted);
-            append(topic, new FenceEntry(Kind.MOVE, unclaimed(to, floor)));
-            view = read(topic);
-            FenceState state = require(scope, view);
-            // The new leader may have claimed it already.
-            moved =
-                state.isMovedTo(to, floor) || (state.space().equals(to) && state.token() > floor);
-          }
-          fencePredecessors(topic, view);
-          return floor;
-        });
+    return run(topic -> {
+      FenceTopicView view = read(topic);
+      long floor = wanted.orElse(0);
+      boolean moved = wanted.isPresent() && require(scope, view).isMovedTo(to, floor);
+      while (!moved) {
+        floor = require(scope, view).floorForMove(wanted);
+        append(topic, new FenceEntry(Kind.MOVE, unclaimed(to, floor)));
+        view = read(topic);
+        FenceState state = require(scope, view);
+        // The new leader may have claimed it already.
+        moved = state.isMovedTo(to, floor) || (state.space().equals(to) && state.token() > floor);
+      }
+      fencePredecessors(topic, view);
+      return floor;
+    });
   }
 
   boolean create(TokenSpace space) throws InterruptedException {
-    return run(
-        topic -> {
-          FenceTopicView view = read(topic);
-          boolean isNew = view.state().isEmpty();
-          if (isNew) {
-            topic.createTopic();
-            append(topic, new FenceEntry(Kind.CREATE, unclaimed(space, 0)));
-            view = read(topic);
-          }
-          require(scope, view).requireSpace(space);
-          return isNew;
-        });
+    return run(topic -> {
+      FenceTopicView view = read(topic);
+      boolean isNew = view.state().isEmpty();
+      if (isNew) {
+        topic.createTopic();
+        append(topic, new FenceEntry(Kind.CREATE, unclaimed(space, 0)));
+        view = read(topic);
+      }
+      require(scope, view).requireSpace(space);
+      return isNew;
+    });
   }
 
   private FenceState unclaimed(TokenSpace space, long token) {
@@ -223,12 +218,11 @@ final class FenceTopicChange {
 
   private <T> T run(Steps<T> steps) throws InterruptedException {
     FutureTask<T> task =
-        new FutureTask<>(
-            () -> {
-              try (FenceTopic topic = new FenceTopic(clients, scope)) {
-                return steps.run(topic);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (FenceTopic topic = new FenceTopic(clients, scope)) {
+            return steps.run(topic);
+          }
+        });
     Daemon.thread("incumbent-kafka-fence", task).start();
     try {
       while (true) {

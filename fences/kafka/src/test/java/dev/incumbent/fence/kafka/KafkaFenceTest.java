@@ -262,10 +262,9 @@ final class KafkaFenceTest {
           transaction.send(scope.record("timed out")).get();
           String id = FenceTopic.transactionalId(fence.findState().orElseThrow());
           var admin = scope.broker.admin;
-          Await.until(
-              () ->
-                  admin.describeTransactions(List.of(id)).description(id).get().state()
-                      == TransactionState.COMPLETE_ABORT);
+          Await.until(() ->
+              admin.describeTransactions(List.of(id)).description(id).get().state()
+                  == TransactionState.COMPLETE_ABORT);
           transaction.send(scope.record("too late"));
         };
     assertThatThrownBy(() -> fence.transaction(writer(1), slow))
@@ -290,11 +289,10 @@ final class KafkaFenceTest {
 
     KafkaFence<String, String> successor = scope.open();
     FutureTask<Boolean> claim =
-        new FutureTask<>(
-            () -> {
-              successor.claim(TestClaims.of(2));
-              return true;
-            });
+        new FutureTask<>(() -> {
+          successor.claim(TestClaims.of(2));
+          return true;
+        });
     AtomicInteger steps = new AtomicInteger();
     Runnable overtake =
         () -> {

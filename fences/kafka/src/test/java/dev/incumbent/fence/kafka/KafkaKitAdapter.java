@@ -47,11 +47,10 @@ final class KafkaKitAdapter {
         .misconfiguredBy(
             () -> KafkaFence.of(KafkaBroker.settings(scope.broker.port), "missing-fence"))
         .halfWrites(PassedWrites.ENDED, this::leaveOpen)
-        .obstructedBy(
-            () -> {
-              wire.fallSilent();
-              return wire::mend;
-            })
+        .obstructedBy(() -> {
+          wire.fallSilent();
+          return wire::mend;
+        })
         .losesWriteReplies(
             this::writeLosingReplies,
             effect -> Collections.frequency(scope.committedUpTo(effect), effect))
@@ -159,16 +158,15 @@ final class KafkaKitAdapter {
     CompletableFuture<Void> sent = new CompletableFuture<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     Future<?> write =
-        begin(
-            () ->
-                transaction(
-                    writer,
-                    effect,
-                    it -> {
-                      it.send(scope.record(effect)).get();
-                      sent.complete(null);
-                      resumed.join();
-                    }));
+        begin(() ->
+            transaction(
+                writer,
+                effect,
+                it -> {
+                  it.send(scope.record(effect)).get();
+                  sent.complete(null);
+                  resumed.join();
+                }));
     Await.answer(sent);
     return () -> {
       resumed.complete(null);
@@ -201,14 +199,13 @@ final class KafkaKitAdapter {
   }
 
   private Future<?> mendWhen(Await.Condition applied) {
-    return begin(
-        () -> {
-          try {
-            Await.until("the request is applied", applied);
-          } finally {
-            wire.mend();
-          }
-        });
+    return begin(() -> {
+      try {
+        Await.until("the request is applied", applied);
+      } finally {
+        wire.mend();
+      }
+    });
   }
 
   /** The control: reads the fence, stalls briefly, and sends outside any transaction. */
@@ -231,11 +228,10 @@ final class KafkaKitAdapter {
 
   private static Future<?> begin(Step step) {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              step.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          step.run();
+          return null;
+        });
     new Thread(task, "kafka-kit").start();
     return task;
   }

@@ -26,11 +26,9 @@ public final class MongoFenceProvider implements FenceProvider {
     String scope =
         settings
             .find(FenceSettings.SCOPE)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "fence '%s' has no scope: specify one, such as --scope orders"
-                            .formatted(uri)));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "fence '%s' has no scope: specify one, such as --scope orders".formatted(uri)));
     MongoConnection connection =
         MongoConnection.of(uri, settings.environment(), settings.timeout());
     return new MongoFence(connection, scope, MongoFence.defaultName(scope), settings.timeout());

@@ -52,44 +52,40 @@ final class TokenChange {
 
   void claim(Claim claim) throws InterruptedException {
     long token = claim.token().value();
-    repeat(
-        () -> {
-          FenceState head = head();
-          return !head.mustRaise(claim)
-              || raise(head, claim.space(), token, claim.grant().toString());
-        });
+    repeat(() -> {
+      FenceState head = head();
+      return !head.mustRaise(claim) || raise(head, claim.space(), token, claim.grant().toString());
+    });
     mayHaveChanged = true;
     repeat(() -> evictBelow(token));
   }
 
   long move(TokenSpace to, OptionalLong floor) throws InterruptedException {
     attemptedFloor = floor.orElse(0);
-    repeat(
-        () -> {
-          FenceState head = head();
-          if (attemptedFloor > 0 && head.isMovedTo(to, attemptedFloor)) {
-            return true;
-          }
-          attemptedFloor = head.floorForMove(floor);
-          return raise(head, to, attemptedFloor, "");
-        });
+    repeat(() -> {
+      FenceState head = head();
+      if (attemptedFloor > 0 && head.isMovedTo(to, attemptedFloor)) {
+        return true;
+      }
+      attemptedFloor = head.floorForMove(floor);
+      return raise(head, to, attemptedFloor, "");
+    });
     mayHaveChanged = true;
     repeat(() -> evictBelow(attemptedFloor));
     return attemptedFloor;
   }
 
   boolean create(TokenSpace space) throws InterruptedException {
-    repeat(
-        () -> {
-          Optional<FenceState> head = documents.findHead(millisLeft());
-          if (head.isPresent()) {
-            head.get().requireSpace(space);
-            return true;
-          }
-          // The writers of a lost head can have tokens above those of the next claims.
-          return evictBelow(Long.MAX_VALUE)
-              && changing(() -> documents.insertHead(space, millisLeft()));
-        });
+    repeat(() -> {
+      Optional<FenceState> head = documents.findHead(millisLeft());
+      if (head.isPresent()) {
+        head.get().requireSpace(space);
+        return true;
+      }
+      // The writers of a lost head can have tokens above those of the next claims.
+      return evictBelow(Long.MAX_VALUE)
+          && changing(() -> documents.insertHead(space, millisLeft()));
+    });
     return mayHaveChanged;
   }
 

@@ -142,14 +142,13 @@ final class FencedClientTest {
 
   @Test
   void s3_aFormerLeadersWriteWithoutTheSessionIsNotApplied() {
-    assertThatThrownBy(
-            () ->
-                scope.transaction(
-                    claim(1),
-                    session -> {
-                      assertThatCode(() -> scope.fence.claim(claim(2))).doesNotThrowAnyException();
-                      effects.insertOne(effect("late"));
-                    }))
+    assertThatThrownBy(() ->
+            scope.transaction(
+                claim(1),
+                session -> {
+                  assertThatCode(() -> scope.fence.claim(claim(2))).doesNotThrowAnyException();
+                  effects.insertOne(effect("late"));
+                }))
         .isInstanceOf(StaleTokenException.class);
     assertThat(scope.effects()).isEmpty();
   }
@@ -174,21 +173,19 @@ final class FencedClientTest {
     List<Runnable> all = new ArrayList<>(writes());
     all.addAll(writesThatCannotJoin());
     lead("any")
-        .call(
-            () -> {
-              read();
-              for (Runnable write : all) {
-                assertThatThrownBy(write::run)
-                    .isInstanceOf(RejectedException.class)
-                    .hasMessageContaining("MongoFence.withoutFence");
-              }
-              assertThat(scope.effects()).isEmpty();
-              return MongoFence.withoutFence(
-                  () -> {
-                    all.forEach(Runnable::run);
-                    return true;
-                  });
-            });
+        .call(() -> {
+          read();
+          for (Runnable write : all) {
+            assertThatThrownBy(write::run)
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContaining("MongoFence.withoutFence");
+          }
+          assertThat(scope.effects()).isEmpty();
+          return MongoFence.withoutFence(() -> {
+            all.forEach(Runnable::run);
+            return true;
+          });
+        });
     assertThat(scope.effects()).containsExactlyInAnyOrder("b", "c", "d", "own");
   }
 
@@ -222,10 +219,8 @@ final class FencedClientTest {
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("Pass the leadership");
     leader
-        .call(
-            () ->
-                Lineage.carry(
-                    () -> own.transaction(leader, it -> fenced.insertOne(effect("inside")))))
+        .call(() ->
+            Lineage.carry(() -> own.transaction(leader, it -> fenced.insertOne(effect("inside")))))
         .run();
 
     Runnable late = leader.call(() -> Lineage.carry(write));

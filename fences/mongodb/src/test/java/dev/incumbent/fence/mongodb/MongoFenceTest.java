@@ -134,13 +134,12 @@ class MongoFenceTest {
     AtomicInteger runs = new AtomicInteger();
     scope.transaction(
         claim(1),
-        wrapping(
-            session -> {
-              if (runs.incrementAndGet() == 1) {
-                scope.collection(EFFECTS).updateOne(eq("_id", 1), inc("n", 1));
-              }
-              scope.collection(EFFECTS).updateOne(session, eq("_id", 1), inc("n", 10));
-            }));
+        wrapping(session -> {
+          if (runs.incrementAndGet() == 1) {
+            scope.collection(EFFECTS).updateOne(eq("_id", 1), inc("n", 1));
+          }
+          scope.collection(EFFECTS).updateOne(session, eq("_id", 1), inc("n", 10));
+        }));
     assertThat(scope.collection(EFFECTS).find().first()).containsEntry("n", 11);
   }
 
@@ -250,18 +249,16 @@ class MongoFenceTest {
   void appliesTheApplicationsTimeLimits() throws Exception {
     scope.collection(EFFECTS).insertOne(new Document());
     Document slow = new Document("$where", "sleep(20000) || true");
-    assertThatThrownBy(
-            () ->
-                scope.transaction(
-                    claim(1),
-                    it -> scope.collection(EFFECTS).find(it, slow).maxTime(1, SECONDS).first()))
+    assertThatThrownBy(() ->
+            scope.transaction(
+                claim(1),
+                it -> scope.collection(EFFECTS).find(it, slow).maxTime(1, SECONDS).first()))
         .isInstanceOf(MongoExecutionTimeoutException.class);
     String url = MongoServer.shared().url() + "&timeoutMS=5000";
     try (MongoScope limited = new MongoScope(url, scope.database)) {
-      assertThatThrownBy(
-              () ->
-                  limited.transaction(
-                      claim(1), it -> limited.collection(EFFECTS).find(it, slow).first()))
+      assertThatThrownBy(() ->
+              limited.transaction(
+                  claim(1), it -> limited.collection(EFFECTS).find(it, slow).first()))
           .isInstanceOf(MongoOperationTimeoutException.class);
     }
   }

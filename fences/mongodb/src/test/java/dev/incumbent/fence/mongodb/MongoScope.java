@@ -92,24 +92,22 @@ final class MongoScope implements AutoCloseable {
 
   FenceUnderTest underTest() {
     return FenceUnderTest.of(SPACE, this::open, this::write, this::effects)
-        .endsStaleLeaderships(
-            (leader, effect, callback) ->
-                fence.transaction(
-                    leader,
-                    session -> {
-                      callback.run();
-                      insert(session, effect);
-                      return true;
-                    }))
+        .endsStaleLeaderships((leader, effect, callback) ->
+            fence.transaction(
+                leader,
+                session -> {
+                  callback.run();
+                  insert(session, effect);
+                  return true;
+                }))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints(
-            (leader, effect, callback) ->
-                fence.transaction(
-                    WriterIdentity.of(leader),
-                    session -> {
-                      insert(session, effect);
-                      return true;
-                    }))
+        .writesLastCheckpoints((leader, effect, callback) ->
+            fence.transaction(
+                WriterIdentity.of(leader),
+                session -> {
+                  insert(session, effect);
+                  return true;
+                }))
         .waitsForSlowWrites(this::writeSlowly)
         .misconfiguredBy(() -> MongoFence.of(client, database, "missing"))
         .halfWrites(PassedWrites.ENDED, this::beginWrite)
@@ -155,17 +153,16 @@ final class MongoScope implements AutoCloseable {
     CompletableFuture<Void> paused = new CompletableFuture<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     Future<Boolean> writing =
-        start(
-            () -> {
-              transaction(
-                  writer,
-                  session -> {
-                    insert(session, effect);
-                    paused.complete(null);
-                    resumed.join();
-                  });
-              return true;
-            });
+        start(() -> {
+          transaction(
+              writer,
+              session -> {
+                insert(session, effect);
+                paused.complete(null);
+                resumed.join();
+              });
+          return true;
+        });
     Await.until(() -> paused.isDone() || (writing.isDone() && writing.get()));
     return () -> {
       resumed.complete(null);
@@ -238,12 +235,11 @@ final class MongoScope implements AutoCloseable {
         MongoScope lossy = new MongoScope(server.url(proxy.port()), database)) {
       proxy.swallowRepliesTo(request);
       Future<Boolean> mended =
-          start(
-              () -> {
-                Await.until(applied);
-                proxy.mend();
-                return true;
-              });
+          start(() -> {
+            Await.until(applied);
+            proxy.mend();
+            return true;
+          });
       call.run(lossy);
       mended.get();
     }

@@ -157,9 +157,8 @@ final class RedisFenceFailoverTest {
       fence.move(
           leader.space(), OptionalLong.of(leader.token().value() + 1), Duration.ofMinutes(1));
 
-      assertThatThrownBy(
-              () ->
-                  fence.replace(WriterIdentity.of(leader), "report", InputStream.nullInputStream()))
+      assertThatThrownBy(() ->
+              fence.replace(WriterIdentity.of(leader), "report", InputStream.nullInputStream()))
           .isInstanceOf(StaleTokenException.class);
 
       assertThat(leader.stopSignal().cause()).isPresent();

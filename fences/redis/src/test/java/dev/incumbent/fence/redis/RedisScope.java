@@ -57,24 +57,20 @@ final class RedisScope {
         .endsStaleLeaderships(
             (leader, effect, callback) -> fence.as(leader).call("HINCRBY", data, effect, 1))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints(
-            (leader, effect, callback) ->
-                fence.as(WriterIdentity.of(leader)).call("HINCRBY", data, effect, 1))
-        .waitsForSlowWrites(
-            (writer, effect) -> {
-              proxy.delayBy(Duration.ofMillis(100));
-              proxied.as(WriterIdentity.of(writer)).call("HINCRBY", data, effect, 1);
-            })
-        .abandonsUnansweredWrites(
-            (writer, effect) -> {
-              proxy.swallowRepliesTo(effect);
-              proxied.as(WriterIdentity.of(writer)).call("HINCRBY", data, effect, 1);
-            })
-        .misconfiguredBy(
-            () -> {
-              server.call("DEL", scope + ":incumbent-fence");
-              return fence;
-            })
+        .writesLastCheckpoints((leader, effect, callback) ->
+            fence.as(WriterIdentity.of(leader)).call("HINCRBY", data, effect, 1))
+        .waitsForSlowWrites((writer, effect) -> {
+          proxy.delayBy(Duration.ofMillis(100));
+          proxied.as(WriterIdentity.of(writer)).call("HINCRBY", data, effect, 1);
+        })
+        .abandonsUnansweredWrites((writer, effect) -> {
+          proxy.swallowRepliesTo(effect);
+          proxied.as(WriterIdentity.of(writer)).call("HINCRBY", data, effect, 1);
+        })
+        .misconfiguredBy(() -> {
+          server.call("DEL", scope + ":incumbent-fence");
+          return fence;
+        })
         .splitWrites(this::checkThenWrite)
         .lostBy(() -> server.call("DEL", scope + ":incumbent-fence"))
         .obstructedBy(this::obstruct)

@@ -115,13 +115,11 @@ final class S3FenceTest {
   @Test
   void givesUpWhenItLosesEveryAttempt() {
     FencedObject object = fence.as(FIRST);
-    assertThatThrownBy(
-            () ->
-                object.update(
-                    content -> {
-                      object.replace(content);
-                      return new byte[1];
-                    }))
+    assertThatThrownBy(() ->
+            object.update(content -> {
+              object.replace(content);
+              return new byte[1];
+            }))
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining(S3FenceObject.MAX_ATTEMPTS + " times");
   }
@@ -144,12 +142,11 @@ final class S3FenceTest {
   @Test
   void disablesTheRetriesOfTheCallersClient() throws Exception {
     int port =
-        scope.portWith(
-            server -> {
-              server.send();
-              append(fence, TestClaims.of(1), "next");
-              return new byte[0];
-            });
+        scope.portWith(server -> {
+          server.send();
+          append(fence, TestClaims.of(1), "next");
+          return new byte[0];
+        });
     try (S3Client retrying = SeaweedServer.client("candidate", port).build()) {
       try (S3Fence borrowed = S3Fence.of(retrying, SeaweedServer.BUCKET, scope.key)) {
         assertThatThrownBy(() -> append(borrowed, TestClaims.of(1), "once"))

@@ -116,13 +116,12 @@ final class S3FenceWaitTest {
   void s3_rejectsAnAbandonedPutThatArrivesAfterTheNextClaim() throws Exception {
     CompletableFuture<Void> claimed = new CompletableFuture<>();
     CompletableFuture<byte[]> response = new CompletableFuture<>();
-    proxy.onNextPut(
-        server -> {
-          lease = Duration.ZERO;
-          claimed.join();
-          response.complete(server.send());
-          return response.join();
-        });
+    proxy.onNextPut(server -> {
+      lease = Duration.ZERO;
+      claimed.join();
+      response.complete(server.send());
+      return response.join();
+    });
     assertThatThrownBy(() -> append(fence, renewed(1), "late"))
         .isInstanceOf(OutcomeUnknownException.class);
     scope.fence.claim(TestClaims.of(2));
@@ -189,11 +188,10 @@ final class S3FenceWaitTest {
 
   @Test
   void appliesAnUpdateOnceIfItsPutSucceedsWithStatus408() {
-    proxy.onNextPut(
-        server -> {
-          server.send();
-          return answer(408, "RequestTimeout", () -> {}).respond(server);
-        });
+    proxy.onNextPut(server -> {
+      server.send();
+      return answer(408, "RequestTimeout", () -> {}).respond(server);
+    });
     append(fence, renewed(1), "once");
     assertThat(scope.lines()).containsExactly("once");
   }
@@ -249,11 +247,10 @@ final class S3FenceWaitTest {
     Duration timeout = Duration.ofSeconds(4);
     withTimeout(timeout)
         .as(TestClaims.writer(1))
-        .update(
-            content -> {
-              pause(timeout);
-              return new byte[1];
-            });
+        .update(content -> {
+          pause(timeout);
+          return new byte[1];
+        });
     assertThat(scope.fence.read()).hasSize(1);
   }
 
@@ -320,12 +317,11 @@ final class S3FenceWaitTest {
   @Test
   void namesTheSizeAndTheTtlWhenAClaimRunsOutOfTime() {
     scope.fence.as(TestClaims.writer(1)).replace(new byte[1 << 20]);
-    proxy.onNextPut(
-        server -> {
-          pause(Duration.ofSeconds(1));
-          lease = Duration.ZERO;
-          return new byte[0];
-        });
+    proxy.onNextPut(server -> {
+      pause(Duration.ofSeconds(1));
+      lease = Duration.ZERO;
+      return new byte[0];
+    });
     assertThatThrownBy(() -> fence.claim(renewed(2)))
         .isInstanceOf(OutcomeUnknownException.class)
         .hasMessageMatching(".*1024 KiB, .* needs a TTL of at least ([4-9]|\\d\\d) s.*");

@@ -70,37 +70,31 @@ final class S3Scope implements AutoCloseable {
             () -> claims,
             (writer, effect) -> append(fence, writer, effect),
             () -> Set.copyOf(lines()))
-        .endsStaleLeaderships(
-            (leader, effect, callback) ->
-                fence
-                    .as(leader)
-                    .update(
-                        content -> {
-                          callback.run();
-                          return with(content, effect);
-                        }))
+        .endsStaleLeaderships((leader, effect, callback) ->
+            fence
+                .as(leader)
+                .update(content -> {
+                  callback.run();
+                  return with(content, effect);
+                }))
         .endsLeadershipsOnlyByItsOwnCheck()
-        .writesLastCheckpoints(
-            (leader, effect, callback) ->
-                fence.as(WriterIdentity.of(leader)).update(content -> with(content, effect)))
-        .waitsForSlowWrites(
-            (writer, effect) -> {
-              wire.delayBy(Duration.ofMillis(100));
-              append(claims, writer, effect);
-            })
+        .writesLastCheckpoints((leader, effect, callback) ->
+            fence.as(WriterIdentity.of(leader)).update(content -> with(content, effect)))
+        .waitsForSlowWrites((writer, effect) -> {
+          wire.delayBy(Duration.ofMillis(100));
+          append(claims, writer, effect);
+        })
         .abandonsUnansweredWrites((writer, effect) -> append(stallingAPut(), writer, effect))
-        .misconfiguredBy(
-            () -> {
-              server.delete(key);
-              return fence;
-            })
+        .misconfiguredBy(() -> {
+          server.delete(key);
+          return fence;
+        })
         .halfWrites(PassedWrites.ENDED, this::holdPut)
         .lostBy(() -> server.delete(key))
-        .obstructedBy(
-            () -> {
-              wire.fallSilent();
-              return wire::mend;
-            })
+        .obstructedBy(() -> {
+          wire.fallSilent();
+          return wire::mend;
+        })
         .losesWriteReplies(
             (writer, effect) -> append(losingAReply(), writer, effect),
             effect -> Collections.frequency(lines(), effect))
@@ -150,12 +144,11 @@ final class S3Scope implements AutoCloseable {
             () ->
                 fence
                     .as(patient)
-                    .update(
-                        content -> {
-                          checked.complete(null);
-                          resumed.join();
-                          return with(content, effect);
-                        }),
+                    .update(content -> {
+                      checked.complete(null);
+                      resumed.join();
+                      return with(content, effect);
+                    }),
             null);
     new Thread(write, "half-write").start();
     Await.answer(checked);

@@ -180,17 +180,16 @@ public final class ZooKeeperFence extends CompareAndSetFence {
   protected Optional<FenceState> read(Duration atMost) {
     return requests
         .read(path, atMost)
-        .map(
-            node -> {
-              FenceState state =
-                  decode(node.text(), Optional.of(Instant.ofEpochMilli(node.stat().getMtime())));
-              if (node.stat().getNumChildren() == 0) {
-                throw failure(
-                    FailureCode.REJECTED,
-                    "has lost its child node. Stop all candidates, delete the fence's node, and create the fence again");
-              }
-              return state;
-            });
+        .map(node -> {
+          FenceState state =
+              decode(node.text(), Optional.of(Instant.ofEpochMilli(node.stat().getMtime())));
+          if (node.stat().getNumChildren() == 0) {
+            throw failure(
+                FailureCode.REJECTED,
+                "has lost its child node. Stop all candidates, delete the fence's node, and create the fence again");
+          }
+          return state;
+        });
   }
 
   @Override

@@ -341,10 +341,9 @@ public final class Benchmarks {
     return ALL.stream()
         .filter(benchmark -> benchmark.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                CommandFailedException.badInput(
-                    "benchmark '" + name + "' is rejected; expected " + nameList()));
+        .orElseThrow(() ->
+            CommandFailedException.badInput(
+                "benchmark '" + name + "' is rejected; expected " + nameList()));
   }
 
   /** Rejects the command as bad input unless the benchmark can measure variants of the cluster. */

@@ -38,9 +38,8 @@ final class SoakText {
     result
         .tally()
         .counts()
-        .forEach(
-            (what, times) ->
-                text.append(String.format(Locale.ROOT, "%-22s %,d%n", Output.word(what), times)));
+        .forEach((what, times) ->
+            text.append(String.format(Locale.ROOT, "%-22s %,d%n", Output.word(what), times)));
     if (!result.missing().isEmpty()) {
       text.append("never happened         ").append(missing(result)).append('\n');
     }

@@ -135,15 +135,14 @@ final class DemoCandidate implements LeaderTask {
     try {
       // A successor may lead as soon as the call returns, so its last action is to read the clock.
       long returned =
-          leadership.call(
-              () -> {
-                while (leadership.stopSignal().cause().isEmpty()) {
-                  writeBoth(leadership);
-                  Thread.sleep(PAUSE_MILLIS);
-                }
-                windDown(leadership);
-                return System.nanoTime();
-              });
+          leadership.call(() -> {
+            while (leadership.stopSignal().cause().isEmpty()) {
+              writeBoth(leadership);
+              Thread.sleep(PAUSE_MILLIS);
+            }
+            windDown(leadership);
+            return System.nanoTime();
+          });
       reports.workReturned(process, election, token, returned);
     } catch (LeadershipLostException e) {
       reports.print("idle " + token);

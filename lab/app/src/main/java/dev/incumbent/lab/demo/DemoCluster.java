@@ -266,11 +266,10 @@ final class DemoCluster implements AutoCloseable {
           leader
               .filter(it -> requested.add(it.toString()))
               .ifPresent(it -> it.candidate().child().say("report"));
-          return leader.flatMap(
-              it ->
-                  it.candidate()
-                      .find(line -> line.event().equals("acknowledged") && line.nanos() > now)
-                      .map(line -> new AcknowledgedWrite(it, line.nanos())));
+          return leader.flatMap(it ->
+              it.candidate()
+                  .find(line -> line.event().equals("acknowledged") && line.nanos() > now)
+                  .map(line -> new AcknowledgedWrite(it, line.nanos())));
         });
   }
 
@@ -430,25 +429,23 @@ final class DemoCluster implements AutoCloseable {
     List<HistoryEvent> committed = new ArrayList<>();
     database
         .ledger()
-        .read(
-            (position, token, label) ->
-                committed.add(
-                    new HistoryEvent.Committed(
-                        LedgerTable.STORAGE, ELECTION.value(), position, token, label)));
+        .read((position, token, label) ->
+            committed.add(
+                new HistoryEvent.Committed(
+                    LedgerTable.STORAGE, ELECTION.value(), position, token, label)));
     Optional<FencedStore.Stored> stored =
         RetriedRequest.await(
                 () -> coordinator.store().get(DemoCandidate.COUNTER_KEY, Freshness.LINEARIZABLE))
             .value();
     committed.forEach(this::record);
-    stored.ifPresent(
-        s ->
-            record(
-                new HistoryEvent.Committed(
-                    DemoCandidate.KEY_VALUE,
-                    ELECTION.value(),
-                    s.version(),
-                    s.token().value(),
-                    s.value().toUtf8())));
+    stored.ifPresent(s ->
+        record(
+            new HistoryEvent.Committed(
+                DemoCandidate.KEY_VALUE,
+                ELECTION.value(),
+                s.version(),
+                s.token().value(),
+                s.value().toUtf8())));
   }
 
   /** Every event that any process recorded. */

@@ -45,14 +45,13 @@ final class DemoJobReplica implements JobListener {
             mayCommit.await();
           });
       System.out.println(READY);
-      StdinCommands.read(
-          command -> {
-            switch (command[0]) {
-              case "run" -> jobs.runNow(job);
-              case "go" -> mayCommit.countDown();
-              default -> throw StdinCommands.unknown(command[0]);
-            }
-          });
+      StdinCommands.read(command -> {
+        switch (command[0]) {
+          case "run" -> jobs.runNow(job);
+          case "go" -> mayCommit.countDown();
+          default -> throw StdinCommands.unknown(command[0]);
+        }
+      });
     }
   }
 

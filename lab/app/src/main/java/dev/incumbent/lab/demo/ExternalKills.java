@@ -20,12 +20,11 @@ final class ExternalKills {
     var _ =
         child
             .onEnd()
-            .thenRun(
-                () -> {
-                  if (!child.isEndExpected()) {
-                    killed.add(child);
-                  }
-                });
+            .thenRun(() -> {
+              if (!child.isEndExpected()) {
+                killed.add(child);
+              }
+            });
   }
 
   /**

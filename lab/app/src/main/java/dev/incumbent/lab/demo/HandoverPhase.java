@@ -120,12 +120,8 @@ final class HandoverPhase implements Phase {
     CandidateName successor = new CandidateName("c" + to);
     try {
       var _ =
-          RetriedRequest.await(
-              () ->
-                  cluster
-                      .coordinator()
-                      .elections()
-                      .requestHandover(DemoCluster.ELECTION, successor));
+          RetriedRequest.await(() ->
+              cluster.coordinator().elections().requestHandover(DemoCluster.ELECTION, successor));
       return true;
     } catch (CompletionException e) {
       return false;

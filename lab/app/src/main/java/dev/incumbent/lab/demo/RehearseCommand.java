@@ -78,8 +78,7 @@ public final class RehearseCommand implements Runnable {
           new DemoCandidate(
               "rehearsal", DemoCluster.ELECTION, coordinator.store(), ledger, reports);
       candidate.execute("report");
-      var _ =
-          coordinator.campaign(candidate.campaign(new CandidateName("rehearsal")), candidate);
+      var _ = coordinator.campaign(candidate.campaign(new CandidateName("rehearsal")), candidate);
       long startNanos = System.nanoTime();
       while (!output.toString(StandardCharsets.UTF_8).contains("acknowledged")
           && System.nanoTime() - startNanos < TIMEOUT.toNanos()) {

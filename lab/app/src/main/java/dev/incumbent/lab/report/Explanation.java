@@ -65,11 +65,10 @@ final class Explanation {
       return cause + ", and " + election + afterWhat(between, next.get());
     }
     return first(between, Kind.STEPPED_DOWN)
-        .map(
-            stop ->
-                cause
-                    + ". It stopped%s because %s, before %s"
-                        .formatted(at(stop), Wording.whyEnded(run, stop), election))
+        .map(stop ->
+            cause
+                + ". It stopped%s because %s, before %s"
+                    .formatted(at(stop), Wording.whyEnded(run, stop), election))
         .orElse(cause + ", and was still leading when " + election);
   }
 
@@ -143,10 +142,9 @@ final class Explanation {
         + run.eventsOf(Kind.STEPPED_DOWN).stream()
             .filter(stop -> stop.atMillis() == longest.get().toMillis())
             .findFirst()
-            .map(
-                stop ->
-                    ": %s stopped only%s, when %s"
-                        .formatted(name(stop), at(stop), Wording.whyEnded(run, stop)))
+            .map(stop ->
+                ": %s stopped only%s, when %s"
+                    .formatted(name(stop), at(stop), Wording.whyEnded(run, stop)))
             .orElse(", because the old leader did not step down")
         + ".";
   }
@@ -191,11 +189,10 @@ final class Explanation {
   /** Opens a sentence with the reason for a stale write that needs no second leader, if any. */
   private String opening() {
     return first(events, Kind.RESUMED, Kind.WRITE_DELAYED)
-        .map(
-            event ->
-                event.kind() == Kind.RESUMED
-                    ? "On waking, " + name(event) + " sent its pending write; the"
-                    : "The last write of " + name(event) + " arrived late; the")
+        .map(event ->
+            event.kind() == Kind.RESUMED
+                ? "On waking, " + name(event) + " sent its pending write; the"
+                : "The last write of " + name(event) + " arrived late; the")
         .orElse("The");
   }
 

@@ -128,11 +128,11 @@ public final class LabReport {
 
   private static String conclusion(Conclusion conclusion) {
     return """
-        <li><div><h2>%s</h2><p>%s</p>
-        <p>See the run: %s<br>Compare with: %s</p></div>
-        <figure><figcaption>%s</figcaption>
-        %s</figure></li>
-        """
+    <li><div><h2>%s</h2><p>%s</p>
+    <p>See the run: %s<br>Compare with: %s</p></div>
+    <figure><figcaption>%s</figcaption>
+    %s</figure></li>
+    """
         .formatted(
             conclusion.headline(),
             conclusion.text(),
@@ -194,13 +194,13 @@ public final class LabReport {
 
   private static String dialog(Cell cell) {
     return """
-        <dialog id="%1$s" closedby="any" aria-labelledby="%1$s-title">
-        <form method="dialog"><h2 id="%1$s-title">%2$s</h2><button>Close</button></form>
-        <p class="explanation">%3$s</p>
-        %4$s%5$s%6$s<h3>Setup</h3>
-        <div class="setup"><p>%7$s</p></div>
-        </dialog>
-        """
+    <dialog id="%1$s" closedby="any" aria-labelledby="%1$s-title">
+    <form method="dialog"><h2 id="%1$s-title">%2$s</h2><button>Close</button></form>
+    <p class="explanation">%3$s</p>
+    %4$s%5$s%6$s<h3>Setup</h3>
+    <div class="setup"><p>%7$s</p></div>
+    </dialog>
+    """
         .formatted(
             cell.id(),
             cell.title(),

@@ -70,11 +70,10 @@ final class TimelineSvg {
   private String html() {
     String legend =
         canvas.used().stream()
-            .map(
-                mark ->
-                    format(
-                        "<li><svg width=\"12\" height=\"12\" aria-hidden=\"true\">%s</svg>%s</li>",
-                        mark.swatch(0, 0), mark.label))
+            .map(mark ->
+                format(
+                    "<li><svg width=\"12\" height=\"12\" aria-hidden=\"true\">%s</svg>%s</li>",
+                    mark.swatch(0, 0), mark.label))
             .collect(Collectors.joining());
     return format(
         """
@@ -163,14 +162,13 @@ final class TimelineSvg {
     later.stream()
         .filter(event -> event.node() == sent.node() && STORE_ANSWERS.contains(event.kind()))
         .findFirst()
-        .ifPresent(
-            arrival ->
-                canvas.draw(
-                    "<line class=\"flight\" x1=\"%s\" y1=\"%d\" x2=\"%s\" y2=\"%d\"/>",
-                    x(sent.atMillis()),
-                    sent.node() * LANE + 25,
-                    x(arrival.atMillis()),
-                    run.nodes() * LANE + 4));
+        .ifPresent(arrival ->
+            canvas.draw(
+                "<line class=\"flight\" x1=\"%s\" y1=\"%d\" x2=\"%s\" y2=\"%d\"/>",
+                x(sent.atMillis()),
+                sent.node() * LANE + 25,
+                x(arrival.atMillis()),
+                run.nodes() * LANE + 4));
   }
 
   /** From an event to the same node's next event of one of these kinds, or to the end. */

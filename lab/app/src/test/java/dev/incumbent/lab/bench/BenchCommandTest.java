@@ -210,13 +210,9 @@ class BenchCommandTest {
   void namesThePackageToInstallIfEtcdIsMissing(@TempDir Path directory) throws IOException {
     Path jar = Files.createFile(directory.resolve("benchmarks.jar"));
 
-    assertThatThrownBy(
-            () ->
-                PeerSystems.require(
-                    Benchmarks.HANDOVER,
-                    List.of("etcd"),
-                    Map.of("PATH", directory.toString()),
-                    jar))
+    assertThatThrownBy(() ->
+            PeerSystems.require(
+                Benchmarks.HANDOVER, List.of("etcd"), Map.of("PATH", directory.toString()), jar))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("apt-get install etcd-server");
   }

@@ -169,11 +169,10 @@ class ClientFaultsTest {
           return found[0].stopped < found[0].token
               && events.stream()
                   .skip(before)
-                  .anyMatch(
-                      it ->
-                          it instanceof HistoryEvent.Write write
-                              && write.token() == found[0].token
-                              && write.outcome() == Outcome.OK);
+                  .anyMatch(it ->
+                      it instanceof HistoryEvent.Write write
+                          && write.token() == found[0].token
+                          && write.outcome() == Outcome.OK);
         });
     found[0].faulted = found[0].token;
     return found[0];

@@ -30,11 +30,11 @@ enum ClientPackage {
               project,
               ServerProgram.PYTHON.path(),
               """
-          "$0" -m venv --system-site-packages --without-pip .venv
-          .venv/bin/python3 -m pip wheel --wheel-dir dist ./library
-          .venv/bin/python3 -m pip install dist/incumbent-0.13.0-py3-none-any.whl
-          rm -r library
-          """);
+              "$0" -m venv --system-site-packages --without-pip .venv
+              .venv/bin/python3 -m pip wheel --wheel-dir dist ./library
+              .venv/bin/python3 -m pip install dist/incumbent-0.13.0-py3-none-any.whl
+              rm -r library
+              """);
       case NODE -> {
         Files.createSymbolicLink(library.resolve("node_modules"), modules(ServerProgram.ESLINT));
         shell(
@@ -53,17 +53,17 @@ enum ClientPackage {
               project,
               ServerProgram.GO.path(),
               """
-          "$0" mod init shop
-          module=incumbent.invalid/incumbent
-          "$0" mod edit -require $module@v0.13.0 -replace $module=./library
-          "$0" mod verify
-          # Programs written for 0.5.0 import "incumbent".
-          cp -r library earlier
-          "$0" mod edit -require incumbent@v0.5.0 -replace incumbent=./earlier
-          for driver in github.com/lib/pq github.com/go-sql-driver/mysql; do
-            "$0" mod edit -require $driver@v1.0.0 -replace $driver=/usr/share/gocode/src/$driver
-          done
-          """);
+              "$0" mod init shop
+              module=incumbent.invalid/incumbent
+              "$0" mod edit -require $module@v0.13.0 -replace $module=./library
+              "$0" mod verify
+              # Programs written for 0.5.0 import "incumbent".
+              cp -r library earlier
+              "$0" mod edit -require incumbent@v0.5.0 -replace incumbent=./earlier
+              for driver in github.com/lib/pq github.com/go-sql-driver/mysql; do
+                "$0" mod edit -require $driver@v1.0.0 -replace $driver=/usr/share/gocode/src/$driver
+              done
+              """);
     }
   }
 

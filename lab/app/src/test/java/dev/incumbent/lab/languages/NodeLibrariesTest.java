@@ -109,11 +109,10 @@ class NodeLibrariesTest {
               + " WHERE state = 'failed' ORDER BY job, run";
       assertThat(sql(postgres.url(), failures))
           .hasSameSizeAs(libraries)
-          .allSatisfy(
-              it ->
-                  assertThat(it)
-                      .contains("violates check constraint \"positive\"")
-                      .doesNotContain("params:", "Failing row"));
+          .allSatisfy(it ->
+              assertThat(it)
+                  .contains("violates check constraint \"positive\"")
+                  .doesNotContain("params:", "Failing row"));
     } finally {
       postgres.stop();
     }

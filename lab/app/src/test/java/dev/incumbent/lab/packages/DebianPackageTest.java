@@ -50,10 +50,10 @@ final class DebianPackageTest {
     assertThat(
             host.run(
                     """
-                cd /tmp
-                setpriv --reuid nobody --regid nogroup --clear-groups env -i PATH=/usr/bin:/bin \
-                  incumbent run nightly --coordinator jdbc:sqlite:elections.db -- echo working
-                """)
+                    cd /tmp
+                    setpriv --reuid nobody --regid nogroup --clear-groups env -i PATH=/usr/bin:/bin \
+                      incumbent run nightly --coordinator jdbc:sqlite:elections.db -- echo working
+                    """)
                 .lines())
         .contains("working");
     host.run("bash -c '. /usr/share/bash-completion/completions/incumbent; complete -p incumbent'");

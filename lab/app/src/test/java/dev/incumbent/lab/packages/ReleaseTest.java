@@ -80,10 +80,9 @@ final class ReleaseTest {
     Pattern.compile("<artifactId>(.*)</artifactId>\\s*<version>\\$")
         .matcher(Files.readString(workspace.file("checkout/recipes/bom/pom.xml")))
         .results()
-        .forEach(
-            artifact ->
-                List.of(".pom", ".jar", "-sources.jar", "-javadoc.jar")
-                    .forEach(suffix -> expected.add(artifact.group(1) + "-VERSION" + suffix)));
+        .forEach(artifact ->
+            List.of(".pom", ".jar", "-sources.jar", "-javadoc.jar")
+                .forEach(suffix -> expected.add(artifact.group(1) + "-VERSION" + suffix)));
 
     assertThat(files("out/maven -name '*.pom' -o -name '*.jar'"))
         .contains("incumbent-spring-boot-starter-VERSION.jar")

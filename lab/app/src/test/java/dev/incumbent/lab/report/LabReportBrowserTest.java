@@ -41,12 +41,11 @@ class LabReportBrowserTest {
   void open() {
     page = CHROMIUM.newPage();
     page.onPageError(problems::add);
-    page.onRequest(
-        request -> {
-          if (!request.url().startsWith(url)) {
-            problems.add("loads " + request.url());
-          }
-        });
+    page.onRequest(request -> {
+      if (!request.url().startsWith(url)) {
+        problems.add("loads " + request.url());
+      }
+    });
     page.navigate(url);
   }
 

@@ -68,12 +68,11 @@ final class Bystanders {
   private void sleep(long id, Connection connection) {
     String sql = "SELECT " + database.sleepFunction() + "(3600)";
     var statement =
-        new FutureTask<>(
-            () -> {
-              try (connection) {
-                return connection.createStatement().execute(sql);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (connection) {
+            return connection.createStatement().execute(sql);
+          }
+        });
     statements.put(id, statement);
     Thread thread = new Thread(statement, "bystander");
     thread.setDaemon(true);

@@ -100,11 +100,10 @@ final class CellGroup implements AutoCloseable {
   private Path dumpThreads(Cell cell) throws IOException {
     StringBuilder text = new StringBuilder();
     Thread.getAllStackTraces()
-        .forEach(
-            (thread, stack) -> {
-              text.append('\n').append(thread.getName()).append('\n');
-              List.of(stack).forEach(frame -> text.append("  ").append(frame).append('\n'));
-            });
+        .forEach((thread, stack) -> {
+          text.append('\n').append(thread.getName()).append('\n');
+          List.of(stack).forEach(frame -> text.append("  ").append(frame).append('\n'));
+        });
     return Files.writeString(directory.resolve(cell.name() + ".threads"), text);
   }
 

@@ -105,12 +105,11 @@ final class Checker {
     return latest.values().stream()
         .filter(it -> now - it.atMillis() > REPORT_WITHIN.toMillis() + Shop.JOB_PERIOD_MILLIS)
         .filter(it -> recent.stream().noneMatch(sample -> explains(sample, it)))
-        .map(
-            it ->
-                "L-6: nothing reports that "
-                    + it.work()
-                    + " stopped at "
-                    + Instant.ofEpochMilli(it.atMillis()))
+        .map(it ->
+            "L-6: nothing reports that "
+                + it.work()
+                + " stopped at "
+                + Instant.ofEpochMilli(it.atMillis()))
         .toList();
   }
 

@@ -55,10 +55,9 @@ class CompatibilityTest {
     try {
       cells.stream()
           .collect(Collectors.groupingBy(Cell::driver))
-          .forEach(
-              (driver, group) ->
-                  failures.put(
-                      driver, threads.submit(() -> StackContract.run(driver, group, directory))));
+          .forEach((driver, group) ->
+              failures.put(
+                  driver, threads.submit(() -> StackContract.run(driver, group, directory))));
       threads.shutdown();
       assertThat(threads.awaitTermination(1, TimeUnit.HOURS)).isTrue();
     } finally {
@@ -66,13 +65,12 @@ class CompatibilityTest {
     }
 
     return cells.stream()
-        .map(
-            cell ->
-                dynamicTest(
-                    cell.name(),
-                    () ->
-                        assertThat(failures.get(cell.driver()).get().get(cell))
-                            .as(cell.name())
-                            .isNull()));
+        .map(cell ->
+            dynamicTest(
+                cell.name(),
+                () ->
+                    assertThat(failures.get(cell.driver()).get().get(cell))
+                        .as(cell.name())
+                        .isNull()));
   }
 }

@@ -119,11 +119,10 @@ enum Fault {
   private static Repair blackHole(Deployment deployment) {
     // Aim at a running job, unless another fault keeps it from running.
     long giveUpMillis = System.currentTimeMillis() + 2 * Shop.JOB_PERIOD_MILLIS;
-    Await.until(
-        () ->
-            System.currentTimeMillis() > giveUpMillis
-                || deployment.database.runningStatements().stream()
-                    .anyMatch(it -> it.endsWith(Shop.TRANSACTIONAL_JOB + "'")));
+    Await.until(() ->
+        System.currentTimeMillis() > giveUpMillis
+            || deployment.database.runningStatements().stream()
+                .anyMatch(it -> it.endsWith(Shop.TRANSACTIONAL_JOB + "'")));
     deployment.network.link().fallSilent();
     return () -> {
       deployment.database.crash();

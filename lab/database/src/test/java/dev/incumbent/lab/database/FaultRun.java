@@ -173,16 +173,15 @@ final class FaultRun {
 
   private void printTimes(long startMillis, long repairedMillis) {
     StringJoiner times = new StringJoiner(", ");
-    KINDS.forEach(
-        (kind, prefix) -> {
-          long resumed =
-              Shop.WORK.stream()
-                  .filter(it -> it.startsWith(prefix))
-                  .mapToLong(it -> resumedAt(it, repairedMillis))
-                  .max()
-                  .orElseThrow();
-          times.add(kind + " " + Math.round((resumed - repairedMillis) / 1e3) + " s");
-        });
+    KINDS.forEach((kind, prefix) -> {
+      long resumed =
+          Shop.WORK.stream()
+              .filter(it -> it.startsWith(prefix))
+              .mapToLong(it -> resumedAt(it, repairedMillis))
+              .max()
+              .orElseThrow();
+      times.add(kind + " " + Math.round((resumed - repairedMillis) / 1e3) + " s");
+    });
     print(
         "  repaired after %d s; resumed: %s; load %.0f; reported %s"
             .formatted(

@@ -61,12 +61,11 @@ class FullDiskTest {
       throws Exception {
     Disks disks = new Disks(directory, true);
     MysqlServer server =
-        disks.start(
-            disk ->
-                MysqlServer.begin(
-                    program,
-                    directory.resolve("data"),
-                    List.of("--server-id=1", "--binlog-format=ROW", "--log-bin=" + disk)));
+        disks.start(disk ->
+            MysqlServer.begin(
+                program,
+                directory.resolve("data"),
+                List.of("--server-id=1", "--binlog-format=ROW", "--log-bin=" + disk)));
     try {
       DataSource database = new DriverManagerDataSource(server.url());
       JdbcTemplate jdbc = new JdbcTemplate(database);

@@ -100,12 +100,11 @@ final class Monitor {
     List<Report> reports = new ArrayList<>();
     scrape().lines().forEach(line -> alertFor(line).ifPresent(reports::add));
     long now = System.currentTimeMillis();
-    health.forEach(
-        (replica, latest) -> {
-          if (now - latest.atMillis() < TIMEOUT_MILLIS) {
-            reports.addAll(reportsOf(replica, latest.details()));
-          }
-        });
+    health.forEach((replica, latest) -> {
+      if (now - latest.atMillis() < TIMEOUT_MILLIS) {
+        reports.addAll(reportsOf(replica, latest.details()));
+      }
+    });
     return new Sample(now, reports);
   }
 

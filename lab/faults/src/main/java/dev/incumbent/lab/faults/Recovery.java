@@ -66,9 +66,8 @@ record Recovery(RunRecorder recorder, Duration ttl) {
     // Counts from the first write, not from healing: a restarted node replays its log before it
     // times any lease.
     long settledNanos = System.nanoTime() + settlingTime().toNanos();
-    affected.forEach(
-        (fault, candidates) ->
-            recorder.add(new HistoryEvent.Disturbed(fault, candidates, startNanos, settledNanos)));
+    affected.forEach((fault, candidates) ->
+        recorder.add(new HistoryEvent.Disturbed(fault, candidates, startNanos, settledNanos)));
     if (affected.values().stream().noneMatch(candidates -> candidates.contains("*"))) {
       String faults = String.join(" and ", affected.keySet());
       recorder.add(new HistoryEvent.Failover(faults, remainingNanos, startNanos, settledNanos));

@@ -84,17 +84,16 @@ final class RunCandidates {
     List<HistoryEvent> all = new ArrayList<>();
     for (String incarnation : incarnations) {
       read(incarnation)
-          .forEach(
-              (token, span) ->
-                  all.add(
-                      new HistoryEvent.Ran(
-                          incarnation,
-                          ELECTION,
-                          token,
-                          exclusive.test(incarnation),
-                          ttl.toNanos(),
-                          span.firstNanos,
-                          span.lastNanos)));
+          .forEach((token, span) ->
+              all.add(
+                  new HistoryEvent.Ran(
+                      incarnation,
+                      ELECTION,
+                      token,
+                      exclusive.test(incarnation),
+                      ttl.toNanos(),
+                      span.firstNanos,
+                      span.lastNanos)));
     }
     return all;
   }

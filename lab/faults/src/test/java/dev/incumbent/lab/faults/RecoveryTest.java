@@ -40,12 +40,11 @@ class RecoveryTest {
       long returned = System.nanoTime();
       assertThat(new History(recorder.events()).all(HistoryEvent.Disturbed.class))
           .singleElement()
-          .satisfies(
-              crash -> {
-                assertThat(crash.whose()).containsExactly("c1");
-                assertThat(crash.fromNanos()).isEqualTo(startNanos);
-                assertThat(crash.toNanos() - SETTLING.toNanos()).isBetween(written, returned);
-              });
+          .satisfies(crash -> {
+            assertThat(crash.whose()).containsExactly("c1");
+            assertThat(crash.fromNanos()).isEqualTo(startNanos);
+            assertThat(crash.toNanos() - SETTLING.toNanos()).isBetween(written, returned);
+          });
     }
   }
 }

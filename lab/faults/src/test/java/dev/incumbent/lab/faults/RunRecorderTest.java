@@ -37,13 +37,12 @@ class RunRecorderTest {
     assertThat(recorder.events())
         .filteredOn(HistoryEvent.Write.class::isInstance)
         .singleElement()
-        .satisfies(
-            event -> {
-              HistoryEvent.Write write = (HistoryEvent.Write) event;
-              assertThat(write.process()).isEqualTo("c1.1");
-              assertThat(write.outcome()).isEqualTo(HistoryEvent.Outcome.UNKNOWN);
-              assertThat(write.returnNanos()).isEqualTo(Long.MAX_VALUE);
-            });
+        .satisfies(event -> {
+          HistoryEvent.Write write = (HistoryEvent.Write) event;
+          assertThat(write.process()).isEqualTo("c1.1");
+          assertThat(write.outcome()).isEqualTo(HistoryEvent.Outcome.UNKNOWN);
+          assertThat(write.returnNanos()).isEqualTo(Long.MAX_VALUE);
+        });
     recorder.close();
   }
 

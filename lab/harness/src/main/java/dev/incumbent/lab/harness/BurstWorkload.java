@@ -74,10 +74,8 @@ public record BurstWorkload(int count, long firstSecond, int stepSeconds) {
 
   public List<BurstJob> jobs() {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                new BurstJob(
-                    "job-" + i, Instant.ofEpochSecond(firstSecond + (long) i * stepSeconds)))
+        .mapToObj(i ->
+            new BurstJob("job-" + i, Instant.ofEpochSecond(firstSecond + (long) i * stepSeconds)))
         .toList();
   }
 }

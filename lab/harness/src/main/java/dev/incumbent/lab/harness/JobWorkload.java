@@ -72,12 +72,11 @@ public record JobWorkload(String url, boolean idle) {
     return IntStream.range(0, BUSY_JOBS)
         .filter(i -> i % PERIOD_SECONDS < Integer.getInteger("bench.seconds", PERIOD_SECONDS))
         .map(i -> i + shift)
-        .mapToObj(
-            i ->
-                new Job(
-                    "job-" + i,
-                    i % PERIOD_SECONDS + "/" + PERIOD_SECONDS + " * * * * *",
-                    i % PERIOD_SECONDS))
+        .mapToObj(i ->
+            new Job(
+                "job-" + i,
+                i % PERIOD_SECONDS + "/" + PERIOD_SECONDS + " * * * * *",
+                i % PERIOD_SECONDS))
         .toList();
   }
 

@@ -110,12 +110,11 @@ final class LockArrivals {
       long dueNanos = endNanos - left * SECOND / rate;
       TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
       var _ =
-          threads.submit(
-              () -> {
-                call(WAIT);
-                succeeded.accept(dueNanos);
-                return dueNanos;
-              });
+          threads.submit(() -> {
+            call(WAIT);
+            succeeded.accept(dueNanos);
+            return dueNanos;
+          });
     }
     threads.shutdown();
     if (!threads.awaitTermination(2 * WAIT.toNanos(), TimeUnit.NANOSECONDS)) {

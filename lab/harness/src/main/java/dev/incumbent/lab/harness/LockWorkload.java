@@ -55,23 +55,22 @@ public final class LockWorkload {
   /** Executes the commands from stdin. */
   public void serve() throws Exception {
     LockArrivals arrivals = new LockArrivals(database, lock, requests, MAX_KEYS);
-    StdinCommands.read(
-        command -> {
-          switch (command[0]) {
-            case "hold" -> new Thread(this::holdUntilReleased).start();
-            case "release" -> release.release();
-            case "use-keys" -> System.out.println(useKeys());
-            case "saturate" ->
-                System.out.println(
-                    arrivals.saturate(
-                        Integer.parseInt(command[1]),
-                        Long.parseLong(command[2]),
-                        Long.parseLong(command[3])));
-            case "overload" -> System.out.println(arrivals.overload(Long.parseLong(command[1])));
-            case "stall" -> System.out.println(arrivals.stall());
-            default -> System.out.println(run(command));
-          }
-        });
+    StdinCommands.read(command -> {
+      switch (command[0]) {
+        case "hold" -> new Thread(this::holdUntilReleased).start();
+        case "release" -> release.release();
+        case "use-keys" -> System.out.println(useKeys());
+        case "saturate" ->
+            System.out.println(
+                arrivals.saturate(
+                    Integer.parseInt(command[1]),
+                    Long.parseLong(command[2]),
+                    Long.parseLong(command[3])));
+        case "overload" -> System.out.println(arrivals.overload(Long.parseLong(command[1])));
+        case "stall" -> System.out.println(arrivals.stall());
+        default -> System.out.println(run(command));
+      }
+    });
   }
 
   private void holdUntilReleased() {

@@ -41,13 +41,12 @@ public final class DbSchedulerBurstReplica {
 
   private static RecurringTask<Void> task(DataSource pool, BurstWorkload.BurstJob job) {
     return Tasks.recurring(job.name(), Schedules.cron(job.cron(), ZoneOffset.UTC))
-        .execute(
-            (instance, context) -> {
-              try (Connection connection = pool.getConnection()) {
-                job.run(connection);
-              } catch (SQLException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        .execute((instance, context) -> {
+          try (Connection connection = pool.getConnection()) {
+            job.run(connection);
+          } catch (SQLException e) {
+            throw new IllegalStateException(e);
+          }
+        });
   }
 }

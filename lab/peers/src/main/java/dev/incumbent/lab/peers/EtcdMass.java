@@ -67,8 +67,7 @@ final class EtcdMass implements MassCommands.Campaign {
   @Override
   public void start() throws InterruptedException {
     WatchOption deletions = WatchOption.builder().isPrefix(true).withNoPut(true).build();
-    var _ =
-        client.getWatchClient().watch(bytes(reporter.prefix()), deletions, this::onWatchEvents);
+    var _ = client.getWatchClient().watch(bytes(reporter.prefix()), deletions, this::onWatchEvents);
     for (int i = 0; i < reporter.count(); i++) {
       firstAttempts.add(attempt(reporter.prefix() + i));
     }

@@ -344,11 +344,10 @@ final class CoordinatorTimes {
     }
     if (!QUICK) {
       CandidatePair paused = pair(system, "pause");
-      executor.execute(
-          () -> {
-            repeat(system, () -> pause(system, paused));
-            paused.close();
-          });
+      executor.execute(() -> {
+        repeat(system, () -> pause(system, paused));
+        paused.close();
+      });
     }
     executor.execute(() -> repeat(system, () -> crash(system, crashed)));
   }

@@ -147,13 +147,11 @@ final class CrashTimes {
   /** Adds a row to the table, and returns its measurement, which reports its result on stderr. */
   private Runnable row(String module, String title, int elections, Callable<String> cells) {
     FutureTask<String> row =
-        new FutureTask<>(
-            () -> {
-              String text =
-                  "| %s | %s | %s | %s |".formatted(module, title, elections, cells.call());
-              System.err.println("Measured: " + text);
-              return text;
-            });
+        new FutureTask<>(() -> {
+          String text = "| %s | %s | %s | %s |".formatted(module, title, elections, cells.call());
+          System.err.println("Measured: " + text);
+          return text;
+        });
     rows.add(row);
     return row;
   }

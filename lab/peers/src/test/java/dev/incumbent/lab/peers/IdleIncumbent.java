@@ -14,15 +14,14 @@ record IdleIncumbent(Coordinator coordinator, String name) implements IdleReplic
   /** Takes the coordinator's URI, and whether to leave shared renewals at their default. */
   public static void main(String[] args) throws Exception {
     AtomicInteger replicas = new AtomicInteger();
-    IdleReplicas.run(
-        () -> {
-          String name = "replica-" + replicas.incrementAndGet();
-          ClientConfig config = ClientConfig.of(name);
-          if (!Boolean.parseBoolean(args[1])) {
-            config = config.withSharedRenewals(false);
-          }
-          return new IdleIncumbent(Coordinators.connect(args[0], config), name);
-        });
+    IdleReplicas.run(() -> {
+      String name = "replica-" + replicas.incrementAndGet();
+      ClientConfig config = ClientConfig.of(name);
+      if (!Boolean.parseBoolean(args[1])) {
+        config = config.withSharedRenewals(false);
+      }
+      return new IdleIncumbent(Coordinators.connect(args[0], config), name);
+    });
   }
 
   @Override

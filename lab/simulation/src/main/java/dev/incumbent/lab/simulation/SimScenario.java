@@ -188,14 +188,13 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
     SimFault.Kind whole =
         shape.store().isPresent() ? SimFault.Kind.RECORDS_UNAVAILABLE : SimFault.Kind.POWER_LOSS;
     return Stream.of(whole, SimFault.Kind.PROCESS_ISOLATED, SimFault.Kind.PROCESS_ISOLATED)
-        .map(
-            kind ->
-                new SimFault(
-                    random.between(500, shape.faultPhaseMillis() - 2 * shape.ttlMillis()),
-                    kind,
-                    random.index(64),
-                    random.index(64),
-                    random.between(shape.ttlMillis(), 5 * shape.ttlMillis())))
+        .map(kind ->
+            new SimFault(
+                random.between(500, shape.faultPhaseMillis() - 2 * shape.ttlMillis()),
+                kind,
+                random.index(64),
+                random.index(64),
+                random.between(shape.ttlMillis(), 5 * shape.ttlMillis())))
         .toList();
   }
 

@@ -110,12 +110,11 @@ enum KeyValueMutation implements Mutation {
   private static LogEntry mapPuts(LogEntry entry, UnaryOperator<Command.Sequenced> change) {
     List<Command> commands =
         entry.commands().stream()
-            .map(
-                it ->
-                    it instanceof Command.Sequenced sequenced
-                            && sequenced.operation() instanceof Operation.Put
-                        ? change.apply(sequenced)
-                        : it)
+            .map(it ->
+                it instanceof Command.Sequenced sequenced
+                        && sequenced.operation() instanceof Operation.Put
+                    ? change.apply(sequenced)
+                    : it)
             .toList();
     return new LogEntry(entry.randomHigh(), entry.randomLow(), entry.submittedAtMillis(), commands);
   }
@@ -131,17 +130,16 @@ enum KeyValueMutation implements Mutation {
     Optional<ElectionView.Holder> holder =
         state.election(put.election()).flatMap(ElectionView::holder);
     return holder
-        .map(
-            it ->
-                withOperation(
-                    command,
-                    new Operation.Put(
-                        put.election(),
-                        it.token(),
-                        it.grant(),
-                        put.key(),
-                        put.value(),
-                        put.ifVersion())))
+        .map(it ->
+            withOperation(
+                command,
+                new Operation.Put(
+                    put.election(),
+                    it.token(),
+                    it.grant(),
+                    put.key(),
+                    put.value(),
+                    put.ifVersion())))
         .orElse(command);
   }
 

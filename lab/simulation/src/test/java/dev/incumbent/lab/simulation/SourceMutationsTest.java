@@ -144,7 +144,8 @@ class SourceMutationsTest {
           }
         }
 
-        private void leaveNow() {""");
+        private void leaveNow() {\
+        """);
   }
 
   @Test

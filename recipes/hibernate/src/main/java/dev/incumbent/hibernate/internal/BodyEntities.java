@@ -93,25 +93,23 @@ final class BodyEntities {
   }
 
   private void mark(WeakIdentityMap<EntityPersister> entities, Reason reason) {
-    entities.forEach(
-        (entity, type) -> {
-          var fingerprints = new Fingerprints(type.getFactory());
-          Map<Integer, @Nullable Object> all = new HashMap<>();
-          Object[] values = EntityState.values(type, entity);
-          for (int i = 0; i < values.length; i++) {
-            if (type.getPropertyUpdateability()[i]
-                || type.getPropertyTypes()[i].isAssociationType()) {
-              all.put(i, fingerprints.of(type.getPropertyTypes()[i], values[i]));
-            }
-          }
-          all.values().removeIf(it -> it == Fingerprints.UNLOADED);
-          all.keySet().removeIf(i -> EntityState.isVersion(type, i));
-          if (reason == Reason.FAILED) {
-            // The flush that was rolled back has set the audit columns.
-            all.keySet().removeIf(i -> isAudit(type.getAttributeMapping(i)));
-          }
-          Leftovers.mark(entity, type, reason, withoutCallers(entity, type, reason, all));
-        });
+    entities.forEach((entity, type) -> {
+      var fingerprints = new Fingerprints(type.getFactory());
+      Map<Integer, @Nullable Object> all = new HashMap<>();
+      Object[] values = EntityState.values(type, entity);
+      for (int i = 0; i < values.length; i++) {
+        if (type.getPropertyUpdateability()[i] || type.getPropertyTypes()[i].isAssociationType()) {
+          all.put(i, fingerprints.of(type.getPropertyTypes()[i], values[i]));
+        }
+      }
+      all.values().removeIf(it -> it == Fingerprints.UNLOADED);
+      all.keySet().removeIf(i -> EntityState.isVersion(type, i));
+      if (reason == Reason.FAILED) {
+        // The flush that was rolled back has set the audit columns.
+        all.keySet().removeIf(i -> isAudit(type.getAttributeMapping(i)));
+      }
+      Leftovers.mark(entity, type, reason, withoutCallers(entity, type, reason, all));
+    });
   }
 
   /** Spring Data's annotations are found by name, because the library may be absent. */
@@ -126,15 +124,13 @@ final class BodyEntities {
       Object entity, EntityPersister type, Reason reason, Map<Integer, @Nullable Object> values) {
     ofCaller
         .getOrDefault(entity, Map.of())
-        .forEach(
-            (i, before) -> {
-              // A fingerprint does not show a change to the caller's new child.
-              boolean mayHide =
-                  reason == Reason.LOST && type.getPropertyTypes()[i].isAssociationType();
-              if (!mayHide && Objects.equals(before, values.get(i))) {
-                values.remove(i);
-              }
-            });
+        .forEach((i, before) -> {
+          // A fingerprint does not show a change to the caller's new child.
+          boolean mayHide = reason == Reason.LOST && type.getPropertyTypes()[i].isAssociationType();
+          if (!mayHide && Objects.equals(before, values.get(i))) {
+            values.remove(i);
+          }
+        });
     return values;
   }
 }

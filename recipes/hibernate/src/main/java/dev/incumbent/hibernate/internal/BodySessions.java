@@ -125,24 +125,23 @@ public final class BodySessions implements AutoCloseable {
       attempt(() -> views.get().forEach(this::addIfOpenedByBody));
     }
     List<SessionCall> left = new ArrayList<>();
-    calls.forEach(
-        (view, call) -> {
-          if (call != null && hasOwnSessions && hasBegun && !isLost) {
-            // Rule 2 covers the entities that this leaves outdated.
-            attempt(call::catchUp);
-          }
-          Reason reason = isLost ? Reason.LOST : Reason.UNSAVED;
-          if (call != null && attempt(() -> call.leave(reason))) {
-            left.add(call);
-          } else if (call != null) {
-            call.rejectFlushes();
-          } else if (view.isOpen()) {
-            view.clear();
-          }
-          if (call != null && (isLost || !hasReturned || !left.contains(call))) {
-            attempt(call::closeStatements);
-          }
-        });
+    calls.forEach((view, call) -> {
+      if (call != null && hasOwnSessions && hasBegun && !isLost) {
+        // Rule 2 covers the entities that this leaves outdated.
+        attempt(call::catchUp);
+      }
+      Reason reason = isLost ? Reason.LOST : Reason.UNSAVED;
+      if (call != null && attempt(() -> call.leave(reason))) {
+        left.add(call);
+      } else if (call != null) {
+        call.rejectFlushes();
+      } else if (view.isOpen()) {
+        view.clear();
+      }
+      if (call != null && (isLost || !hasReturned || !left.contains(call))) {
+        attempt(call::closeStatements);
+      }
+    });
     if (hasBegun && (isLost || !hasReturned || left.stream().anyMatch(it -> it.hasRolledBack))) {
       attempt(() -> entities.markOthers(isLost ? Reason.LOST : Reason.FAILED));
     }

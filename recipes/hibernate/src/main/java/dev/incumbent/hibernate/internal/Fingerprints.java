@@ -135,10 +135,8 @@ record Fingerprints(SessionFactoryImplementor factory) {
       if (!stored.entrySet().contains(it)) {
         var partner =
             left.stream()
-                .filter(
-                    row ->
-                        matches(it.getKey(), row.getKey())
-                            && matches(it.getValue(), row.getValue()))
+                .filter(row ->
+                    matches(it.getKey(), row.getKey()) && matches(it.getValue(), row.getValue()))
                 .findAny();
         if (partner.isEmpty()) {
           return false;

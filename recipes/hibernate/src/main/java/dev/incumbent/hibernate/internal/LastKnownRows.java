@@ -60,17 +60,16 @@ final class LastKnownRows {
                 session, it -> it.fingerprints(known.type, known.id, known.values.keySet(), true))
             .orElseThrow(() -> SessionRefresh.conflict(known.type.getEntityName()));
     var fingerprints = new Fingerprints(session.getFactory());
-    stored.forEach(
-        (i, value) -> {
-          Object own = known.type.getValue(entity, i);
-          // Both may have added the same amount to a number.
-          boolean isHarmless =
-              !(own instanceof Number)
-                  && Fingerprints.matches(
-                      fingerprints.of(known.type.getPropertyTypes()[i], own), value);
-          if (!isHarmless && !Fingerprints.matches(known.values.get(i), value)) {
-            throw SessionRefresh.conflict(EntityState.name(known.type, i));
-          }
-        });
+    stored.forEach((i, value) -> {
+      Object own = known.type.getValue(entity, i);
+      // Both may have added the same amount to a number.
+      boolean isHarmless =
+          !(own instanceof Number)
+              && Fingerprints.matches(
+                  fingerprints.of(known.type.getPropertyTypes()[i], own), value);
+      if (!isHarmless && !Fingerprints.matches(known.values.get(i), value)) {
+        throw SessionRefresh.conflict(EntityState.name(known.type, i));
+      }
+    });
   }
 }

@@ -138,14 +138,13 @@ final class SessionRefresh {
       }
       return;
     }
-    values.forEach(
-        (state, stored) -> {
-          if (stored == null) {
-            forget(state);
-          } else {
-            merge(state, stored);
-          }
-        });
+    values.forEach((state, stored) -> {
+      if (stored == null) {
+        forget(state);
+      } else {
+        merge(state, stored);
+      }
+    });
   }
 
   private static Collection<List<EntityState>> byClass(List<EntityState> states) {
@@ -167,11 +166,10 @@ final class SessionRefresh {
           CollectionEntry entry = context.getCollectionEntry(own);
           CollectionPersister type = entry.getLoadedPersister();
           var copy = rows.collection(type, entry.getLoadedKey(), row);
-          loads.add(
-              () -> {
-                copy.forceInitialization();
-                elements.put(own, fingerprints.ofElements(type, copy));
-              });
+          loads.add(() -> {
+            copy.forceInitialization();
+            elements.put(own, fingerprints.ofElements(type, copy));
+          });
         }
       }
     }
@@ -182,13 +180,12 @@ final class SessionRefresh {
 
   private static Object[] values(StoredRows rows, EntityState state, Object row) {
     return IntStream.range(0, state.types.length)
-        .mapToObj(
-            i ->
-                state.known[i] == UNLOADED
-                        || state.current[i] == UNLOADED
-                        || state.types[i].isCollectionType()
-                    ? UNLOADED
-                    : rows.value(state.persister, row, i))
+        .mapToObj(i ->
+            state.known[i] == UNLOADED
+                    || state.current[i] == UNLOADED
+                    || state.types[i].isCollectionType()
+                ? UNLOADED
+                : rows.value(state.persister, row, i))
         .toArray();
   }
 

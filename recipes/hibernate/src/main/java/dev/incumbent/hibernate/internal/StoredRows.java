@@ -53,33 +53,32 @@ final class StoredRows {
     // JTA would flush it at the commit.
     options.autoJoinTransactions(false);
     boolean isOwnTransaction = !lender.isTransactionInProgress();
-    return lender.doReturningWork(
-        connection -> {
-          // PostgreSQL reads a @Lob only in a transaction.
-          boolean begins = connection.getAutoCommit();
-          if (begins) {
-            connection.setAutoCommit(false);
-          }
-          try (Session session = options.connection(connection).openSession()) {
-            var reader = (SessionImplementor) session;
-            session.setCacheMode(CacheMode.IGNORE);
-            session.setFetchBatchSize(BATCH_SIZE);
-            // An auto-enabled filter must not hide what the lender can see.
-            List.copyOf(reader.getLoadQueryInfluencers().getEnabledFilterNames()).stream()
-                .filter(it -> lender.getLoadQueryInfluencers().getEnabledFilter(it) == null)
-                .forEach(session::disableFilter);
-            return work.apply(new StoredRows(reader));
-          } catch (JDBCException e) {
-            if (isOwnTransaction) {
-              connection.rollback();
-            }
-            throw e;
-          } finally {
-            if (begins) {
-              connection.setAutoCommit(true);
-            }
-          }
-        });
+    return lender.doReturningWork(connection -> {
+      // PostgreSQL reads a @Lob only in a transaction.
+      boolean begins = connection.getAutoCommit();
+      if (begins) {
+        connection.setAutoCommit(false);
+      }
+      try (Session session = options.connection(connection).openSession()) {
+        var reader = (SessionImplementor) session;
+        session.setCacheMode(CacheMode.IGNORE);
+        session.setFetchBatchSize(BATCH_SIZE);
+        // An auto-enabled filter must not hide what the lender can see.
+        List.copyOf(reader.getLoadQueryInfluencers().getEnabledFilterNames()).stream()
+            .filter(it -> lender.getLoadQueryInfluencers().getEnabledFilter(it) == null)
+            .forEach(session::disableFilter);
+        return work.apply(new StoredRows(reader));
+      } catch (JDBCException e) {
+        if (isOwnTransaction) {
+          connection.rollback();
+        }
+        throw e;
+      } finally {
+        if (begins) {
+          connection.setAutoCommit(true);
+        }
+      }
+    });
   }
 
   /**
@@ -143,14 +142,13 @@ final class StoredRows {
           && session.getEnabledFilter(name) == null) {
         Filter copy = session.enableFilter(name);
         own.getParameters()
-            .forEach(
-                (parameter, value) -> {
-                  if (value instanceof Collection<?> list) {
-                    copy.setParameterList(parameter, list);
-                  } else {
-                    copy.setParameter(parameter, value);
-                  }
-                });
+            .forEach((parameter, value) -> {
+              if (value instanceof Collection<?> list) {
+                copy.setParameterList(parameter, list);
+              } else {
+                copy.setParameter(parameter, value);
+              }
+            });
       }
     }
   }

@@ -36,13 +36,12 @@ final class WeakIdentityMap<V> {
   }
 
   void forEach(BiConsumer<Object, V> action) {
-    values.forEach(
-        (key, value) -> {
-          Object entity = key.get();
-          if (entity != null) {
-            action.accept(entity, value);
-          }
-        });
+    values.forEach((key, value) -> {
+      Object entity = key.get();
+      if (entity != null) {
+        action.accept(entity, value);
+      }
+    });
   }
 
   private static final class Identity extends WeakReference<Object> {

@@ -10,7 +10,6 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.LeadershipLostException;
-import dev.incumbent.fencing.Fence;
 import dev.incumbent.quarkus.LeaderOnly;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
@@ -83,10 +82,9 @@ final class LeaderMethods {
     return AnnotatedMethods.has(method, "Schedule[ds]")
         || method.getAnnotation(LeaderOnly.class).broadcast()
         || Stream.of(method.getParameters())
-            .anyMatch(
-                it ->
-                    it.isAnnotationPresent(Observes.class)
-                        || it.isAnnotationPresent(ObservesAsync.class));
+            .anyMatch(it ->
+                it.isAnnotationPresent(Observes.class)
+                    || it.isAnnotationPresent(ObservesAsync.class));
   }
 
   /** Quarkus checks security at 150, and begins transactions at 200. */

@@ -221,13 +221,12 @@ class CallerScopeTest {
     List<String> elections = new ArrayList<>();
     Runnable caller =
         () -> {
-          guard.accept(
-              () -> {
-                elections.add(CurrentLeadership.find().orElseThrow().election().value());
-                steps.tx(steps::count);
-                find(steps);
-                steps.count();
-              });
+          guard.accept(() -> {
+            elections.add(CurrentLeadership.find().orElseThrow().election().value());
+            steps.tx(steps::count);
+            find(steps);
+            steps.count();
+          });
           Runnable restore = steps.shop.rows.replaceLeader(elections.get(0));
           try {
             steps.count();

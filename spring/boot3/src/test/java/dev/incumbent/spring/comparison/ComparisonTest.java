@@ -115,11 +115,10 @@ class ComparisonTest {
     try (Shop shop = start(List.of(JdbcTransactions.class), "wait=3s")) {
       Scenarios steps = new Scenarios(shop);
       // The first lock reserves the connections for claims.
-      Await.until(
-          () ->
-              shop.request(Mode.LOCK, 1, steps.run("pay", () -> steps.body(steps::count)).request)
-                  .response()
-                  .isEmpty());
+      Await.until(() ->
+          shop.request(Mode.LOCK, 1, steps.run("pay", () -> steps.body(steps::count)).request)
+              .response()
+              .isEmpty());
       var returned = new AtomicInteger();
       var outcome = exhaustPoolWithListeners(shop, returned);
       assertThat(returned).hasValueLessThan(40);
@@ -136,11 +135,10 @@ class ComparisonTest {
     var started = new AtomicInteger();
     Runnable listener =
         () -> {
-          Await.until(
-              () ->
-                  started.get() > 0
-                      || pool.getHikariPoolMXBean().getActiveConnections()
-                          == pool.getMaximumPoolSize());
+          Await.until(() ->
+              started.get() > 0
+                  || pool.getHikariPoolMXBean().getActiveConnections()
+                      == pool.getMaximumPoolSize());
           started.incrementAndGet();
           steps.call(Methods::requiresNew, steps::count);
           returned.incrementAndGet();

@@ -66,11 +66,10 @@ final class EntityScenarios extends Scenarios {
         "SQL and refresh",
         this::order,
         () ->
-            body(
-                () -> {
-                  update("purchase SET paid = true");
-                  em.refresh(order());
-                }),
+            body(() -> {
+              update("purchase SET paid = true");
+              em.refresh(order());
+            }),
         this::mail);
   }
 
@@ -201,14 +200,13 @@ final class EntityScenarios extends Scenarios {
         () -> {
           var order = whole();
           order.addLine("y");
-          ignoringDecline(
-              () ->
-                  call(
-                      Methods::bare,
-                      () -> {
-                        purchases.save(order);
-                        decline();
-                      }));
+          ignoringDecline(() ->
+              call(
+                  Methods::bare,
+                  () -> {
+                    purchases.save(order);
+                    decline();
+                  }));
           mail();
         });
     run(
@@ -245,11 +243,10 @@ final class EntityScenarios extends Scenarios {
         () -> {
           card();
           try {
-            body(
-                () -> {
-                  card().add();
-                  ShopApplication.Tenants.CURRENT.set("b");
-                });
+            body(() -> {
+              card().add();
+              ShopApplication.Tenants.CURRENT.set("b");
+            });
           } finally {
             ShopApplication.Tenants.CURRENT.remove();
           }
@@ -354,11 +351,10 @@ final class EntityScenarios extends Scenarios {
 
   private Profile loadedProfile() {
     var loaded = new AtomicReference<Profile>();
-    tx(
-        () -> {
-          loaded.set(profile());
-          loaded.get().render();
-        });
+    tx(() -> {
+      loaded.set(profile());
+      loaded.get().render();
+    });
     return loaded.get();
   }
 }

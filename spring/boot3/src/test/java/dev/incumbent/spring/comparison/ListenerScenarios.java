@@ -29,24 +29,22 @@ final class ListenerScenarios extends Scenarios {
     run(
         "afterCommit callback",
         () ->
-            tx(
-                () ->
-                    TransactionSynchronizationManager.registerSynchronization(
-                        new TransactionSynchronization() {
-                          @Override
-                          public void afterCommit() {
-                            countSeparately();
-                          }
-                        })));
+            tx(() ->
+                TransactionSynchronizationManager.registerSynchronization(
+                    new TransactionSynchronization() {
+                      @Override
+                      public void afterCommit() {
+                        countSeparately();
+                      }
+                    })));
     run(
             "rollback listener",
             () ->
-                tx(
-                    () -> {
-                      shop.context.publishEvent(
-                          new ShopApplication.AfterRollback(this::countSeparately));
-                      decline();
-                    }))
+                tx(() -> {
+                  shop.context.publishEvent(
+                      new ShopApplication.AfterRollback(this::countSeparately));
+                  decline();
+                }))
         .fails();
   }
 
@@ -75,11 +73,10 @@ final class ListenerScenarios extends Scenarios {
     return run(
         "listener: " + name,
         () ->
-            tx(
-                () -> {
-                  update("ticket SET paid = true");
-                  afterCommit(() -> Stream.of(steps).forEach(Runnable::run));
-                }));
+            tx(() -> {
+              update("ticket SET paid = true");
+              afterCommit(() -> Stream.of(steps).forEach(Runnable::run));
+            }));
   }
 
   private void countSeparately() {

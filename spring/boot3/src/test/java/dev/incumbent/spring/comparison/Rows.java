@@ -25,7 +25,8 @@ final class Rows implements AutoCloseable {
       INSERT INTO coupon (id, deleted, mailed) VALUES (1, false, false);
       INSERT INTO payment (id, tenant, amount) VALUES (1, 'a', 0); INSERT INTO card (id) VALUES (1);
       INSERT INTO profile (id, visits, biography, motto, settings, extras, converted, email)
-        VALUES (1, 0, lo_from_bytea(0, 'a'), 'a', '{"colour": "a"}', '{}', 'a', 'a')""";
+        VALUES (1, 0, lo_from_bytea(0, 'a'), 'a', '{"colour": "a"}', '{}', 'a', 'a')\
+      """;
 
   /** Leaves out what may differ: generated ids, and the number of updates. */
   private static final String VALUES =
@@ -49,7 +50,8 @@ final class Rows implements AutoCloseable {
       UNION ALL SELECT 'label=' || t FROM profile_labels t
       UNION ALL SELECT 'step=' || t FROM profile_steps t
       UNION ALL SELECT 'phone=' || t FROM profile_phones t
-      UNION ALL SELECT 'friend=' || t FROM profile_friends t""";
+      UNION ALL SELECT 'friend=' || t FROM profile_friends t\
+      """;
 
   private final SingleConnectionDataSource connection;
   private final JdbcTemplate jdbc;

@@ -69,13 +69,11 @@ class Scenarios {
 
   /** Runs a body that throws after this code, and ignores that. */
   void failingBody(Runnable code) {
-    ignoringDecline(
-        () ->
-            body(
-                () -> {
-                  code.run();
-                  decline();
-                }));
+    ignoringDecline(() ->
+        body(() -> {
+          code.run();
+          decline();
+        }));
   }
 
   static void decline() {

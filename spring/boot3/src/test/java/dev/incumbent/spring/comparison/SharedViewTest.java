@@ -45,13 +45,12 @@ class SharedViewTest extends SharedViewFixture {
             other("UPDATE purchase SET amount = 10, city = 'b', customer_id = 2"),
             other("INSERT INTO purchase_items VALUES (1, 'b'); DELETE FROM line"),
             () ->
-                steps.body(
-                    () -> {
-                      Purchase order = steps.order();
-                      assertThat(order.lines()).isEmpty();
-                      order.items().add("c");
-                      order.add();
-                    }));
+                steps.body(() -> {
+                  Purchase order = steps.order();
+                  assertThat(order.lines()).isEmpty();
+                  order.items().add("c");
+                  order.add();
+                }));
     assertThat(outcome)
         .isEqualTo("[amount=11, city=b, customer_id=2, items=a,b,c, lines=, note=gift]");
   }
@@ -65,15 +64,14 @@ class SharedViewTest extends SharedViewFixture {
             "INSERT INTO purchase_items VALUES (1, 'b')", order -> order.items().add("c"),
             "DELETE FROM purchase_items", order -> order.setItems(List.of("c")),
             "DELETE FROM line; DELETE FROM purchase_items; DELETE FROM purchase", Purchase::pay);
-    changes.forEach(
-        (sql, change) ->
-            assertThat(
-                    request(
-                        () -> change.accept(steps.whole()),
-                        other(sql),
-                        () -> steps.call(Methods::bare, steps::count)))
-                .contains(CONFLICT)
-                .doesNotContain("customer.total"));
+    changes.forEach((sql, change) ->
+        assertThat(
+                request(
+                    () -> change.accept(steps.whole()),
+                    other(sql),
+                    () -> steps.call(Methods::bare, steps::count)))
+            .contains(CONFLICT)
+            .doesNotContain("customer.total"));
   }
 
   @Test
@@ -85,11 +83,10 @@ class SharedViewTest extends SharedViewFixture {
     for (Consumer<Purchase> use :
         List.<Consumer<Purchase>>of(Purchase::pay, steps.purchases::save)) {
       assertThat(
-              withOrder(
-                  order -> {
-                    delete.run();
-                    steps.body(() -> use.accept(order));
-                  }))
+              withOrder(order -> {
+                delete.run();
+                steps.body(() -> use.accept(order));
+              }))
           .contains("Another writer has", "orders=0");
     }
   }
@@ -97,12 +94,11 @@ class SharedViewTest extends SharedViewFixture {
   @Test
   void aChangeToAReplacedCollectionFails() {
     String outcome =
-        withOrder(
-            order -> {
-              List<String> items = order.items();
-              other("INSERT INTO purchase_items VALUES (1, 'b')").run();
-              steps.body(() -> items.add("c"));
-            });
+        withOrder(order -> {
+          List<String> items = order.items();
+          other("INSERT INTO purchase_items VALUES (1, 'b')").run();
+          steps.body(() -> items.add("c"));
+        });
     assertThat(outcome).contains("Get the value from its entity again", "[items=a,b]");
   }
 
@@ -182,9 +178,8 @@ class SharedViewTest extends SharedViewFixture {
     Runnable write = () -> steps.tx(() -> steps.order().setCustomer(null));
     Runnable again =
         () ->
-            steps.body(
-                () ->
-                    steps.order().setCustomer(steps.em.getReference(Entities.Customer.class, 1L)));
+            steps.body(() ->
+                steps.order().setCustomer(steps.em.getReference(Entities.Customer.class, 1L)));
     Scenario request =
         steps.run("deposit", steps::order, add, again, () -> ignoringConflict(write));
     assertThat(shop.request(Mode.LOCK, 60, request.request).changes()).contains("amount=60");
@@ -257,12 +252,11 @@ class SharedViewTest extends SharedViewFixture {
   @Test
   void anUnsavedChangeIsNotMergedAfterTheRollbackThatItCaused() {
     String outcome =
-        withOrder(
-            order -> {
-              steps.call(Methods::bare, order::add);
-              assertThatThrownBy(steps::mail).hasStackTraceContaining(UNSAVED);
-              steps.purchases.save(order);
-            });
+        withOrder(order -> {
+          steps.call(Methods::bare, order::add);
+          assertThatThrownBy(steps::mail).hasStackTraceContaining(UNSAVED);
+          steps.purchases.save(order);
+        });
     assertThat(outcome).contains(UNSAVED).endsWith("[]");
   }
 
@@ -326,11 +320,10 @@ class SharedViewTest extends SharedViewFixture {
     assertThat(request(steps::order, lose, steps::pay, steps::mail))
         .isEqualTo("[mailed=true, paid=true]");
     String outcome =
-        withOrder(
-            order -> {
-              loseLease(Scenarios.REQUIRED, steps::count);
-              steps.purchases.save(order.mail());
-            });
+        withOrder(order -> {
+          loseLease(Scenarios.REQUIRED, steps::count);
+          steps.purchases.save(order.mail());
+        });
     assertThat(outcome).isEqualTo("[mailed=true]");
   }
 
@@ -363,12 +356,11 @@ class SharedViewTest extends SharedViewFixture {
     assertThat(withParcel(share, other("UPDATE parcel SET city = 'b'"), steps::pay))
         .isEqualTo("[paid=true]");
     String outcome =
-        withOrder(
-            order -> {
-              var address = order.address();
-              other("UPDATE purchase SET city = 'b'").run();
-              steps.body(() -> address.setStreet("b"));
-            });
+        withOrder(order -> {
+          var address = order.address();
+          other("UPDATE purchase SET city = 'b'").run();
+          steps.body(() -> address.setStreet("b"));
+        });
     assertThat(outcome).contains("Get the value from its entity again", "[city=b]");
   }
 
@@ -458,34 +450,31 @@ class SharedViewTest extends SharedViewFixture {
   void t1_anEntityThatARollbackDetachedDoesNotUndoAnotherHoldersWrite() {
     for (Consumer<Runnable> transaction : List.<Consumer<Runnable>>of(steps::body, steps::tx)) {
       String outcome =
-          withOrder(
-              order -> {
-                steps.failingBody(() -> {});
-                other("UPDATE purchase SET note = 'next'").run();
-                transaction.accept(() -> steps.purchases.save(order.mail()));
-              });
+          withOrder(order -> {
+            steps.failingBody(() -> {});
+            other("UPDATE purchase SET note = 'next'").run();
+            transaction.accept(() -> steps.purchases.save(order.mail()));
+          });
       assertThat(outcome).startsWith("failed").endsWith("[note=next]");
     }
     String outcome =
-        withOrder(
-            order -> {
-              steps.body(order::add);
-              steps.tx(order::add);
-              steps.em.clear();
-              order.add();
-              steps.purchases.save(order);
-              steps.purchases.save(order.pay());
-            });
+        withOrder(order -> {
+          steps.body(order::add);
+          steps.tx(order::add);
+          steps.em.clear();
+          order.add();
+          steps.purchases.save(order);
+          steps.purchases.save(order.pay());
+        });
     assertThat(outcome).isEqualTo("[amount=3, paid=true]");
     assertThat(
-            withOrder(
-                order -> {
-                  steps.pay();
-                  steps.em.clear();
-                  other("UPDATE purchase SET amount = 1").run();
-                  order.add();
-                  steps.purchases.save(order);
-                }))
+            withOrder(order -> {
+              steps.pay();
+              steps.em.clear();
+              other("UPDATE purchase SET amount = 1").run();
+              order.add();
+              steps.purchases.save(order);
+            }))
         .contains(CONFLICT);
   }
 
@@ -502,11 +491,10 @@ class SharedViewTest extends SharedViewFixture {
     Runnable request =
         () -> {
           Parcel parcel = parcel();
-          steps.failingBody(
-              () -> {
-                parcel.sent = true;
-                steps.em.flush();
-              });
+          steps.failingBody(() -> {
+            parcel.sent = true;
+            steps.em.flush();
+          });
           parcel.sent = false;
           steps.tx(() -> steps.em.merge(parcel));
         };
@@ -540,12 +528,11 @@ class SharedViewTest extends SharedViewFixture {
   @Test
   void aStaleHoldersChangeToTheCallersNewChildIsNeverInserted() {
     String outcome =
-        withOrder(
-            order -> {
-              var line = order.addLine("y");
-              loseLease(Methods::bare, line::add);
-              steps.mail();
-            });
+        withOrder(order -> {
+          var line = order.addLine("y");
+          loseLease(Methods::bare, line::add);
+          steps.mail();
+        });
     assertThat(outcome).contains(LOST).endsWith("[]");
   }
 
@@ -556,23 +543,21 @@ class SharedViewTest extends SharedViewFixture {
     Runnable save = () -> steps.purchases.save(order.get().mail());
     Runnable detach =
         () ->
-            steps.body(
-                () -> {
-                  load.run();
-                  steps.em.clear();
-                });
+            steps.body(() -> {
+              load.run();
+              steps.em.clear();
+            });
     assertThat(request(detach, other("UPDATE purchase SET amount = 10"), save))
         .contains(CONFLICT, "[amount=10]");
     Runnable flushed =
         () ->
-            steps.body(
-                () -> {
-                  load.run();
-                  order.get().add();
-                  steps.em.flush();
-                  steps.em.clear();
-                  save.run();
-                });
+            steps.body(() -> {
+              load.run();
+              order.get().add();
+              steps.em.flush();
+              steps.em.clear();
+              save.run();
+            });
     assertThat(request(flushed, save)).isEqualTo("[amount=1, mailed=true]");
   }
 }

@@ -56,11 +56,10 @@ final class TransactionScenarios extends Scenarios {
     run(
             "rollback",
             () ->
-                body(
-                    () -> {
-                      write();
-                      decline();
-                    }))
+                body(() -> {
+                  write();
+                  decline();
+                }))
         .fails()
         .alsoAsJob();
     run(

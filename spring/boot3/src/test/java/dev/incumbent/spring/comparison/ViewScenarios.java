@@ -225,13 +225,11 @@ final class ViewScenarios extends Scenarios {
     withoutTransaction(
         "continue after a rollback",
         order ->
-            ignoringDecline(
-                () ->
-                    tx(
-                        () -> {
-                          order().pay();
-                          decline();
-                        })));
+            ignoringDecline(() ->
+                tx(() -> {
+                  order().pay();
+                  decline();
+                })));
   }
 
   private void savedResults() {
@@ -308,13 +306,11 @@ final class ViewScenarios extends Scenarios {
             unused -> {
               var order = whole();
               order.addLine("y");
-              ignoringDecline(
-                  () ->
-                      tx(
-                          () -> {
-                            purchases.save(order);
-                            decline();
-                          }));
+              ignoringDecline(() ->
+                  tx(() -> {
+                    purchases.save(order);
+                    decline();
+                  }));
               purchases.save(order);
             })
         .rejected("Row was")

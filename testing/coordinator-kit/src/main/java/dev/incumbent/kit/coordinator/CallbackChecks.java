@@ -33,10 +33,9 @@ abstract class CallbackChecks extends EndChecks {
 
   @Test
   public final void c2_stopSignalReachesWhatFailedWorkLeftRunning() throws Exception {
-    assertSignalledAfter(
-        leadership -> {
-          throw new IllegalStateException("the work failed");
-        });
+    assertSignalledAfter(leadership -> {
+      throw new IllegalStateException("the work failed");
+    });
   }
 
   /** Never reads the signal, because that may set it. */

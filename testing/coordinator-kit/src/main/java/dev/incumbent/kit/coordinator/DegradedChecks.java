@@ -37,11 +37,9 @@ abstract class DegradedChecks extends PredecessorChecks {
       campaign(other, late);
       watchFor(() -> !late.led().isEmpty());
       assertThat(late.led()).as("leaderships granted without a quorum").isEmpty();
-      assertThatThrownBy(
-              () ->
-                  requestOnce(
-                      "a revocation",
-                      () -> client.elections().revoke(held.election(), held.token())))
+      assertThatThrownBy(() ->
+              requestOnce(
+                  "a revocation", () -> client.elections().revoke(held.election(), held.token())))
           .as("the result of a change without a quorum")
           .isInstanceOf(IncumbentException.class);
     } finally {

@@ -104,11 +104,10 @@ abstract class DrainChecks extends PromotionChecks {
   }
 
   private static void callAndPass(Leadership held, WorkGate gate) throws Exception {
-    held.call(
-        () -> {
-          gate.passUninterruptibly();
-          return "done";
-        });
+    held.call(() -> {
+      gate.passUninterruptibly();
+      return "done";
+    });
   }
 
   /** If the work overruns its drain bound, the successor waits for the lease to expire. */

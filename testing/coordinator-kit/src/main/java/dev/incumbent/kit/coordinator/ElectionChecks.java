@@ -167,11 +167,10 @@ abstract class ElectionChecks extends CallbackChecks {
   public final void bounds_areRefusedWithTheirRange() throws Exception {
     Coordinator client = client("one");
     for (int limit : new int[] {0, 1_001}) {
-      assertThatThrownBy(
-              () ->
-                  request(
-                      "a page of " + limit,
-                      () -> client.elections().list("", "", limit, Freshness.LINEARIZABLE)))
+      assertThatThrownBy(() ->
+              request(
+                  "a page of " + limit,
+                  () -> client.elections().list("", "", limit, Freshness.LINEARIZABLE)))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining(Integer.toString(limit))
           .hasMessageContaining("1000");

@@ -61,11 +61,10 @@ abstract class HandOverChecks extends CandidateOptionChecks {
     Contender waiting = contender("waiting");
     Coordinator other = client("two");
     Candidacy candidacy = enqueue(other, waiting);
-    assertThatThrownBy(
-            () ->
-                request(
-                    "a hand-over by a candidate that does not lead",
-                    () -> candidacy.handOver(first.name())))
+    assertThatThrownBy(() ->
+            request(
+                "a hand-over by a candidate that does not lead",
+                () -> candidacy.handOver(first.name())))
         .isInstanceOf(IncumbentException.class);
     assertThat(isQueued(other, waiting)).isTrue();
     assertThat(held.stopSignal().cause()).isEmpty();

@@ -90,11 +90,10 @@ abstract class KitWaits {
 
   /** Runs the step on a separate thread, which is not joined after the check. */
   static CompletableFuture<Boolean> runAsync(CoordinatorUnderTest.Step step) {
-    return Patience.begin(
-        () -> {
-          step.run();
-          return true;
-        });
+    return Patience.begin(() -> {
+      step.run();
+      return true;
+    });
   }
 
   /** Returns the capability, or skips the check with a reason if the backend lacks it. */

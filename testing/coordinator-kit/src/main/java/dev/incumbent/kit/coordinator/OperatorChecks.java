@@ -103,10 +103,8 @@ abstract class OperatorChecks extends ReadChecks {
     long held = awaitLead(first, 1).token().value();
     operate(operator, new OperatorAct.RaiseFloor(held + 1));
     OperatorAct mistyped = new OperatorAct.RaiseFloor(FencingToken.MAX_VALUE - 1);
-    assertThatThrownBy(
-            () ->
-                request(
-                    "a mistyped floor", () -> operator.elections().operate(election(), mistyped)))
+    assertThatThrownBy(() ->
+            request("a mistyped floor", () -> operator.elections().operate(election(), mistyped)))
         .isInstanceOf(RejectedException.class);
     Contender next = contender("next");
     enqueue(operator, next);

@@ -132,12 +132,10 @@ abstract class PromotionChecks extends LeaseChecks {
 
   final boolean hasEnded(Coordinator client, Contender contender, EndReason reason) {
     return view(client)
-        .filter(
-            view ->
-                view.history().stream()
-                    .anyMatch(
-                        past ->
-                            past.candidate().equals(contender.name()) && past.reason() == reason))
+        .filter(view ->
+            view.history().stream()
+                .anyMatch(
+                    past -> past.candidate().equals(contender.name()) && past.reason() == reason))
         .isPresent();
   }
 }

@@ -405,12 +405,11 @@ public abstract class LeaseStoreKit {
       Queue<Integer> restartsWhenNotified = new ConcurrentLinkedQueue<>();
       store
           .store()
-          .onChange(
-              election -> {
-                if (election.equals(heartbeat)) {
-                  restartsWhenNotified.add(restarts.get());
-                }
-              });
+          .onChange(election -> {
+            if (election.equals(heartbeat)) {
+              restartsWhenNotified.add(restarts.get());
+            }
+          });
       int before = -1;
       for (int i = 0; i < 3; i++) {
         int beforeReset = before;

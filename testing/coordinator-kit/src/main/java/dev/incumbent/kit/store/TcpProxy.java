@@ -162,11 +162,10 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     void begin() {
-      start(
-          () -> {
-            forward(client, server, false);
-            closedByClient = true;
-          });
+      start(() -> {
+        forward(client, server, false);
+        closedByClient = true;
+      });
       start(() -> forward(server, client, true));
     }
 

@@ -31,11 +31,10 @@ public final class WiredClients {
         .signalsEveryEnd()
         .cutBy(clients::cut)
         .restartedBy(server::restart)
-        .quorumLostBy(
-            () -> {
-              server.stop();
-              return server::start;
-            })
+        .quorumLostBy(() -> {
+          server.stop();
+          return server::start;
+        })
         .closedBy(clients::close);
   }
 

@@ -29,7 +29,8 @@ final class CounterProcesses implements AutoCloseable {
       CREATE TABLE counter (series text, key int, n bigint, PRIMARY KEY (series, key));
       CREATE TABLE ledger (series text, key int, n bigint, attempt text, token bigint);
       INSERT INTO counter SELECT series, key, 0
-        FROM unnest('{fenced,control}'::text[]) series, generate_series(0, %d) key"""
+        FROM unnest('{fenced,control}'::text[]) series, generate_series(0, %d) key\
+      """
           .formatted(CounterProgram.KEYS - 1);
 
   private record Event(String process, String attempt, String text) {}

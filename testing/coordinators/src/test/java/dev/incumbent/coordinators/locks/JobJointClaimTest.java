@@ -54,12 +54,11 @@ final class JobJointClaimTest extends JointClaimFixture {
     Replica a = new Replica(pool(server.url()), WAIT);
     Scheduler scheduler = new Scheduler(a).joined();
     AtomicInteger next = new AtomicInteger();
-    Await.until(
-        () -> {
-          String job = "job" + next.incrementAndGet();
-          assertThat(scheduler.runsJointly(job)).isFalse();
-          return scheduler.runsJointly(job);
-        });
+    Await.until(() -> {
+      String job = "job" + next.incrementAndGet();
+      assertThat(scheduler.runsJointly(job)).isFalse();
+      return scheduler.runsJointly(job);
+    });
 
     for (String name : List.of("service", "job/shard/0")) {
       CampaignConfig campaign =
@@ -157,11 +156,10 @@ final class JobJointClaimTest extends JointClaimFixture {
     requireStandby("absent");
     FutureTask<RunRecord> run = async(() -> a.run("job"));
     String confirms = " AND query LIKE '%emit_message%'";
-    Await.until(
-        () -> {
-          sql("SELECT pg_cancel_backend(pid)" + WAITERS + confirms.replace("LIKE", "NOT LIKE"));
-          return !attempts.isEmpty() || sql("SELECT" + WAITERS + confirms);
-        });
+    Await.until(() -> {
+      sql("SELECT pg_cancel_backend(pid)" + WAITERS + confirms.replace("LIKE", "NOT LIKE"));
+      return !attempts.isEmpty() || sql("SELECT" + WAITERS + confirms);
+    });
     assertThat(attempts).isEmpty();
     assertThat(sql("SELECT FROM incumbent_job WHERE state = 'running'")).isFalse();
     requireStandby("");
@@ -360,10 +358,9 @@ final class JobJointClaimTest extends JointClaimFixture {
     }
 
     RunRecord awaitSuccess(String job, long number) {
-      Await.until(
-          () ->
-              jobs.history(job, 1).stream()
-                  .anyMatch(it -> it.number() >= number && it.state() == RunState.SUCCEEDED));
+      Await.until(() ->
+          jobs.history(job, 1).stream()
+              .anyMatch(it -> it.number() >= number && it.state() == RunState.SUCCEEDED));
       Await.until(() -> !sql(HELD + " AND election = 'job/" + job + "'"));
       return jobs.history(job, 1).get(0);
     }

@@ -44,11 +44,10 @@ final class JointClaimFaultsTest extends JointClaimFixture {
     requireStandby("absent");
     FutureTask<Boolean> call = async(() -> a.locks.call(key, WAIT, it -> true));
     String confirms = " AND query LIKE '%emit_message%'";
-    Await.until(
-        () -> {
-          sql("SELECT pg_cancel_backend(pid)" + WAITERS + confirms.replace("LIKE", "NOT LIKE"));
-          return call.isDone() || sql("SELECT" + WAITERS + confirms);
-        });
+    Await.until(() -> {
+      sql("SELECT pg_cancel_backend(pid)" + WAITERS + confirms.replace("LIKE", "NOT LIKE"));
+      return call.isDone() || sql("SELECT" + WAITERS + confirms);
+    });
     assertThat(call).isNotDone();
     requireStandby("");
     assertThat(call.get()).isTrue();
@@ -112,11 +111,10 @@ final class JointClaimFaultsTest extends JointClaimFixture {
                 sql("DELETE FROM written");
                 FutureTask<Long> call = async(() -> a.write(0));
                 Await.until(() -> sql(HELD + " HAVING count(*) = 2"));
-                Await.until(
-                    () ->
-                        sql(
-                            "SELECT FROM written WHERE election = '%s' HAVING count(*) > 1"
-                                .formatted(held.election())));
+                Await.until(() ->
+                    sql(
+                        "SELECT FROM written WHERE election = '%s' HAVING count(*) > 1"
+                            .formatted(held.election())));
                 // Without its timeout, the abandoned statement would still be waiting.
                 assertThat(
                         sql(
@@ -178,20 +176,18 @@ final class JointClaimFaultsTest extends JointClaimFixture {
       Replica replica = replicas.get(i % 2);
       int key = i % 13;
       callers.add(
-          async(
-              () -> {
-                while (!stopped.get()) {
-                  replica.write(key);
-                }
-                return true;
-              }));
+          async(() -> {
+            while (!stopped.get()) {
+              replica.write(key);
+            }
+            return true;
+          }));
     }
     try {
       Await.until(() -> sql("SELECT FROM entry HAVING count(*) > 300"));
-      Await.until(
-          () ->
-              sql(
-                  "SELECT FROM incumbent_fence f JOIN written w ON id = f.xmin AND w.election <> scope"));
+      Await.until(() ->
+          sql(
+              "SELECT FROM incumbent_fence f JOIN written w ON id = f.xmin AND w.election <> scope"));
     } finally {
       stopped.set(true);
     }

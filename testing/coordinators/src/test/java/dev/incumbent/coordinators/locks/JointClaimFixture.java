@@ -38,7 +38,8 @@ abstract class JointClaimFixture {
       CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
         INSERT INTO public.written SELECT NEW.election, pg_current_xact_id()::xid; RETURN NULL; END $$;
       CREATE TRIGGER log AFTER INSERT OR UPDATE ON incumbent_election
-        FOR EACH ROW EXECUTE FUNCTION log()""";
+        FOR EACH ROW EXECUTE FUNCTION log()\
+      """;
 
   private final List<AutoCloseable> resources = new ArrayList<>();
   final PGSimpleDataSource admin = new PGSimpleDataSource();

@@ -56,16 +56,15 @@ final class MixedLockedCountersTest extends PostgresLockedCountersTest {
       processes.stall(holder, CounterProgram.Stall.BEFORE_WRITE);
       holder.crash();
       var elections = uncalled.coordinator().elections();
-      Await.until(
-          () ->
-              elections
-                  .find(key, Freshness.LINEARIZABLE)
-                  .get()
-                  .value()
-                  .orElseThrow()
-                  .view()
-                  .holder()
-                  .isEmpty());
+      Await.until(() ->
+          elections
+              .find(key, Freshness.LINEARIZABLE)
+              .get()
+              .value()
+              .orElseThrow()
+              .view()
+              .holder()
+              .isEmpty());
 
       processes.stall(processes.start("next", released, wide), CounterProgram.Stall.BEFORE_WRITE);
     }

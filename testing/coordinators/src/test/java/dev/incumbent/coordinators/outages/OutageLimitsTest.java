@@ -154,10 +154,9 @@ final class OutageLimitsTest extends OutageFixture {
     successor.campaign(
         LeadOptions.defaults()
             .fencedBy(successor.data.fence())
-            .campaign(
-                it ->
-                    it.revocation(Revocation.AFTER_LEASE)
-                        .fencePredecessors(FencingStep.must(action, TTL))));
+            .campaign(it ->
+                it.revocation(Revocation.AFTER_LEASE)
+                    .fencePredecessors(FencingStep.must(action, TTL))));
 
     assertThat(Await.answer(leftAtAction)).isPositive().isLessThan(TTL);
     leader.assertWriteIsRejected();

@@ -161,10 +161,8 @@ final class MemoryBackend implements AutoCloseable {
       return elector.newestToken();
     }
     Held held =
-        state.holder.orElseThrow(
-            () ->
-                Failure.of(FailureCode.NOT_FOUND, "there is no leader in " + election)
-                    .toException());
+        state.holder.orElseThrow(() ->
+            Failure.of(FailureCode.NOT_FOUND, "there is no leader in " + election).toException());
     requireSuccessor(election, to);
     if (defect != CoordinatorDefect.FORGETS_REQUESTED_HAND_OVERS) {
       state.holder = Optional.of(held.withHandOverTo(to));
@@ -227,10 +225,9 @@ final class MemoryBackend implements AutoCloseable {
       state
           .holder
           .filter(held -> held.by().session().equals(id))
-          .filter(
-              held ->
-                  held.by().revocation() == Revocation.ON_SUSPICION
-                      || defect == CoordinatorDefect.IGNORES_THE_REVOCATION_POLICY)
+          .filter(held ->
+              held.by().revocation() == Revocation.ON_SUSPICION
+                  || defect == CoordinatorDefect.IGNORES_THE_REVOCATION_POLICY)
           .ifPresent(held -> elector.end(state, reason, Optional.empty()));
     }
   }

@@ -122,15 +122,14 @@ final class MemoryCandidacy implements Candidacy {
 
   /** Advances the candidacy while the backend is unreachable. */
   void stepDisconnected() {
-    runner.ifPresent(
-        active -> {
-          if (active.leadership.remainingNanos() == 0) {
-            active.leadership.stop(Cause.LOST);
-            if (active.state() == MemoryLeadershipRunner.State.RETURNED) {
-              endLeadership(active, EndReason.LOST);
-            }
-          }
-        });
+    runner.ifPresent(active -> {
+      if (active.leadership.remainingNanos() == 0) {
+        active.leadership.stop(Cause.LOST);
+        if (active.state() == MemoryLeadershipRunner.State.RETURNED) {
+          endLeadership(active, EndReason.LOST);
+        }
+      }
+    });
   }
 
   private void startLeadership(Held held) {
@@ -264,11 +263,10 @@ final class MemoryCandidacy implements Candidacy {
 
   @Override
   public Optional<Leadership> findLeadership() {
-    return client.locked(
-        () ->
-            runner
-                .filter(active -> active.state() == MemoryLeadershipRunner.State.LEADING)
-                .map(active -> active.leadership));
+    return client.locked(() ->
+        runner
+            .filter(active -> active.state() == MemoryLeadershipRunner.State.LEADING)
+            .map(active -> active.leadership));
   }
 
   @Override
@@ -321,11 +319,10 @@ final class MemoryCandidacy implements Candidacy {
         config
             .drainBound()
             .map(d -> d.toNanos())
-            .orElseGet(
-                () ->
-                    current
-                        .map(active -> active.leadership.remainingNanos())
-                        .orElse(client.ttlNanos()));
+            .orElseGet(() ->
+                current
+                    .map(active -> active.leadership.remainingNanos())
+                    .orElse(client.ttlNanos()));
     if (!client.backend().scheduler.becomesTrue(bound, this::isFinished)) {
       abandoned = true;
       if (client.defect() == CoordinatorDefect.INTERRUPTS) {

@@ -20,11 +20,10 @@ final class MemoryConnection {
   }
 
   void run(Runnable call) {
-    call(
-        () -> {
-          call.run();
-          return true;
-        });
+    call(() -> {
+      call.run();
+      return true;
+    });
   }
 
   <T> T call(Supplier<T> call) {

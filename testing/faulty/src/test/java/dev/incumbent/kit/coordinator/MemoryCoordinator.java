@@ -249,29 +249,27 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public Candidacy campaign(CampaignConfig requested, LeaderTask task) {
     CampaignConfig campaign = normalized(requested);
-    return locked(
-        () -> {
-          List<MemoryCandidacy> earlier =
-              candidacies.stream()
-                  .filter(
-                      c ->
-                          !c.isFinished()
-                              && c.config.election().equals(campaign.election())
-                              && c.config.candidate().equals(campaign.candidate()))
-                  .toList();
-          List<MemoryCandidacy> closed =
-              defect() == CoordinatorDefect.REJECTS_THE_SUCCESSOR_OF_A_CLOSED_CANDIDACY
-                  ? List.of()
-                  : earlier.stream().filter(MemoryCandidacy::isClosing).toList();
-          MemoryCandidacy candidacy = new MemoryCandidacy(this, campaign, task, closed);
-          if (earlier.size() > closed.size()
-              && defect() != CoordinatorDefect.ACCEPTS_A_DUPLICATE_CANDIDACY) {
-            throw Failure.rejected("candidate", campaign.candidate().value(), "once a client")
-                .toException();
-          }
-          candidacies.add(candidacy);
-          return candidacy;
-        });
+    return locked(() -> {
+      List<MemoryCandidacy> earlier =
+          candidacies.stream()
+              .filter(c ->
+                  !c.isFinished()
+                      && c.config.election().equals(campaign.election())
+                      && c.config.candidate().equals(campaign.candidate()))
+              .toList();
+      List<MemoryCandidacy> closed =
+          defect() == CoordinatorDefect.REJECTS_THE_SUCCESSOR_OF_A_CLOSED_CANDIDACY
+              ? List.of()
+              : earlier.stream().filter(MemoryCandidacy::isClosing).toList();
+      MemoryCandidacy candidacy = new MemoryCandidacy(this, campaign, task, closed);
+      if (earlier.size() > closed.size()
+          && defect() != CoordinatorDefect.ACCEPTS_A_DUPLICATE_CANDIDACY) {
+        throw Failure.rejected("candidate", campaign.candidate().value(), "once a client")
+            .toException();
+      }
+      candidacies.add(candidacy);
+      return candidacy;
+    });
   }
 
   @Override

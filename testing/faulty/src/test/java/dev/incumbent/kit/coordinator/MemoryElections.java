@@ -79,17 +79,16 @@ final class MemoryElections implements Elections {
   }
 
   private <T> CompletableFuture<Read<T>> query(Freshness freshness, Supplier<T> read) {
-    return callAsync(
-        () -> {
-          boolean linearizable = freshness == Freshness.LINEARIZABLE;
-          if (linearizable) {
-            client.backend().requireQuorum();
-          }
-          int index = client.backend().logSize();
-          boolean reportedLinearizable =
-              linearizable || client.defect() == CoordinatorDefect.PRESENTS_STALE_AS_LINEARIZABLE;
-          return new Read<>(read.get(), index, reportedLinearizable, OptionalLong.empty());
-        });
+    return callAsync(() -> {
+      boolean linearizable = freshness == Freshness.LINEARIZABLE;
+      if (linearizable) {
+        client.backend().requireQuorum();
+      }
+      int index = client.backend().logSize();
+      boolean reportedLinearizable =
+          linearizable || client.defect() == CoordinatorDefect.PRESENTS_STALE_AS_LINEARIZABLE;
+      return new Read<>(read.get(), index, reportedLinearizable, OptionalLong.empty());
+    });
   }
 
   private <T> CompletableFuture<T> callAsync(Supplier<T> call) {
@@ -97,14 +96,13 @@ final class MemoryElections implements Elections {
     CompletableFuture<T> answer = new CompletableFuture<>();
     client
         .callbacks()
-        .execute(
-            () -> {
-              try {
-                answer.complete(client.connection.call(call));
-              } catch (IncumbentException e) {
-                answer.completeExceptionally(e);
-              }
-            });
+        .execute(() -> {
+          try {
+            answer.complete(client.connection.call(call));
+          } catch (IncumbentException e) {
+            answer.completeExceptionally(e);
+          }
+        });
     return answer;
   }
 

@@ -17,15 +17,14 @@ final class MemoryFencing {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Thread thread =
         Daemons.named("memory-fencing")
-            .newThread(
-                () -> {
-                  try {
-                    step.action().fence(target);
-                    done.complete(true);
-                  } catch (Throwable t) {
-                    done.complete(false);
-                  }
-                });
+            .newThread(() -> {
+              try {
+                step.action().fence(target);
+                done.complete(true);
+              } catch (Throwable t) {
+                done.complete(false);
+              }
+            });
     thread.start();
     if (!scheduler.becomesTrue(step.timeout().toNanos(), done::isDone)) {
       thread.interrupt();

@@ -102,13 +102,12 @@ final class MemoryHandOver {
     Failure lost = Failure.of(FailureCode.LEADERSHIP_LOST, "the leadership ended first");
     client
         .callbacks()
-        .execute(
-            () -> {
-              if (released) {
-                stage.complete(null);
-              } else {
-                stage.completeExceptionally(lost.toException());
-              }
-            });
+        .execute(() -> {
+          if (released) {
+            stage.complete(null);
+          } else {
+            stage.completeExceptionally(lost.toException());
+          }
+        });
   }
 }

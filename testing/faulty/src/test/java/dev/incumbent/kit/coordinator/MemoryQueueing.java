@@ -91,11 +91,10 @@ final class MemoryQueueing {
 
   private void update(CompletableFuture<Void> stage, Bytes other) {
     try {
-      client.connection.run(
-          () ->
-              client
-                  .backend()
-                  .updateMetadata(config.election(), client.session(), config.candidate(), other));
+      client.connection.run(() ->
+          client
+              .backend()
+              .updateMetadata(config.election(), client.session(), config.candidate(), other));
       stage.complete(null);
     } catch (IncumbentException e) {
       stage.completeExceptionally(e);

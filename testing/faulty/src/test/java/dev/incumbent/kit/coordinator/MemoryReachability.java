@@ -64,12 +64,11 @@ final class MemoryReachability {
     }
 
     void deliver(CoordinatorHealth health) {
-      thread.execute(
-          () -> {
-            if (!closed) {
-              listener.accept(health);
-            }
-          });
+      thread.execute(() -> {
+        if (!closed) {
+          listener.accept(health);
+        }
+      });
     }
   }
 }

@@ -46,29 +46,25 @@ final class MemorySessions {
    */
   List<SessionId> suspicious(long now) {
     List<SessionId> suspicious = new ArrayList<>();
-    sessions.forEach(
-        (id, session) -> {
-          boolean known = session.heardNanos - session.sinceNanos > WARM_UP_NANOS;
-          if (known && now - session.heardNanos > SUSPICIOUS_NANOS) {
-            suspicious.add(id);
-          }
-        });
+    sessions.forEach((id, session) -> {
+      boolean known = session.heardNanos - session.sinceNanos > WARM_UP_NANOS;
+      if (known && now - session.heardNanos > SUSPICIOUS_NANOS) {
+        suspicious.add(id);
+      }
+    });
     return suspicious;
   }
 
   /** Returns the sessions whose lease has expired. */
   List<SessionId> expired(long now) {
     List<SessionId> expired = new ArrayList<>();
-    sessions.forEach(
-        (id, session) -> {
-          long ttl =
-              defect == CoordinatorDefect.EXPIRES_TOO_EARLY
-                  ? session.ttlNanos / 4
-                  : session.ttlNanos;
-          if (now - session.heardNanos > ttl && defect != CoordinatorDefect.NEVER_EXPIRES) {
-            expired.add(id);
-          }
-        });
+    sessions.forEach((id, session) -> {
+      long ttl =
+          defect == CoordinatorDefect.EXPIRES_TOO_EARLY ? session.ttlNanos / 4 : session.ttlNanos;
+      if (now - session.heardNanos > ttl && defect != CoordinatorDefect.NEVER_EXPIRES) {
+        expired.add(id);
+      }
+    });
     return expired;
   }
 }

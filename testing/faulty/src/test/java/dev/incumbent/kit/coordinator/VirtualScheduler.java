@@ -35,10 +35,9 @@ final class VirtualScheduler {
    * @throws RuntimeException the failure that stopped the scheduler's thread
    */
   long nanos() {
-    failure.ifPresent(
-        e -> {
-          throw e;
-        });
+    failure.ifPresent(e -> {
+      throw e;
+    });
     return nanos.get();
   }
 

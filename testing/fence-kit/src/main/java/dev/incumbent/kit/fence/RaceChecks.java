@@ -126,11 +126,10 @@ abstract class RaceChecks extends ValidLeaderChecks {
         // One thread claims and reads, because a late write can follow within microseconds.
         await(
             "a claim against " + WRITERS + " writers",
-            runAsync(
-                () -> {
-                  next.claim(successor);
-                  atTheClaim.complete(scope().effects());
-                }));
+            runAsync(() -> {
+              next.claim(successor);
+              atTheClaim.complete(scope().effects());
+            }));
       } finally {
         writers.stop();
       }

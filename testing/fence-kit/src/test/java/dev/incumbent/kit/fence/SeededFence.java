@@ -44,19 +44,17 @@ class SeededFence extends FenceKit {
     if (fence.servesValidLeaders()) {
       underTest
           .writesLastCheckpoints(fence::writeCheckpoint)
-          .waitsForSlowWrites(
-              (writer, effect) ->
-                  fence.writeAfter(
-                      new CompletableFuture<>().completeOnTimeout(true, 500, TimeUnit.MILLISECONDS),
-                      writer,
-                      effect))
+          .waitsForSlowWrites((writer, effect) ->
+              fence.writeAfter(
+                  new CompletableFuture<>().completeOnTimeout(true, 500, TimeUnit.MILLISECONDS),
+                  writer,
+                  effect))
           .abandonsUnansweredWrites(
               (writer, effect) -> fence.writeAfter(new CompletableFuture<>(), writer, effect))
-          .misconfiguredBy(
-              () -> {
-                change(storage, () -> storage.lost = true);
-                return fence;
-              });
+          .misconfiguredBy(() -> {
+            change(storage, () -> storage.lost = true);
+            return fence;
+          });
     }
     if (fence.hasBusyWriters()) {
       underTest.busyWriters(16);

@@ -90,14 +90,13 @@ public final class AgentMemoryBenchmark implements BenchmarkProcedure {
     private void send(String election, HttpRequest.Builder request) {
       var _ =
           http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-              .whenComplete(
-                  (response, failure) -> {
-                    if (failure == null && response.statusCode() == 200) {
-                      poll(election, JsonParser.parseString(response.body()).getAsJsonObject());
-                    } else {
-                      leading.remove(election);
-                    }
-                  });
+              .whenComplete((response, failure) -> {
+                if (failure == null && response.statusCode() == 200) {
+                  poll(election, JsonParser.parseString(response.body()).getAsJsonObject());
+                } else {
+                  leading.remove(election);
+                }
+              });
     }
 
     private void poll(String election, JsonObject reply) {

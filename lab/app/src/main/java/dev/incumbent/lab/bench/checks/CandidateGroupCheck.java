@@ -22,10 +22,9 @@ public final class CandidateGroupCheck {
     List<String> violations = new ArrayList<>();
     candidates
         .reportedEvents()
-        .forEach(
-            (election, reported) ->
-                LeadershipRecord.violations(candidates.leaderships(reported))
-                    .forEach(what -> violations.add(election + ": " + what)));
+        .forEach((election, reported) ->
+            LeadershipRecord.violations(candidates.leaderships(reported))
+                .forEach(what -> violations.add(election + ": " + what)));
     return violations;
   }
 
@@ -45,9 +44,8 @@ public final class CandidateGroupCheck {
         .filter(leadership -> !granted.contains(leadership.token()))
         .forEach(leadership -> violations.add("nobody saw the grant of " + leadership));
     byElection(observed)
-        .forEach(
-            (election, events) ->
-                all.computeIfAbsent(election, e -> new ArrayList<>()).addAll(events));
+        .forEach((election, events) ->
+            all.computeIfAbsent(election, e -> new ArrayList<>()).addAll(events));
     List<HistoryEvent> common = new ArrayList<>(candidates.faultEvents());
     common.addAll(nodes);
     List<String> elections = List.copyOf(all.keySet());

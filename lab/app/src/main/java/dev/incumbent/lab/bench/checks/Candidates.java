@@ -59,10 +59,8 @@ public final class Candidates {
     return all().stream()
         .flatMap(
             c -> LeadershipRecord.of(c, Optional.ofNullable(killedNanos.get(c.process()))).stream())
-        .map(
-            leadership ->
-                leadership.endedNoLaterThan(
-                    Optional.ofNullable(pausedNanos.get(leadership.token()))))
+        .map(leadership ->
+            leadership.endedNoLaterThan(Optional.ofNullable(pausedNanos.get(leadership.token()))))
         .toList();
   }
 
@@ -117,12 +115,11 @@ public final class Candidates {
     return leader
         .candidate()
         .await(CandidateProcess.event("stop", leader.token()), TIMEOUT)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    leader.candidate().process()
-                        + " never stopped leading with token "
-                        + leader.token()))
+        .orElseThrow(() ->
+            new IllegalStateException(
+                leader.candidate().process()
+                    + " never stopped leading with token "
+                    + leader.token()))
         .nanos();
   }
 }

@@ -54,11 +54,10 @@ public final class CoordinatorRecorder implements AutoCloseable {
     candidates
         .reportedEvents()
         .values()
-        .forEach(
-            events ->
-                candidates
-                    .leaderships(events)
-                    .forEach(leadership -> reportedTokens.add(leadership.token())));
+        .forEach(events ->
+            candidates
+                .leaderships(events)
+                .forEach(leadership -> reportedTokens.add(leadership.token())));
     List<HistoryEvent> nodeEvents =
         HistoryFile.read(nodes).stream()
             .filter(e -> e instanceof HistoryEvent.Silent || e instanceof HistoryEvent.RaftTerm)

@@ -23,16 +23,15 @@ public record LeadershipRecord(
   static List<LeadershipRecord> of(CandidateProcess candidate, Optional<Long> killedNanos) {
     return candidate.lines().stream()
         .filter(CandidateProcess.event("elected"))
-        .map(
-            line ->
-                new LeadershipRecord(
-                    candidate.process(),
-                    line.token(),
-                    line.nanos(),
-                    candidate
-                        .find(CandidateProcess.event("stop", line.token()))
-                        .map(CandidateProcess.Line::nanos)
-                        .or(() -> killedNanos)))
+        .map(line ->
+            new LeadershipRecord(
+                candidate.process(),
+                line.token(),
+                line.nanos(),
+                candidate
+                    .find(CandidateProcess.event("stop", line.token()))
+                    .map(CandidateProcess.Line::nanos)
+                    .or(() -> killedNanos)))
         .toList();
   }
 

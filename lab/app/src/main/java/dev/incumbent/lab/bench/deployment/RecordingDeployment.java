@@ -274,15 +274,14 @@ abstract class RecordingDeployment implements Deployment {
         RetriedRequest.await(
                 () -> coordinator.store().get(PausedLeaderWrite.KEY, Freshness.LINEARIZABLE))
             .value();
-    stored.ifPresent(
-        s ->
-            history.add(
-                new HistoryEvent.Committed(
-                    PausedLeaderWrite.STORAGE,
-                    s.election().value(),
-                    s.version(),
-                    s.token().value(),
-                    s.value().toUtf8())));
+    stored.ifPresent(s ->
+        history.add(
+            new HistoryEvent.Committed(
+                PausedLeaderWrite.STORAGE,
+                s.election().value(),
+                s.version(),
+                s.token().value(),
+                s.value().toUtf8())));
   }
 
   @Override

@@ -55,12 +55,8 @@ public final class BenchmarkJson {
     measured
         .figure()
         .beside()
-        .forEach(
-            (name, figure) ->
-                object
-                    .getAsJsonObject("beside")
-                    .getAsJsonObject(name)
-                    .add("values", values(figure)));
+        .forEach((name, figure) ->
+            object.getAsJsonObject("beside").getAsJsonObject(name).add("values", values(figure)));
     JsonObject settings = new JsonObject();
     measured.system().settings().forEach(settings::addProperty);
     object.add("settings", settings);

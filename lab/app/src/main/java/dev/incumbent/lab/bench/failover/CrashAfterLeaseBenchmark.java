@@ -78,9 +78,8 @@ public final class CrashAfterLeaseBenchmark implements Workload {
       }
       Thread.sleep(POLL_MILLIS);
     }
-    return end.orElseThrow(
-        () ->
-            new IllegalStateException("token " + token + " ended before its lease was asked for"));
+    return end.orElseThrow(() ->
+        new IllegalStateException("token " + token + " ended before its lease was asked for"));
   }
 
   private static boolean isHeldWith(long token, Elections.Listed listed) {

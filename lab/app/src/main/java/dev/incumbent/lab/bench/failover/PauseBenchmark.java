@@ -75,10 +75,9 @@ public final class PauseBenchmark implements Workload {
     CandidateProcess.Line late =
         old.candidate()
             .await(PausedLeaderWrite.isFinalOutcome(old.token()), TIMEOUT)
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        old.candidate().process() + " got no answer to its late write"));
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    old.candidate().process() + " got no answer to its late write"));
     return PausedLeaderWrite.isAccepted(late) ? 1 : 0;
   }
 }

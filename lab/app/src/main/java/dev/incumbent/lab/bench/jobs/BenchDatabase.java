@@ -32,7 +32,8 @@ public final class BenchDatabase {
       """
       SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'Questions'
       UNION ALL SELECT count FROM information_schema.innodb_metrics WHERE name = 'trx_rw_commits'
-      UNION ALL SELECT count FROM information_schema.innodb_metrics WHERE name = 'log_lsn_current'""";
+      UNION ALL SELECT count FROM information_schema.innodb_metrics WHERE name = 'log_lsn_current'\
+      """;
 
   private final ChildProcesses children;
   private final boolean isMariadb;
@@ -68,10 +69,8 @@ public final class BenchDatabase {
   private static List<String> initializeMariadb(Path directory, int port) {
     Path program =
         ServerBinaries.find("mariadbd")
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "the database did not start: mariadbd was not found"));
+            .orElseThrow(() ->
+                new IllegalStateException("the database did not start: mariadbd was not found"));
     MysqlCommands commands = new MysqlCommands(program, directory);
     Shell.run(commands.initialize());
     List<String> command = commands.server(port);
@@ -109,10 +108,9 @@ public final class BenchDatabase {
   /** Rejects the command as bad input unless PostgreSQL is installed. */
   public static void requireInstalled() {
     Postgres.missing()
-        .ifPresent(
-            reason -> {
-              throw CommandFailedException.badInput(reason);
-            });
+        .ifPresent(reason -> {
+          throw CommandFailedException.badInput(reason);
+        });
   }
 
   int port() {

@@ -24,7 +24,8 @@ final class BurstHistory {
           started_at, finished_at, runner, token, detail)
         WITH RECURSIVE runs(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM runs WHERE n < 100)
         SELECT n, substring(scope, 5), n, n, 'succeeded', 1, 0, n, n, 'replica', 1, ''
-          FROM runs, incumbent_fence WHERE scope <> '*'""";
+          FROM runs, incumbent_fence WHERE scope <> '*'\
+      """;
 
   private BurstHistory() {}
 

@@ -18,10 +18,9 @@ record EffectQueries(BenchDatabase server, String database, Instant from, Instan
   long due() {
     return new JobWorkload("", false)
             .jobs().stream()
-                .mapToLong(
-                    job ->
-                        job.instantAt(to.minusSeconds(1)).getEpochSecond()
-                            - job.instantAt(from.minusSeconds(1)).getEpochSecond())
+                .mapToLong(job ->
+                    job.instantAt(to.minusSeconds(1)).getEpochSecond()
+                        - job.instantAt(from.minusSeconds(1)).getEpochSecond())
                 .sum()
         / JobWorkload.PERIOD_SECONDS;
   }

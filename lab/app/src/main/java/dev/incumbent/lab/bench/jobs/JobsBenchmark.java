@@ -133,9 +133,8 @@ public final class JobsBenchmark implements AutoCloseable {
             "--against '" + name + "' is unknown: allowed " + String.join(", ", names) + ", none");
       }
     }
-    selected.removeIf(
-        it ->
-            it != ComparedScheduler.INCUMBENT && !against.isEmpty() && !against.contains(it.label));
+    selected.removeIf(it ->
+        it != ComparedScheduler.INCUMBENT && !against.isEmpty() && !against.contains(it.label));
     return selected;
   }
 
@@ -189,12 +188,11 @@ public final class JobsBenchmark implements AutoCloseable {
       replicas.kill();
     }
     Map<ComparedScheduler, FaultResult> results = new EnumMap<>(ComparedScheduler.class);
-    replicaSets.forEach(
-        (scheduler, replicas) ->
-            results.put(
-                scheduler,
-                FaultResult.of(
-                    new EffectQueries(server, database(scheduler, false), from, to), replicas)));
+    replicaSets.forEach((scheduler, replicas) ->
+        results.put(
+            scheduler,
+            FaultResult.of(
+                new EffectQueries(server, database(scheduler, false), from, to), replicas)));
     return new JobsReport(
         duration,
         (int) duration.dividedBy(CYCLE),
@@ -277,13 +275,12 @@ public final class JobsBenchmark implements AutoCloseable {
     schedulers.forEach(it -> counts.put(it, server.count(database(it, true))));
     long seconds = idleSeconds();
     TimeUnit.SECONDS.sleep(seconds);
-    counts.replaceAll(
-        (scheduler, before) -> {
-          StatementCount after = server.count(database(scheduler, true));
-          return new StatementCount(
-              (after.statements() - before.statements()) / seconds,
-              (after.writes() - before.writes()) / seconds);
-        });
+    counts.replaceAll((scheduler, before) -> {
+      StatementCount after = server.count(database(scheduler, true));
+      return new StatementCount(
+          (after.statements() - before.statements()) / seconds,
+          (after.writes() - before.writes()) / seconds);
+    });
     for (SchedulerReplicas replicas : replicaSets.values()) {
       replicas.kill();
     }

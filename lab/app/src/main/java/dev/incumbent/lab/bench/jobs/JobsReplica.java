@@ -48,11 +48,10 @@ public final class JobsReplica {
           JobDefinition.of("control", "* * * * * *", ZoneOffset.UTC),
           run -> writeSteps(database, run.leadership().token().value()));
     }
-    JobWorkload.serve(
-        () -> {
-          jobs.close();
-          incumbent.close();
-        });
+    JobWorkload.serve(() -> {
+      jobs.close();
+      incumbent.close();
+    });
   }
 
   /** Ignores interrupts, like code that is paused between its last check and its write. */

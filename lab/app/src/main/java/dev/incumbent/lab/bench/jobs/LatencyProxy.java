@@ -88,14 +88,13 @@ final class LatencyProxy implements AutoCloseable {
   private void runAfterDelay(ExecutorService writer, Closeable action) {
     long dueNanos = System.nanoTime() + oneWayNanos;
     var _ =
-        writer.submit(
-            () -> {
-              while (dueNanos - System.nanoTime() > 0) {
-                LockSupport.parkNanos(dueNanos - System.nanoTime());
-              }
-              action.close();
-              return action;
-            });
+        writer.submit(() -> {
+          while (dueNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+          }
+          action.close();
+          return action;
+        });
   }
 
   /** Accepts no more connections. */

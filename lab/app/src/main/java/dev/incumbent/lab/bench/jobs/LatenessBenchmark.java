@@ -179,11 +179,10 @@ public final class LatenessBenchmark {
       if (i > 0) {
         medians
             .ratio(0, i)
-            .ifPresent(
-                it -> {
-                  result.add("ratio", it.toJson());
-                  lines.add("  incumbent's lateness divided by this: " + it);
-                });
+            .ifPresent(it -> {
+              result.add("ratio", it.toJson());
+              lines.add("  incumbent's lateness divided by this: " + it);
+            });
       }
       results.add(systems.get(i).name(), result);
     }

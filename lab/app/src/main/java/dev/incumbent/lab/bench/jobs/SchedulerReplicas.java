@@ -173,11 +173,10 @@ final class SchedulerReplicas {
             replicas.stream()
                 .filter(it -> it.process().isAlive() && !it.process().isEndExpected())
                 .filter(it -> isLate || it.state().startNanos - since > 0)
-                .filter(
-                    it ->
-                        !withControl
-                            || now - it.state().stepNanos < RECENT_STEP.toNanos()
-                            || now - since > 2 * VICTIM_WAIT.toNanos())
+                .filter(it ->
+                    !withControl
+                        || now - it.state().stepNanos < RECENT_STEP.toNanos()
+                        || now - since > 2 * VICTIM_WAIT.toNanos())
                 .findFirst();
       }
     }

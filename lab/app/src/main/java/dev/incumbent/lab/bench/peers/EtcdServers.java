@@ -152,9 +152,8 @@ public final class EtcdServers implements PeerServers {
   private boolean isLeader(int server) {
     return status(server)
         .filter(status -> status.has("leader"))
-        .map(
-            status ->
-                status.get("leader").equals(status.getAsJsonObject("header").get("member_id")))
+        .map(status ->
+            status.get("leader").equals(status.getAsJsonObject("header").get("member_id")))
         .orElse(false);
   }
 

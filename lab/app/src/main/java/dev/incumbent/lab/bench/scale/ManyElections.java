@@ -73,15 +73,14 @@ final class ManyElections implements AutoCloseable {
   /** Like {@link #await}, for an event that must not time out. */
   long require(CandidateProcess candidate, String event) throws InterruptedException {
     return await(candidate, event)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    candidate.process()
-                        + " did not say "
-                        + event
-                        + " within "
-                        + LIMIT.toSeconds()
-                        + " s"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                candidate.process()
+                    + " did not say "
+                    + event
+                    + " within "
+                    + LIMIT.toSeconds()
+                    + " s"));
   }
 
   /** Kills a process, and returns a time at which it was still alive. */

@@ -46,16 +46,14 @@ final class RoutedLoad implements AutoCloseable {
     sent.add(
         client
             .sendAsync(request, HttpResponse.BodyHandlers.ofString())
-            .handle(
-                (response, failure) -> {
-                  slowestNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
-                  if (failure != null || response.statusCode() != 200) {
-                    return failures.add(failure == null ? response.body() : failure.toString());
-                  }
-                  String[] fields = response.body().split(" ", -1);
-                  return acknowledged.add(
-                      new Increment(shard, fields[0], Long.parseLong(fields[1])));
-                }));
+            .handle((response, failure) -> {
+              slowestNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
+              if (failure != null || response.statusCode() != 200) {
+                return failures.add(failure == null ? response.body() : failure.toString());
+              }
+              String[] fields = response.body().split(" ", -1);
+              return acknowledged.add(new Increment(shard, fields[0], Long.parseLong(fields[1])));
+            }));
   }
 
   /** Stops sending, and waits for the answers. */

@@ -29,10 +29,9 @@ public final class FenceCostBenchmark implements Workload {
   @Override
   public ComparedSystem incumbent() {
     Postgres.missing()
-        .ifPresent(
-            reason -> {
-              throw CommandFailedException.badInput("benchmark 'fence-cost' is refused: " + reason);
-            });
+        .ifPresent(reason -> {
+          throw CommandFailedException.badInput("benchmark 'fence-cost' is refused: " + reason);
+        });
     return new FencedSystem();
   }
 

@@ -67,11 +67,10 @@ public record OperationRate(String command, int clients) implements RateWorkload
     while (resultCount(candidate) == previousResults) {
       candidate
           .find(CandidateProcess.event("failed"))
-          .ifPresent(
-              failed -> {
-                throw new IllegalStateException(
-                    candidate.process() + " failed: " + String.join(" ", failed.arguments()));
-              });
+          .ifPresent(failed -> {
+            throw new IllegalStateException(
+                candidate.process() + " failed: " + String.join(" ", failed.arguments()));
+          });
       if (System.nanoTime() > deadline || !candidate.child().isAlive()) {
         throw new IllegalStateException(
             candidate.process() + " did not do what it was told: it leads no more, or that failed");

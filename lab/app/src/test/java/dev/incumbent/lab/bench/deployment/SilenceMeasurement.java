@@ -67,15 +67,14 @@ final class SilenceMeasurement {
   private List<String> counters() {
     return deployment.coordinator().nodes().stream()
         .flatMap(report -> report.view().stream())
-        .map(
-            view ->
-                view.role()
-                    + " silent "
-                    + view.counters().getOrDefault("suspicions.silent", 0L)
-                    + " late "
-                    + view.counters().getOrDefault("wakeups.late", 0L)
-                    + " acknowledged "
-                    + view.counters().getOrDefault("renewals.acknowledged", 0L))
+        .map(view ->
+            view.role()
+                + " silent "
+                + view.counters().getOrDefault("suspicions.silent", 0L)
+                + " late "
+                + view.counters().getOrDefault("wakeups.late", 0L)
+                + " acknowledged "
+                + view.counters().getOrDefault("renewals.acknowledged", 0L))
         .toList();
   }
 }

@@ -3,8 +3,8 @@ package dev.incumbent.lab.bench.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.incumbent.election.Revocation;
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.Benchmarks;
 import dev.incumbent.lab.bench.checks.Candidates;

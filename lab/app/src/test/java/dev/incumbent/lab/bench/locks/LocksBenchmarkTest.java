@@ -84,13 +84,12 @@ class LocksBenchmarkTest {
 
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
     assertThat(JsonParser.parseString(run.out()).getAsJsonObject().getAsJsonArray("results"))
-        .map(
-            it ->
-                "%s: %d round trips, %d commits"
-                    .formatted(
-                        it.getAsJsonObject().get("body").getAsString(),
-                        Math.round(median(it, "round trips")),
-                        Math.round(median(it, "commits"))))
+        .map(it ->
+            "%s: %d round trips, %d commits"
+                .formatted(
+                    it.getAsJsonObject().get("body").getAsString(),
+                    Math.round(median(it, "round trips")),
+                    Math.round(median(it, "commits"))))
         .containsExactly(
             "update: 5 round trips, 3 commits",
             "used-key: 6 round trips, 3 commits",

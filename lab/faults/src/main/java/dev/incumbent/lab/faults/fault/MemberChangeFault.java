@@ -77,11 +77,10 @@ record MemberChangeFault(Disruption disruption, Phase phase) implements DiskFaul
             : Optional.of(
                 cluster.startMemberCommand(change == Change.ADD ? "add" : "remove", subject));
     boolean reached =
-        await(
-            () ->
-                phase == Phase.JOINT
-                    ? count(cluster.nodes(), ENTERED_JOINT) > jointBefore
-                    : subject.stderr().contains("admitted to cluster"));
+        await(() ->
+            phase == Phase.JOINT
+                ? count(cluster.nodes(), ENTERED_JOINT) > jointBefore
+                : subject.stderr().contains("admitted to cluster"));
     Thread.sleep(random.nextInt(phase == Phase.JOINT ? SYNC_MILLIS : 10 * SYNC_MILLIS));
     Undo undo =
         power.isPresent() ? cutPower(cluster, power.get()) : crashOrIsolate(cluster, victim);

@@ -48,15 +48,14 @@ record PowerLossFault() implements DiskFault {
         codes.stream().allMatch(c -> c == SIGKILL_EXIT_CODE)
             && losses.values().stream().allMatch(l -> l.files() > 0);
     List<String> descriptions = new ArrayList<>();
-    losses.forEach(
-        (node, loss) ->
-            descriptions.add(
-                node
-                    + " has "
-                    + loss.files()
-                    + " files, "
-                    + loss.changed()
-                    + " lost what was not synced"));
+    losses.forEach((node, loss) ->
+        descriptions.add(
+            node
+                + " has "
+                + loss.files()
+                + " files, "
+                + loss.changed()
+                + " lost what was not synced"));
     return happened ? "killed with " + codes + "; " + String.join(", ", descriptions) : "";
   }
 

@@ -64,11 +64,8 @@ record RefusedStartFault(String description, Corruption corruption) implements F
    * accepted writes; empty if not.
    */
   static String evidence(Optional<ProcessExit> exit, boolean othersWrote) {
-    return exit.filter(
-            e ->
-                othersWrote
-                    && e.code() == REFUSAL_EXIT_CODE
-                    && e.stderr().contains("lost its votes"))
+    return exit.filter(e ->
+            othersWrote && e.code() == REFUSAL_EXIT_CODE && e.stderr().contains("lost its votes"))
         .map(e -> "refused with " + e.code() + ", the others wrote on: " + lastLine(e.stderr()))
         .orElse("");
   }

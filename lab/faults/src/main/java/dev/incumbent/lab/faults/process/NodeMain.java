@@ -18,8 +18,7 @@ public final class NodeMain {
     }
     Object arguments = Arrays.copyOfRange(args, 1, args.length);
     try {
-      var _ =
-          Class.forName(args[0]).getMethod("main", String[].class).invoke(null, arguments);
+      var _ = Class.forName(args[0]).getMethod("main", String[].class).invoke(null, arguments);
     } catch (InvocationTargetException e) {
       throw new IllegalStateException(args[0] + " failed", e.getCause());
     }

@@ -105,10 +105,9 @@ public final class WitnessMain {
   }
 
   private static void drain(LedgerTable ledger, RecorderChannel channel) throws SQLException {
-    ledger.read(
-        (position, token, label) ->
-            channel.report(
-                "committed", LedgerTable.STORAGE, LedgerTask.ELECTION, position, token, label));
+    ledger.read((position, token, label) ->
+        channel.report(
+            "committed", LedgerTable.STORAGE, LedgerTask.ELECTION, position, token, label));
   }
 
   private static List<CandidateName> names(String list) {
@@ -152,15 +151,14 @@ public final class WitnessMain {
       try {
         Optional<FencedStore.Stored> stored =
             store.get(CounterTask.KEY, Freshness.LINEARIZABLE).join().value();
-        stored.ifPresent(
-            s ->
-                channel.report(
-                    "committed",
-                    CounterTask.STORAGE,
-                    s.election(),
-                    s.version(),
-                    s.token(),
-                    s.value().toUtf8()));
+        stored.ifPresent(s ->
+            channel.report(
+                "committed",
+                CounterTask.STORAGE,
+                s.election(),
+                s.version(),
+                s.token(),
+                s.value().toUtf8()));
         channel.report("drained");
         return;
       } catch (CompletionException e) {

@@ -40,13 +40,11 @@ public final class CallbackCheck {
 
   /** Called after all clients have closed: no leadership may still be waiting for its end. */
   public void checkAllEnded() {
-    candidates.forEach(
-        (name, state) -> {
-          if (state.leading) {
-            throw new ViolationException(
-                "I8", name + " was never told the end of " + state.lastToken);
-          }
-        });
+    candidates.forEach((name, state) -> {
+      if (state.leading) {
+        throw new ViolationException("I8", name + " was never told the end of " + state.lastToken);
+      }
+    });
   }
 
   /** Forgets the candidates of a crashed process, which gets no more callbacks. */

@@ -50,13 +50,11 @@ final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
             () -> protocol.unanswered("it did not answer"));
     client
         .application()
-        .sendToStorage(
-            () ->
-                environment.storage.claim(
-                    step.fence(),
-                    step.claim(),
-                    refusal ->
-                        client.application().replyFromStorage(() -> reply.receive(refusal))));
+        .sendToStorage(() ->
+            environment.storage.claim(
+                step.fence(),
+                step.claim(),
+                refusal -> client.application().replyFromStorage(() -> reply.receive(refusal))));
     reply.timeOutAfter(step.claim().remaining().get());
     return true;
   }
@@ -69,11 +67,10 @@ final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
             () -> protocol.notFenced(step, "it did not end in time"));
     client
         .application()
-        .sendToStorage(
-            () -> {
-              Optional<String> error = run(step.action().action(), step.target());
-              client.application().replyFromStorage(() -> reply.receive(error));
-            });
+        .sendToStorage(() -> {
+          Optional<String> error = run(step.action().action(), step.target());
+          client.application().replyFromStorage(() -> reply.receive(error));
+        });
     reply.timeOutAfter(step.target().remaining().get());
     return true;
   }

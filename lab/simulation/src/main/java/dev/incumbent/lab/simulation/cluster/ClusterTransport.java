@@ -30,11 +30,10 @@ final class ClusterTransport implements SimTransport {
   public void connect(long connection, String address) {
     cluster
         .nodeAt(address)
-        .ifPresent(
-            node -> {
-              long id = firstStreamId + ++streamsOpened;
-              streams.put(connection, new SimStream(environment, id, client, connection, node));
-            });
+        .ifPresent(node -> {
+          long id = firstStreamId + ++streamsOpened;
+          streams.put(connection, new SimStream(environment, id, client, connection, node));
+        });
   }
 
   @Override

@@ -35,16 +35,15 @@ final class RaftNotifier {
           isLeader ? random.between(0, Scheduler.MILLI) : random.between(1, 50) * Scheduler.MILLI;
       scheduleApply(member, lagNanos);
       next.applied()
-          .forEach(
-              applied ->
-                  member
-                      .machine()
-                      .at(
-                          member.appliedAtNanos,
-                          () ->
-                              member
-                                  .node()
-                                  .deliver(new HostEvent.EntryApplied(applied, next.state()))));
+          .forEach(applied ->
+              member
+                  .machine()
+                  .at(
+                      member.appliedAtNanos,
+                      () ->
+                          member
+                              .node()
+                              .deliver(new HostEvent.EntryApplied(applied, next.state()))));
     }
   }
 

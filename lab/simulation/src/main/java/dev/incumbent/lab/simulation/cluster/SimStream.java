@@ -68,12 +68,11 @@ public final class SimStream {
   }
 
   void sendToNode(ClientMessage message) {
-    upstream.send(
-        () -> {
-          if (node.serves(this)) {
-            node.deliver(new HostEvent.Received(id, message));
-          }
-        });
+    upstream.send(() -> {
+      if (node.serves(this)) {
+        node.deliver(new HostEvent.Received(id, message));
+      }
+    });
   }
 
   void sendToClient(ServerMessage message) {

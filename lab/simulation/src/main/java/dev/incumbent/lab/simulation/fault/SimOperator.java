@@ -54,14 +54,13 @@ final class SimOperator {
         .coordinator
         .election(election)
         .flatMap(view -> view.holder())
-        .ifPresent(
-            holder -> {
-              world.tally.count(Exercised.REVOKE);
-              client
-                  .application()
-                  .calls()
-                  .change(client, new Operation.Revoke(election, holder.token()));
-            });
+        .ifPresent(holder -> {
+          world.tally.count(Exercised.REVOKE);
+          client
+              .application()
+              .calls()
+              .change(client, new Operation.Revoke(election, holder.token()));
+        });
   }
 
   private void pause(SimClient client, ElectionName election, SimFault fault) {

@@ -46,14 +46,9 @@ public final class Trace {
 
   public List<String> lastLines() {
     return lines.stream()
-        .map(
-            line ->
-                String.format(
-                    Locale.ROOT,
-                    "%10.3f ms %s %s",
-                    line.atNanos / 1e6,
-                    line.source,
-                    line.text.get()))
+        .map(line ->
+            String.format(
+                Locale.ROOT, "%10.3f ms %s %s", line.atNanos / 1e6, line.source, line.text.get()))
         .toList();
   }
 }

@@ -118,14 +118,13 @@ public final class KeyClient {
   }
 
   private void onReadResult(String key, Optional<ServerMessage.ReadAnswer> result) {
-    result.ifPresent(
-        answer -> {
-          boolean linearizable = answer.linearizable();
-          environment.tally.count(linearizable ? Exercised.KEY_READ : Exercised.KEY_READ_STALE);
-          if (linearizable && answer.answer() instanceof Answer.Value value) {
-            versions.put(key, value.stored().map(Answer.Stored::version).orElse(0L));
-          }
-        });
+    result.ifPresent(answer -> {
+      boolean linearizable = answer.linearizable();
+      environment.tally.count(linearizable ? Exercised.KEY_READ : Exercised.KEY_READ_STALE);
+      if (linearizable && answer.answer() instanceof Answer.Value value) {
+        versions.put(key, value.stored().map(Answer.Stored::version).orElse(0L));
+      }
+    });
   }
 
   /** Reads every key once more, linearizably, so that a node's local state cannot answer. */

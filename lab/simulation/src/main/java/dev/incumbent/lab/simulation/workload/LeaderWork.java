@@ -93,12 +93,10 @@ public final class LeaderWork {
     environment.tally.count(Exercised.HALF_WRITE);
     client
         .application()
-        .replyFromStorage(
-            () ->
-                client
-                    .machine()
-                    .after(
-                        random.between(0, 30) * Scheduler.MILLI, () -> commit(transaction, value)));
+        .replyFromStorage(() ->
+            client
+                .machine()
+                .after(random.between(0, 30) * Scheduler.MILLI, () -> commit(transaction, value)));
     // Like a database, the storage aborts the transaction of a client that has gone silent.
     environment.storage.machine().after(4_000 * Scheduler.MILLI, transaction::end);
   }
@@ -106,11 +104,10 @@ public final class LeaderWork {
   private void commit(FencedStorage.Transaction transaction, long value) {
     client
         .application()
-        .sendToStorage(
-            () -> {
-              boolean committed = transaction.commit();
-              client.application().replyFromStorage(() -> onReply(value, committed));
-            });
+        .sendToStorage(() -> {
+          boolean committed = transaction.commit();
+          client.application().replyFromStorage(() -> onReply(value, committed));
+        });
   }
 
   private void onStale(long value) {

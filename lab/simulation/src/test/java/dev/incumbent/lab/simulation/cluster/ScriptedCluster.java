@@ -251,9 +251,8 @@ public final class ScriptedCluster {
     group.members().forEach(group::start);
     group.log().state().election(SimApplication.electionName(0)).stream()
         .flatMap(view -> view.history().stream())
-        .forEach(
-            past ->
-                transcript.line("history", past.token(), past.candidate() + " " + past.reason()));
+        .forEach(past ->
+            transcript.line("history", past.token(), past.candidate() + " " + past.reason()));
   }
 
   /** Closes a process's client. */

@@ -75,12 +75,11 @@ final class Transcript {
           .merge(entry.routine, 1, Integer::sum);
     }
     StringJoiner all = new StringJoiner("; ");
-    counts.forEach(
-        (actor, byRoutine) -> {
-          StringJoiner text = new StringJoiner(", ", actor + " ", "");
-          byRoutine.forEach((routine, count) -> text.add(routine.text + " (" + count + ")"));
-          all.add(text.toString());
-        });
+    counts.forEach((actor, byRoutine) -> {
+      StringJoiner text = new StringJoiner(", ", actor + " ", "");
+      byRoutine.forEach((routine, count) -> text.add(routine.text + " (" + count + ")"));
+      all.add(text.toString());
+    });
     return all.toString();
   }
 

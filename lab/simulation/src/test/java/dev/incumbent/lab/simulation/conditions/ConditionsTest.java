@@ -74,12 +74,10 @@ class ConditionsTest {
           unitTests.apply(
               listed.values().stream().map(it -> it.split("#", 2)[0]).distinct().toList());
       assertThat(listed)
-          .allSatisfy(
-              (condition, test) ->
-                  assertThat(
-                          held.getOrDefault(test, new BitSet()).get(conditions.indexOf(condition)))
-                      .as("%s passes, and makes %s true", test, condition)
-                      .isTrue());
+          .allSatisfy((condition, test) ->
+              assertThat(held.getOrDefault(test, new BitSet()).get(conditions.indexOf(condition)))
+                  .as("%s passes, and makes %s true", test, condition)
+                  .isTrue());
     }
   }
 
@@ -102,13 +100,12 @@ class ConditionsTest {
     Map<String, Integer> seeds = new TreeMap<>();
     conditions.forEach(it -> seeds.put(it, 0));
     List<String> report = new ArrayList<>(List.of(conditions.size() + " conditions"));
-    bySimulation.forEach(
-        (name, runs) -> {
-          runs.forEach(
-              run -> run.stream().forEach(it -> seeds.merge(conditions.get(it), 1, Integer::sum)));
-          long never = seeds.values().stream().filter(it -> it == 0).count();
-          report.add("%d have not held after %d %s seeds".formatted(never, runs.size(), name));
-        });
+    bySimulation.forEach((name, runs) -> {
+      runs.forEach(
+          run -> run.stream().forEach(it -> seeds.merge(conditions.get(it), 1, Integer::sum)));
+      long never = seeds.values().stream().filter(it -> it == 0).count();
+      report.add("%d have not held after %d %s seeds".formatted(never, runs.size(), name));
+    });
     report.add("");
     seeds.keySet().stream().filter(it -> seeds.get(it) == 0).forEach(report::add);
     Files.write(REPORT, report);
@@ -132,15 +129,12 @@ class ConditionsTest {
       throws IOException {
     Map<String, String> before = readList();
     StringBuilder text = new StringBuilder(HEADER);
-    seeds.forEach(
-        (condition, count) ->
-            narrowestTest(held, conditions.indexOf(condition))
-                .or(
-                    () ->
-                        Optional.ofNullable(before.get(condition))
-                            .filter(it -> it.startsWith(NO_TEST)))
-                .filter(it -> count < RARE_SEEDS)
-                .ifPresent(it -> text.append(condition).append("\n    ").append(it).append('\n')));
+    seeds.forEach((condition, count) ->
+        narrowestTest(held, conditions.indexOf(condition))
+            .or(() ->
+                Optional.ofNullable(before.get(condition)).filter(it -> it.startsWith(NO_TEST)))
+            .filter(it -> count < RARE_SEEDS)
+            .ifPresent(it -> text.append(condition).append("\n    ").append(it).append('\n')));
     Files.writeString(LIST, text);
   }
 

@@ -70,11 +70,10 @@ class TraceCheckerTest {
     LabRun run = LabRun.play(Algorithm.INCUMBENT, true, FailureMode.PAUSE, 1);
     List<Event> forged =
         run.events().stream()
-            .map(
-                it ->
-                    it.kind() == Kind.WRITE_REJECTED
-                        ? event(it.atMillis(), Kind.WRITE_ACCEPTED, it.node(), it.token())
-                        : it)
+            .map(it ->
+                it.kind() == Kind.WRITE_REJECTED
+                    ? event(it.atMillis(), Kind.WRITE_ACCEPTED, it.node(), it.token())
+                    : it)
             .toList();
 
     assertThat(run.findings().staleAccepted()).isZero();

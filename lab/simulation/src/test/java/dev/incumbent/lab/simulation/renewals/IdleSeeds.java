@@ -20,11 +20,10 @@ public final class IdleSeeds {
   public static long[] digests(long from, long count) {
     try (LastRelease release = LastRelease.load()) {
       return LongStream.range(from, from + count)
-          .map(
-              seed ->
-                  IdleSimulation.run(
-                          Plan.of(seed), Optional.of(release).filter(it -> seed % 2 != 0), true)
-                      .digest())
+          .map(seed ->
+              IdleSimulation.run(
+                      Plan.of(seed), Optional.of(release).filter(it -> seed % 2 != 0), true)
+                  .digest())
           .toArray();
     } catch (Exception e) {
       throw new IllegalStateException(e);

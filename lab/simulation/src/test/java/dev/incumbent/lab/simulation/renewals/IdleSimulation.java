@@ -165,19 +165,18 @@ final class IdleSimulation {
     long startNanos = world.scheduler.now();
     long preferences = plan.prefers() ? millis / (2 * plan.ttlMillis()) + 1 : 0;
     world.runFor(millis);
-    before.forEach(
-        (name, earlier) -> {
-          world.journal.reached.add(Reached.IDLE_COST_MEASURED);
-          long calls = callsFor(name) - earlier;
-          Version record = world.store.get(name);
-          if (calls >= world.running().size() + preferences * record.waiters().size()) {
-            world.journal.violate("idle cost", calls + " calls for " + record);
-          }
-          long writes = record.index() - world.store.at(name, startNanos).index();
-          if (writes > 1) {
-            world.journal.violate("idle writes", writes + " writes of " + record);
-          }
-        });
+    before.forEach((name, earlier) -> {
+      world.journal.reached.add(Reached.IDLE_COST_MEASURED);
+      long calls = callsFor(name) - earlier;
+      Version record = world.store.get(name);
+      if (calls >= world.running().size() + preferences * record.waiters().size()) {
+        world.journal.violate("idle cost", calls + " calls for " + record);
+      }
+      long writes = record.index() - world.store.at(name, startNanos).index();
+      if (writes > 1) {
+        world.journal.violate("idle writes", writes + " writes of " + record);
+      }
+    });
   }
 
   /** A monitor's session reads some record in place of every second ping, so it is left out. */

@@ -270,12 +270,11 @@ final class LeaseJudge implements ClientProcess.Listener, VersionedStore.Listene
 
   /** From now on, the leaderships that the store shows must continue. */
   void startQuietPhase() {
-    held.forEach(
-        (election, all) -> {
-          Version record = environment.store.get(election);
-          boolean isCertain = !record.isWithdrawn() && !rollbacks.isRecent(election);
-          all.forEach(it -> it.steady = isCertain && it.isValid() && it.isIn(record));
-        });
+    held.forEach((election, all) -> {
+      Version record = environment.store.get(election);
+      boolean isCertain = !record.isWithdrawn() && !rollbacks.isRecent(election);
+      all.forEach(it -> it.steady = isCertain && it.isValid() && it.isIn(record));
+    });
   }
 
   void endQuietPhase() {

@@ -85,12 +85,9 @@ final class Rollbacks {
     }
     List<ClientProcess> witnesses =
         processes.values().stream()
-            .filter(
-                it ->
-                    (it.lastSaw(renewal) && it.lastSaw(record))
-                        || (isFailover
-                            && it.hasSeen(record.name)
-                            && it.ttlNanos >= holder.ttlNanos))
+            .filter(it ->
+                (it.lastSaw(renewal) && it.lastSaw(record))
+                    || (isFailover && it.hasSeen(record.name) && it.ttlNanos >= holder.ttlNanos))
             .toList();
     losses.add(new Loss(record.name, holder, environment.scheduler.now(), keepsChain, witnesses));
   }
@@ -98,11 +95,8 @@ final class Rollbacks {
   /** Whether {@code other} may ignore the lease that {@code holder} has now. */
   boolean excuses(String election, ClientProcess holder, ClientProcess other) {
     return losses.stream()
-        .anyMatch(
-            it ->
-                isCurrent(it, election)
-                    && it.holder() == holder
-                    && !it.witnesses().contains(other));
+        .anyMatch(it ->
+            isCurrent(it, election) && it.holder() == holder && !it.witnesses().contains(other));
   }
 
   /** Whether a holder of that election may not have noticed a rollback yet. */

@@ -132,17 +132,16 @@ final class Version {
     String content =
         heartbeat()
             .map(Object::toString)
-            .orElseGet(
-                () ->
-                    "index "
-                        + index()
-                        + " token "
-                        + lastToken()
-                        + " holder '"
-                        + holder()
-                        + (isWithdrawn() ? "' withdrawn " : "' ")
-                        + waiters()
-                        + hint().map(it -> " " + it).orElse(""));
+            .orElseGet(() ->
+                "index "
+                    + index()
+                    + " token "
+                    + lastToken()
+                    + " holder '"
+                    + holder()
+                    + (isWithdrawn() ? "' withdrawn " : "' ")
+                    + waiters()
+                    + hint().map(it -> " " + it).orElse(""));
     return name + (row.isEmpty() ? " absent" : " " + content);
   }
 }

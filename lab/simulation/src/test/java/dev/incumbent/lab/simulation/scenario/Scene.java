@@ -15,7 +15,8 @@ enum Scene {
       Normal life: a leadership, a planned hand-over to a named successor, and everybody leaves.
       To notice: the work begins after the claim (S-4); each acknowledgement is counted from when its renewal was
       sent (S-7: 4.45 s of 5 s); the release follows the return of the work, and the next grant waits for no timer
-      (S-5, L-4); after a clean end nobody has a predecessor to fear.""") {
+      (S-5, L-4); after a clean end nobody has a predecessor to fear.\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(5_000, () -> cluster.handOver("p2", "c2"));
@@ -31,7 +32,8 @@ enum Scene {
       A crash: the process that leads is killed, and started again later.
       To notice: its connections are seen closed at once, but under AFTER_LEASE that ends nothing: the next grant
       comes when its session has been silent for its whole time to live at the coordinator (L-1). The end is not
-      clean, so the new leader claims the fence of its predecessor too (S-4).""") {
+      clean, so the new leader claims the fence of its predecessor too (S-4).\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(3_000, () -> cluster.crash("p1"));
@@ -46,7 +48,8 @@ enum Scene {
       The same crash under ON_SUSPICION, which a candidate may choose because its storage is fenced.
       To notice: the leadership ends within milliseconds of its connections being closed (L-1, Revocation), long
       before its lease; nobody says that the old one has stopped, so the claim before the work is what makes it safe
-      (S-3, S-4).""") {
+      (S-3, S-4).\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(3_000, () -> cluster.crash("p1"));
@@ -64,7 +67,8 @@ enum Scene {
       """
       A pause beyond the lease: the process that leads stands still for seven seconds, and knows nothing of it.
       To notice: when it goes on, its validity is computed from the clock and is over (S-7): it stops without having
-      been told, and never calls that leadership held again (lease rule 4). Its candidate campaigns anew, and waits.""") {
+      been told, and never calls that leadership held again (lease rule 4). Its candidate campaigns anew, and waits.\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(3_000, () -> cluster.pause("p1"));
@@ -78,7 +82,8 @@ enum Scene {
       """
       A pause between check and write: the work finds its leadership valid, stands still, and sends the write then.
       To notice: no check in the process can prevent that, however late it is made. The storage does: it was claimed
-      with a larger token meanwhile, and refuses the write (S-3). Without a fence this write would have taken effect.""") {
+      with a larger token meanwhile, and refuses the write (S-3). Without a fence this write would have taken effect.\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(Moment.VALIDITY_CHECKED, "p1", 3_000, () -> cluster.pause("p1"));
@@ -93,7 +98,8 @@ enum Scene {
       A partition: the Raft leader and the process that leads are cut off from everybody else, together.
       To notice: the Raft leader still hears its client, and acknowledges nothing, because no entry of its is applied
       any more (S-10, lease rule 1). So the process stops at its deadline. The other side grants nothing before the
-      new Raft leader has given every session a full time to live, counted from when it was ready (lease rule 2).""") {
+      new Raft leader has given every session a full time to live, counted from when it was ready (lease rule 2).\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(3_000, () -> cluster.cut(List.of("n2", "p1"), List.of("n1", "n3", "p2")));
@@ -108,7 +114,8 @@ enum Scene {
       A failover: the Raft leader stands still for 700 ms, just as a renewal is on its way to it.
       To notice: another node leads meanwhile. The old leader finds the renewal when it goes on, believes that it
       still leads, and yet never acknowledges it, because no entry of its is applied any more (lease rule 1). The
-      client has attached to the new one by then, whose acknowledgement moves the deadline: nobody's work stops (L-3).""") {
+      client has attached to the new one by then, whose acknowledgement moves the deadline: nobody's work stops (L-3).\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(Moment.RENEWAL_SENT, "p1", 3_000, () -> cluster.pause("n2"));
@@ -122,7 +129,8 @@ enum Scene {
       """
       A lost reply: the coordinator has acknowledged a renewal, and the stream is reset before that arrives.
       To notice: the coordinator counts the session's time from that renewal and the client does not, so the client
-      is the more careful of the two (S-2). It attaches again, renews, and goes on under the same token.""") {
+      is the more careful of the two (S-2). It attaches again, renews, and goes on under the same token.\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(Moment.RENEWAL_ACKNOWLEDGED, "p1", 3_000, () -> cluster.resetAtLeader("p1"));
@@ -136,7 +144,8 @@ enum Scene {
       A drain overrun: an operator revokes the leadership, and its work does not return when it is told to stop.
       To notice: nothing is released, because work may still be under way (S-5). The leadership was withdrawn, which
       froze its deadline; the session goes on renewing. The next grant comes a full time to live after the withdrawal
-      (lease rule 5), and the candidate does not campaign before its work has returned.""") {
+      (lease rule 5), and the candidate does not campaign before its work has returned.\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(2_900, () -> cluster.hangWork("p1"));
@@ -151,7 +160,8 @@ enum Scene {
       A restore: every node is lost, and new ones begin with a backup in which token 1 still leads; token 2 has led since.
       To notice: every session has ended and so has that leadership, as "restored", which is not clean; nothing is
       granted for the longest time to live (here 7.5 s), so that leases granted by the lost nodes run out; the next
-      token is larger than any that they can have granted, by over 2^32 (S-1), so the fence takes the claim.""") {
+      token is larger than any that they can have granted, by over 2^32 (S-1), so the fence takes the claim.\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(2_000, cluster::backUp);
@@ -166,7 +176,8 @@ enum Scene {
       """
       A restored cluster grants a token and is lost before its first backup, so the same backup is restored again.
       To notice: the second restore knows nothing of the first, but its offset has grown with the wall clock (S-1).
-      Its first token is above those of the first restore, and the fence takes the claim without a raise of the floor.""") {
+      Its first token is above those of the first restore, and the fence takes the claim without a raise of the floor.\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(2_000, cluster::backUp);
@@ -182,7 +193,8 @@ enum Scene {
       Five nodes split 3 to 2: the Raft leader and the process that leads are with the two, another process with the three.
       To notice: the two have more than one node and still no majority, so they acknowledge nothing (S-10); the three
       elect a leader, wait a full time to live, and grant (lease rule 2). When the split heals, nothing changes: the
-      process that was cut off campaigns, and waits (L-2).""") {
+      process that was cut off campaigns, and waits (L-2).\
+      """) {
     @Override
     void script(ScriptedCluster cluster) {
       cluster.at(

@@ -106,10 +106,9 @@ public final class OpenView implements AutoCloseable {
     for (Object holder : TransactionSynchronizationManager.getResourceMap().values()) {
       if (isOrm(holder) && holder instanceof ResourceHolderSupport view) {
         findOpen(view)
-            .filter(
-                it ->
-                    !view.isSynchronizedWithTransaction()
-                        || (isInScope() && !it.isJoinedToTransaction()))
+            .filter(it ->
+                !view.isSynchronizedWithTransaction()
+                    || (isInScope() && !it.isJoinedToTransaction()))
             .ifPresent(views::add);
       }
     }

@@ -101,13 +101,11 @@ public class AnnotationsTest {
     assertThat(rows()).isEqualTo(before + 1);
 
     AtomicReference<Runnable> wake = new AtomicReference<>();
-    assertThatThrownBy(
-            () ->
-                work.lead(
-                    () -> {
-                      wake.set(coordinator.pause("relay"));
-                      return write(kind);
-                    }))
+    assertThatThrownBy(() ->
+            work.lead(() -> {
+              wake.set(coordinator.pause("relay"));
+              return write(kind);
+            }))
         .hasStackTraceContaining("StaleTokenException");
     wake.get().run();
     assertThat(rows()).isEqualTo(before + 1);
@@ -124,13 +122,12 @@ public class AnnotationsTest {
           QuarkusTransaction.suspendingExisting().call(() -> executor.supplyAsync(elsewhere).get());
       case "mutiny" ->
           QuarkusTransaction.suspendingExisting()
-              .call(
-                  () ->
-                      Uni.createFrom()
-                          .item(elsewhere)
-                          .runSubscriptionOn(Infrastructure.getDefaultWorkerPool())
-                          .await()
-                          .indefinitely());
+              .call(() ->
+                  Uni.createFrom()
+                      .item(elsewhere)
+                      .runSubscriptionOn(Infrastructure.getDefaultWorkerPool())
+                      .await()
+                      .indefinitely());
       default -> {
         try (Connection connection = (kind.equals("DataSource") ? plain : agroal).getConnection();
             Statement statement = connection.createStatement()) {
@@ -153,10 +150,9 @@ public class AnnotationsTest {
     elections.operate(relay, new OperatorAct.Pause()).join();
     try {
       coordinator.revoke("relay");
-      work.leadOrSkip(
-          () -> {
-            throw new AssertionError("It ran on a standby.");
-          });
+      work.leadOrSkip(() -> {
+        throw new AssertionError("It ran on a standby.");
+      });
       assertThatThrownBy(() -> work.lead(() -> ""))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("does not lead 'relay'");
@@ -221,16 +217,14 @@ public class AnnotationsTest {
   void rejectsAPausedLockHoldersWrite() {
     long before = rows();
     AtomicReference<Runnable> wake = new AtomicReference<>();
-    assertThatThrownBy(
-            () ->
-                work.lock(
-                    9,
-                    () -> {
-                      wake.set(
-                          coordinator.pause(
-                              CurrentLeadership.find().orElseThrow().election().value()));
-                      return write("second unit");
-                    }))
+    assertThatThrownBy(() ->
+            work.lock(
+                9,
+                () -> {
+                  wake.set(
+                      coordinator.pause(CurrentLeadership.find().orElseThrow().election().value()));
+                  return write("second unit");
+                }))
         .hasStackTraceContaining("StaleTokenException");
     wake.get().run();
     assertThat(rows()).isEqualTo(before);

@@ -21,11 +21,10 @@ final class Applications {
         """
             .formatted(UUID.randomUUID());
     return new QuarkusUnitTest()
-        .withApplicationRoot(
-            root ->
-                root.addClass(Applications.class)
-                    .addClasses(classes)
-                    .addAsResource(new StringAsset(common + properties), "application.properties"));
+        .withApplicationRoot(root ->
+            root.addClass(Applications.class)
+                .addClasses(classes)
+                .addAsResource(new StringAsset(common + properties), "application.properties"));
   }
 
   static QuarkusUnitTest failing(String message, String properties, Class<?>... classes) {
@@ -36,10 +35,8 @@ final class Applications {
   static QuarkusUnitTest logging(QuarkusUnitTest application, String... messages) {
     return application
         .setLogRecordPredicate(it -> it.getLoggerName().startsWith("dev.incumbent"))
-        .assertLogRecords(
-            all ->
-                assertThat(
-                        all.stream().map(LogRecord::getMessage).collect(Collectors.joining("\n")))
-                    .contains(messages));
+        .assertLogRecords(all ->
+            assertThat(all.stream().map(LogRecord::getMessage).collect(Collectors.joining("\n")))
+                .contains(messages));
   }
 }

@@ -53,12 +53,11 @@ public class NamedDataSourceTest {
                   Note.class),
               "Data source 'orders' is fenced",
               "are not fenced: [<default>]")
-          .withAdditionalDependency(
-              jar ->
-                  jar.addAsResource(
-                      new StringAsset(
-                          "CREATE SCHEMA acme; CREATE TABLE acme.Note (id uuid PRIMARY KEY);"),
-                      "db/migration/V1__notes.sql"));
+          .withAdditionalDependency(jar ->
+              jar.addAsResource(
+                  new StringAsset(
+                      "CREATE SCHEMA acme; CREATE TABLE acme.Note (id uuid PRIMARY KEY);"),
+                  "db/migration/V1__notes.sql"));
 
   @Inject
   @io.quarkus.agroal.DataSource("orders")

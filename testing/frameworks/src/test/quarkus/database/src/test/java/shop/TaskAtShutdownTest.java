@@ -36,17 +36,16 @@ public class TaskAtShutdownTest {
 
     @LeaderOnly("relay")
     void start() {
-      executor.submit(
-          () -> {
-            // Time is the subject.
-            Thread.sleep(6_000);
-            try (Connection connection = database.getConnection()) {
-              connection
-                  .createStatement()
-                  .execute("UPDATE incumbent_fence SET token = token WHERE scope = 'none'");
-            }
-            return System.setProperty(OUTCOME, "stored");
-          });
+      executor.submit(() -> {
+        // Time is the subject.
+        Thread.sleep(6_000);
+        try (Connection connection = database.getConnection()) {
+          connection
+              .createStatement()
+              .execute("UPDATE incumbent_fence SET token = token WHERE scope = 'none'");
+        }
+        return System.setProperty(OUTCOME, "stored");
+      });
     }
   }
 }

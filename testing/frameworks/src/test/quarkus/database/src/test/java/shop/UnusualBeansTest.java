@@ -107,11 +107,10 @@ public class UnusualBeansTest {
   @Test
   void controlsAJobAfterTheCommit() {
     QuarkusTransaction.requiringNew()
-        .run(
-            () -> {
-              new Note().persist();
-              pauses.fire("idle");
-            });
+        .run(() -> {
+          new Note().persist();
+          pauses.fire("idle");
+        });
     assertThat(QuarkusTransaction.getStatus())
         .isEqualTo(jakarta.transaction.Status.STATUS_NO_TRANSACTION);
     assertThat(jobs.list()).filteredOn(JobInfo::paused).hasSize(1);

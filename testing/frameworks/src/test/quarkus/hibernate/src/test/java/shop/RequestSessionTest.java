@@ -53,13 +53,12 @@ public class RequestSessionTest {
   @Test
   void t1_anAnnotationChangesNoResult() {
     requests()
-        .forEach(
-            (name, request) -> {
-              String plain = request(() -> request.accept(Runnable::run));
-              for (Guard guard : guards()) {
-                assertThat(request(() -> request.accept(guard))).as(name).isEqualTo(plain);
-              }
-            });
+        .forEach((name, request) -> {
+          String plain = request(() -> request.accept(Runnable::run));
+          for (Guard guard : guards()) {
+            assertThat(request(() -> request.accept(guard))).as(name).isEqualTo(plain);
+          }
+        });
   }
 
   private Map<String, Consumer<Guard>> requests() {
@@ -114,74 +113,67 @@ public class RequestSessionTest {
   @Test
   void t1_theBodySeesThePreviousHoldersWrite() {
     for (Guard guard : guards()) {
-      request(
-          () -> {
-            order().items().size();
-            other("UPDATE Purchase SET paid = true; INSERT INTO Purchase_items VALUES (1, 'b')");
-            guard.accept(
-                () -> {
-                  assertThat(Purchase.<Purchase>find("id", 1L).singleResult().isPaid()).isTrue();
-                  assertThat(order().items()).containsExactlyInAnyOrder("a", "b");
-                });
-          });
+      request(() -> {
+        order().items().size();
+        other("UPDATE Purchase SET paid = true; INSERT INTO Purchase_items VALUES (1, 'b')");
+        guard.accept(() -> {
+          assertThat(Purchase.<Purchase>find("id", 1L).singleResult().isPaid()).isTrue();
+          assertThat(order().items()).containsExactlyInAnyOrder("a", "b");
+        });
+      });
     }
   }
 
   @Test
   void t1_theRequestSeesWhatTheBodyCommitted() {
     for (Guard guard : guards()) {
-      request(
-          () -> {
-            guard.accept(
-                () -> {
-                  assertThat(order().isPaid()).isFalse();
-                  change(Purchase::pay);
-                });
-            assertThat(order().isPaid()).isTrue();
-          });
+      request(() -> {
+        guard.accept(() -> {
+          assertThat(order().isPaid()).isFalse();
+          change(Purchase::pay);
+        });
+        assertThat(order().isPaid()).isTrue();
+      });
     }
   }
 
   @Test
   void t1_theBodyDoesNotRunIfBothHaveChangedOneAttribute() {
     String stored =
-        request(
-            () -> {
-              order().add();
-              other("UPDATE Purchase SET amount = 1");
-              assertThatThrownBy(() -> orders.locked(() -> change(Purchase::pay)))
-                  .hasMessageContaining("Another writer has changed");
-            });
+        request(() -> {
+          order().add();
+          other("UPDATE Purchase SET amount = 1");
+          assertThatThrownBy(() -> orders.locked(() -> change(Purchase::pay)))
+              .hasMessageContaining("Another writer has changed");
+        });
     assertThat(stored).isEqualTo("paid=false mailed=false amount=1 [a]");
   }
 
   @Test
   void t1_aLaterMergeKeepsTheNextHoldersWrite() {
     String stored =
-        request(
-            () -> {
-              Purchase order = order();
-              orders.locked(() -> change(Purchase::pay));
-              other("UPDATE Purchase SET amount = 10");
-              save(order.mail());
-            });
+        request(() -> {
+          Purchase order = order();
+          orders.locked(() -> change(Purchase::pay));
+          other("UPDATE Purchase SET amount = 10");
+          save(order.mail());
+        });
     assertThat(stored).isEqualTo("paid=true mailed=true amount=10 [a]");
   }
 
   @Test
   void t1_aStaleHoldersChangeIsNotMerged() {
     String stored =
-        request(
-            () -> {
-              Purchase order = order();
-              Runnable stale =
-                  () -> {
-                    order.pay();
-                    CurrentLeadership.find().orElseThrow().giveUp("as if the lease had ended");
-                  };
-              assertThatThrownBy(() -> orders.locked(stale)).isInstanceOf(RuntimeException.class);
-              assertThatThrownBy(() -> save(order)).hasStackTraceContaining("lost its lock");
-            });
+        request(() -> {
+          Purchase order = order();
+          Runnable stale =
+              () -> {
+                order.pay();
+                CurrentLeadership.find().orElseThrow().giveUp("as if the lease had ended");
+              };
+          assertThatThrownBy(() -> orders.locked(stale)).isInstanceOf(RuntimeException.class);
+          assertThatThrownBy(() -> save(order)).hasStackTraceContaining("lost its lock");
+        });
     assertThat(stored).isEqualTo("paid=false mailed=false amount=0 [a]");
   }
 
@@ -190,28 +182,24 @@ public class RequestSessionTest {
     Supplier<String> read =
         () ->
             QuarkusTransaction.requiringNew()
-                .call(
-                    () ->
-                        entities
-                                .createQuery("select total from Counter")
-                                .setHint(HibernateHints.HINT_CACHEABLE, true)
-                                .getSingleResult()
-                            + " "
-                            + entities.find(Counter.class, 1L).total());
+                .call(() ->
+                    entities
+                            .createQuery("select total from Counter")
+                            .setHint(HibernateHints.HINT_CACHEABLE, true)
+                            .getSingleResult()
+                        + " "
+                        + entities.find(Counter.class, 1L).total());
     for (Guard guard : guards()) {
-      request(
-          () -> {
-            assertThat(read.get()).isEqualTo("0 0");
-            other("UPDATE Counter SET total = 10");
-            assertThat(read.get()).isEqualTo("0 0");
-            guard.accept(
-                () -> {
-                  assertThat(read.get()).isEqualTo("10 10");
-                  QuarkusTransaction.requiringNew()
-                      .run(() -> entities.find(Counter.class, 1L).add());
-                });
-            assertThat(read.get()).isEqualTo("11 11");
-          });
+      request(() -> {
+        assertThat(read.get()).isEqualTo("0 0");
+        other("UPDATE Counter SET total = 10");
+        assertThat(read.get()).isEqualTo("0 0");
+        guard.accept(() -> {
+          assertThat(read.get()).isEqualTo("10 10");
+          QuarkusTransaction.requiringNew().run(() -> entities.find(Counter.class, 1L).add());
+        });
+        assertThat(read.get()).isEqualTo("11 11");
+      });
     }
   }
 
@@ -237,7 +225,8 @@ public class RequestSessionTest {
         """
         DELETE FROM Purchase_items; DELETE FROM Purchase; DELETE FROM Counter;
         INSERT INTO Purchase (id, paid, mailed, amount) VALUES (1, false, false, 0);
-        INSERT INTO Purchase_items VALUES (1, 'a'); INSERT INTO Counter (id, total) VALUES (1, 0)""");
+        INSERT INTO Purchase_items VALUES (1, 'a'); INSERT INTO Counter (id, total) VALUES (1, 0)\
+        """);
     factory.getCache().evictAllRegions();
     // The cache accepts no row from the millisecond of an eviction.
     long evicted = System.currentTimeMillis();

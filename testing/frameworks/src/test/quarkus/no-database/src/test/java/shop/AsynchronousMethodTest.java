@@ -15,11 +15,9 @@ public class AsynchronousMethodTest {
   static final QuarkusUnitTest APPLICATION =
       new QuarkusUnitTest()
           .withEmptyApplication()
-          .assertException(
-              it ->
-                  assertThat(it)
-                      .hasStackTraceContaining(
-                          "@LeaderOnly on Work.lead(): Its work can continue"));
+          .assertException(it ->
+              assertThat(it)
+                  .hasStackTraceContaining("@LeaderOnly on Work.lead(): Its work can continue"));
 
   @Inject Work work;
 

@@ -14,11 +14,10 @@ public class NoBeanTest {
   static final QuarkusUnitTest APPLICATION =
       new QuarkusUnitTest()
           .withEmptyApplication()
-          .assertException(
-              it ->
-                  assertThat(it)
-                      .hasStackTraceContaining("NoBeanTest$Invoices has Incumbent's annotations")
-                      .hasStackTraceContaining("NoBeanTest$Orders has Incumbent's annotations"));
+          .assertException(it ->
+              assertThat(it)
+                  .hasStackTraceContaining("NoBeanTest$Invoices has Incumbent's annotations")
+                  .hasStackTraceContaining("NoBeanTest$Orders has Incumbent's annotations"));
 
   @Test
   void failsTheBuild() {}

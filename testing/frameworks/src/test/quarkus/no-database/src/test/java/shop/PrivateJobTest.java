@@ -15,11 +15,10 @@ public class PrivateJobTest {
       new QuarkusUnitTest()
           .withEmptyApplication()
           .overrideConfigKey("quarkus.arc.fail-on-intercepted-private-method", "false")
-          .assertException(
-              it ->
-                  assertThat(it)
-                      .hasStackTraceContaining(
-                          "private or static method shop.PrivateJobTest$Invoices.invoice()"));
+          .assertException(it ->
+              assertThat(it)
+                  .hasStackTraceContaining(
+                      "private or static method shop.PrivateJobTest$Invoices.invoice()"));
 
   @Test
   void failsTheBuild() {}

@@ -126,15 +126,14 @@ final class HostedLeaderships {
 
     void askFence(ClockReading askedAt) {
       boolean confirms = surroundings.fenceConfirms(this);
-      surroundings.soon(
-          () -> {
-            if (confirms) {
-              client.accept(new ClientEvent.Confirmed(candidacy, grant.token(), FENCE, askedAt));
-            } else if (isValid()) {
-              client.accept(new ClientEvent.GaveUp(candidacy, grant.token(), "replaced", false));
-              stop(StopSignal.Cause.LOST);
-            }
-          });
+      surroundings.soon(() -> {
+        if (confirms) {
+          client.accept(new ClientEvent.Confirmed(candidacy, grant.token(), FENCE, askedAt));
+        } else if (isValid()) {
+          client.accept(new ClientEvent.GaveUp(candidacy, grant.token(), "replaced", false));
+          stop(StopSignal.Cause.LOST);
+        }
+      });
     }
 
     void end() {

@@ -199,15 +199,14 @@ public class HostedReplica implements Replica {
 
   @Override
   public void onWakeUp() {
-    run(
-        () -> {
-          if (isDue(client.wakeAtNanos())) {
-            toClient(new ClientEvent.Woken());
-          }
-          if (isDue(node.wakeAtNanos())) {
-            toNode(new StoreEvent.Woken());
-          }
-        });
+    run(() -> {
+      if (isDue(client.wakeAtNanos())) {
+        toClient(new ClientEvent.Woken());
+      }
+      if (isDue(node.wakeAtNanos())) {
+        toNode(new StoreEvent.Woken());
+      }
+    });
   }
 
   private boolean isDue(OptionalLong nanos) {
@@ -271,21 +270,19 @@ public class HostedReplica implements Replica {
   }
 
   private void toNode(StoreEvent event) {
-    run(
-        () -> {
-          List<StoreAction> actions = node.on(event, now());
-          node.checkInvariants();
-          actions.forEach(this::perform);
-        });
+    run(() -> {
+      List<StoreAction> actions = node.on(event, now());
+      node.checkInvariants();
+      actions.forEach(this::perform);
+    });
   }
 
   private void toClient(ClientEvent event) {
-    run(
-        () -> {
-          List<ClientAction> actions = client.on(event, now());
-          client.checkInvariants();
-          actions.forEach(this::perform);
-        });
+    run(() -> {
+      List<ClientAction> actions = client.on(event, now());
+      client.checkInvariants();
+      actions.forEach(this::perform);
+    });
   }
 
   private ClockReading now() {
