@@ -50,7 +50,7 @@ final class ConsulAddressTest {
     "consul://h/a?token=geheim%0A, an invalid character",
     "consul://h/a?token=geheim#x, it contains '#'",
     "consul://h/a?tokn=geheim, unknown setting",
-    "consul://h/a?token=geheim&token=geheim, 'token' must have exactly one value",
+    "consul://h/a?token=geheim&token=geheim, '''token'' must have exactly one value'",
     "consul://h/a?tls=yes, must be true or false",
     "consul://h/a?tls=false&ca=/x, ca=… requires tls=true",
     "consul://h/a?tls=false&cert=/x&key=/x, cert=… requires tls=true",

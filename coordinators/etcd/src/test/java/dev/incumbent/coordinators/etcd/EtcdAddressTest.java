@@ -37,8 +37,8 @@ final class EtcdAddressTest {
           """
           etcd:geheim                              | the host is missing
           etcd:/geheim                             | the host is missing
-          etcd://h:1,/x                            | '' is not a valid HOST:PORT
-          etcd://h:1:2/x                           | 'h:***' is not a valid HOST:PORT
+          etcd://h:1,/x                            | ''''' is not a valid HOST:PORT'
+          etcd://h:1:2/x                           | '''h:***'' is not a valid HOST:PORT'
           etcd://http%3A%2F%2Fh:1/x                | is not a valid HOST:PORT
           etcd://h:70000/x                         | port 70000 is out of range (1 to 65535)
           etcd://h:0/x                             | port 0 is out of range
@@ -54,7 +54,7 @@ final class EtcdAddressTest {
           etcd://h/x?quota=2GB                     | quota must be
           etcd://h/x?quota=0                       | quota must be
           etcd://h/x?tls=maybe                     | tls must be true or false
-          etcd://h/x?tls=true&tls=true             | 'tls' must have exactly one value
+          etcd://h/x?tls=true&tls=true             | '''tls'' must have exactly one value'
           etcd://h/x?tls=false&ca=/no/such/ca.pem  | tls=false cannot be combined with [ca]
           etcd://h/x?cert=/no/such/cert.pem        | requires both cert and key
           etcd://h/x?ca=/no/such/ca.pem            | ca file cannot be read

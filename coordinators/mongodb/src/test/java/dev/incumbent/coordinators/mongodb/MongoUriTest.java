@@ -41,7 +41,7 @@ final class MongoUriTest {
         "mongodb://u:Sesame@127.0.0.1:99999/db | port",
         "mongodb://u:Sesame@127.0.0.1/a.b | cannot contain a dot",
         "mongodb://u:Ses/Sesame@127.0.0.1/db | unescaped character",
-        "mongodb://u:Sesame@127.0.0.1/db?maxPoolSize=-1 | is not a valid MongoDB URI",
+        "mongodb://u:Sesame@127.0.0.1/db?maxPoolSize=many | is not a valid MongoDB URI",
         "mongodb://u:Sesame@127.0.0.1/db?tlsCAFile=missing.pem | tlsCAFile file cannot be read",
         "mongodb://127.0.0.1/db?tlsCertificateKeyFile=pom.xml | tlsCertificateKeyFile file 'pom",
         "mongodb://127.0.0.1/db?tls=false&tlsCAFile=a | require tls=true",

@@ -5,6 +5,7 @@ import static org.apache.zookeeper.ZooDefs.Ids.CREATOR_ALL_ACL;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -136,9 +137,7 @@ public final class InheritedAcl {
   private Optional<List<ACL>> findReplacement(List<ACL> found) {
     InheritedAcl next =
         worldAccess(found) == 0 ? new InheritedAcl(Optional.of(source), true) : this;
-    if (next.copied.isEmpty()
-        || (worldAccess(next.copied) & ~worldAccess(found)) != 0
-        || Set.copyOf(found).equals(Set.copyOf(next.copied))) {
+    if (next.copied.isEmpty() || (worldAccess(next.copied) & ~worldAccess(found)) != 0) {
       return Optional.empty();
     }
     List<ACL> entries = next.entries(next.copied);
@@ -147,7 +146,9 @@ public final class InheritedAcl {
       List<String> named = source.stream().map(InheritedAcl::user).toList();
       found.stream().filter(it -> !isWorld(it) && !named.contains(user(it))).forEach(entries::add);
     }
-    return Optional.of(entries);
+    Set<ACL> besidesCreator = new HashSet<>(entries);
+    CREATOR_ALL_ACL.forEach(besidesCreator::remove);
+    return besidesCreator.equals(Set.copyOf(found)) ? Optional.empty() : Optional.of(entries);
   }
 
   private static int worldAccess(List<ACL> acl) {
