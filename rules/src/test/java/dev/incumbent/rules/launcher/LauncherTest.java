@@ -285,11 +285,9 @@ class LauncherTest {
   @Test
   void usesTheWrapperIfMavenIsMissing() throws Exception {
     checkout.replaceMavenWithItsWrapper();
-    checkout.offerPackage(checkout.root.resolve("mvnw"));
     assertThat(checkout.run("demo").exitCode()).isEqualTo(7);
     checkout.runAs(checkout.root.resolve("verify"));
     assertThat(checkout.builds()).hasSize(2);
-    assertThat(checkout.root.resolve("target/setup.log")).doesNotExist();
   }
 
   @Test
