@@ -148,7 +148,7 @@ public interface Elections {
   record Page(List<Listed> elections, boolean more, Map<ElectionName, String> unreadable) {
     /** Creates a page without unreadable entries. */
     public Page(List<Listed> elections, boolean more) {
-      this(elections, more, Map.of());
+      this(elections, more, new TreeMap<>());
     }
 
     public Page {

@@ -1,8 +1,8 @@
 package dev.incumbent.jobs;
 
-import dev.incumbent.coordinators.jdbc.internal.OtherSchemas;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.fence.jdbc.internal.CompanionTables;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobRow.Request;
@@ -222,10 +222,7 @@ final class JobTable {
   /** An empty table counts as missing, because a migration may have created it in a new schema. */
   void requireNoOther(Connection connection, boolean exists) throws SQLException {
     if (dialect == SqlDialect.POSTGRESQL && schema.isEmpty() && !(exists && hasRow(connection))) {
-      OtherSchemas.requireNone(
-          connection,
-          NAME,
-          "set incumbent.schema, or schema(NAME) on the FencedDataSource's builder");
+      CompanionTables.requireNoOther(connection, NAME);
     }
   }
 

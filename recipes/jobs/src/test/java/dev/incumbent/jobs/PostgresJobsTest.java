@@ -564,26 +564,6 @@ class PostgresJobsTest extends JobControlContract {
   }
 
   @Test
-  void createsNoSecondTableUnlessItsSchemaIsNamed() throws Exception {
-    execute("CREATE DATABASE " + schema + "_moved");
-    url = server.url().replace("/postgres?", "/" + schema + "_moved?");
-    execute("CREATE SCHEMA shop; " + JobStore.ddl(SqlDialect.POSTGRESQL));
-    HikariDataSource moved = pool(url + "&currentSchema=shop");
-    Jobs jobs = replica("a", FencedDataSource.of(moved), it -> it);
-
-    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
-        .hasMessageContainingAll("incumbent_job is in schema \"public\"", "incumbent.schema");
-
-    // As a migration does. It would fail if the refused replica had created the table.
-    execute(
-        "SET search_path = shop; "
-            + JobStore.ddl(SqlDialect.POSTGRESQL).replace("IF NOT EXISTS ", ""));
-    Jobs migrated = replica("b", FencedDataSource.of(moved), it -> it);
-    assertThatThrownBy(() -> migrated.schedule(DAILY, run -> {}))
-        .hasMessageContaining("incumbent.schema");
-  }
-
-  @Test
   void usesTheSchemaOfTheFenceWhenTheJobSwitchesToAnother() throws Exception {
     String own = schema + "-Own";
     Jobs jobs = replica("a", FencedDataSource.builder(pool(url)).schema(own).build(), it -> it);

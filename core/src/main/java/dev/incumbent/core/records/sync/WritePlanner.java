@@ -74,11 +74,7 @@ final class WritePlanner {
         continue;
       }
       TakeoverOrder takeoverOrder = order(now.guardNanos());
-      boolean isYielding = requests.yieldsUntil(known.state()).isPresent();
-      if (isYielding) {
-        // The other client may have written while this one did not follow the record.
-        now.readFirst().accept(asked.getFirst().eventNumber());
-      }
+      boolean isYielding = readIfYielding(now);
       boolean watches = requests.isDeferred(known, deadlines);
       if (watches && requests.postponeFirst(known, deadlines)) {
         continue;
@@ -120,6 +116,16 @@ final class WritePlanner {
       Optional<OperationResult> rejection = failed.map(OperationResult.Failed::new);
       requests.settle(first.get(), rejection.orElse(write.results().get(0)));
     }
+  }
+
+  /** Returns whether the oldest request yields to another client. */
+  private boolean readIfYielding(WriteContext now) {
+    boolean isYielding = requests.yieldsUntil(known.state()).isPresent();
+    if (isYielding) {
+      // The other client may have written while this one did not follow the record.
+      now.readFirst().accept(asked.getFirst().eventNumber());
+    }
+    return isYielding;
   }
 
   /**

@@ -27,7 +27,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +34,8 @@ import org.opentest4j.TestAbortedException;
 
 /**
  * The conformance tests for a {@link LeaseStore}. Extend this class, return an empty store from
- * {@link #store()}, and run it with JUnit 5. {@code CoordinatorKit} tests the guarantees of
- * elections on the store, and {@link StoreFaultsKit} tests their recovery from faults.
+ * {@link #store()}, and run it with JUnit. {@code CoordinatorKit} tests the guarantees of elections
+ * on the store, and {@link StoreFaultsKit} tests their recovery from faults.
  *
  * <p>Covered: conditional writes and their results, including lost responses; reads, sizes, names
  * and paging; the store's id; change notifications; liveness locks; rotated secrets; and losing,
@@ -47,11 +46,9 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>Threads: {@link #store()} may be called concurrently.
  */
-public abstract class LeaseStoreKit {
+public abstract class LeaseStoreKit extends SubscriptionChecks {
   private static final Duration SHORT_CALL = Duration.ofSeconds(1);
-  private static final ElectionName ORDERS = new ElectionName("orders");
   private static final int CLIENTS = 4;
-  private static final int WRITES = 15;
   private static final int PAGE = 5;
 
   /** More replies than any client needs for one write. */
@@ -92,11 +89,8 @@ public abstract class LeaseStoreKit {
   @TempDir private Path directory;
 
   /** Returns a new store that has no records and no id. Each call must return a different one. */
+  @Override
   protected abstract StoreUnderTest store() throws Exception;
-
-  private static StoredRecord record(long version, String body) {
-    return new StoredRecord(version, 1, "holder " + version, Bytes.utf8(body));
-  }
 
   private static Optional<Contents> contents(long version, String body) {
     return Optional.of(new Contents(version, Bytes.utf8(body)));
@@ -388,82 +382,6 @@ public abstract class LeaseStoreKit {
   }
 
   /**
-   * A store that supports shared renewals reports each restart of its subscription, and then
-   * notifies the changes of a heartbeat record again.
-   */
-  @Test
-  public final void reportsEveryRestartOfItsSubscription() throws Exception {
-    StoreUnderTest underTest = store();
-    ElectionName heartbeat = new ElectionName("incumbent-heartbeat/0");
-    try (TcpProxy proxy = underTest.newProxy();
-        StoreClient writer = underTest.open();
-        StoreClient store = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
-      AtomicInteger restarts = new AtomicInteger();
-      if (!store.store().onResubscribe(restarts::incrementAndGet)) {
-        throw new TestAbortedException("skipped for a store that does not report restarts");
-      }
-      Queue<Integer> restartsWhenNotified = new ConcurrentLinkedQueue<>();
-      store
-          .store()
-          .onChange(election -> {
-            if (election.equals(heartbeat)) {
-              restartsWhenNotified.add(restarts.get());
-            }
-          });
-      int before = -1;
-      for (int i = 0; i < 3; i++) {
-        int beforeReset = before;
-        writer.until(
-            "a change is notified after the restart was reported",
-            () -> {
-              change(writer, heartbeat);
-              return restartsWhenNotified.stream().anyMatch(it -> it > beforeReset);
-            });
-        before = restarts.get();
-        proxy.reset();
-      }
-    }
-  }
-
-  /**
-   * A store that shares renewals by default, and not by polling, reports a deleted record. It may
-   * do so as late as the next write, which is the holder's heartbeat (S-2).
-   */
-  @Test
-  public final void s2_reportsADeletedRecordIfItSharesRenewalsByDefault() throws Exception {
-    StoreUnderTest underTest = store();
-    ElectionName heartbeat = new ElectionName("incumbent-heartbeat/0");
-    try (StoreClient writer = underTest.open();
-        StoreClient holder = underTest.open()) {
-      if (holder.store().sharesRenewalsFrom().isEmpty()
-          || holder.store().sharesRenewalsByPolling()
-          || !holder.store().capabilities().pushes()) {
-        throw new TestAbortedException("skipped for a store that need not report deletions");
-      }
-      StoreUnderFaults.Deletion deletion = underTest.deletion();
-      change(writer, ORDERS);
-      Queue<ElectionName> notified = new ConcurrentLinkedQueue<>();
-      holder.store().onChange(notified::add);
-      // A new subscription may first report the records that exist.
-      for (int i = 0; i < WRITES; i++) {
-        notified.clear();
-        writer.until(
-            "a change is reported",
-            () -> {
-              change(writer, heartbeat);
-              return notified.contains(heartbeat);
-            });
-      }
-      notified.clear();
-
-      deletion.delete(ORDERS);
-      change(writer, heartbeat);
-
-      writer.until("the deletion is reported", () -> notified.contains(ORDERS));
-    }
-  }
-
-  /**
    * The watch of a single record delivers each write to that record as a read returns it, and asks
    * for a read when its connection is lost. Only Incumbent's own adapters have such watches.
    */
@@ -497,11 +415,6 @@ public abstract class LeaseStoreKit {
         watch.close();
       }
     }
-  }
-
-  private static void change(StoreClient store, ElectionName election) {
-    long version = store.version(election);
-    assertThat(store.set(election, version, record(version + 1, "x"))).isTrue();
   }
 
   /**
