@@ -14,6 +14,8 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.testing.Leading;
@@ -237,12 +239,17 @@ final class CompactionCheckTest {
   /** Adds live keys, which no compaction frees, up to just above the limit. */
   private void fillThreeQuarters() throws Exception {
     ByteSequence value = ByteSequence.from(new byte[1 << 19]);
-    for (int i = 0;
-        EtcdSpace.read(connection, address).orElseThrow().usedBytes() < QUOTA * 0.8;
-        i++) {
+    for (int i = 0; usedBytes() < QUOTA * 0.77; i++) {
+      long before = usedBytes();
       Op put = Op.put(ByteSequence.from("/shop/large" + i, UTF_8), value, PutOption.DEFAULT);
       Await.answer(connection.commit(txn -> txn.Then(put)));
+      // The size changes only when etcd commits a batch.
+      Await.until(() -> usedBytes() > before);
     }
+  }
+
+  private long usedBytes() {
+    return EtcdSpace.read(connection, address).orElseThrow().usedBytes();
   }
 
   @Test
@@ -328,7 +335,10 @@ final class CompactionCheckTest {
     startEtcd(retentionSeconds + "s");
     check = new CompactionCheck(connection, address, budget, nanos::get);
 
-    try (Coordinator coordinator = Leading.connect(uri, Duration.ofSeconds(5))) {
+    // As jobs and locks do, each election renews by its own write.
+    ClientConfig config =
+        ClientConfig.of("test").withTtl(Duration.ofSeconds(5)).withSharedRenewals(false);
+    try (Coordinator coordinator = Coordinators.connect(uri, config)) {
       CountDownLatch leading = new CountDownLatch(elections);
       for (int i = 0; i < elections; i++) {
         var unused =
