@@ -214,6 +214,7 @@
                     <Source-Commit>${source.commit}</Source-Commit>
                     <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
                     <Multi-Release>true</Multi-Release>
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <!-- What may lie beside it. -->
                     <Class-Path>mariadb-java-client.jar incumbent-lab.jar</Class-Path>
                   </manifestEntries>

@@ -21,7 +21,12 @@ import java.util.stream.Stream;
 
 /** The command line as processes of its own, at one coordinator; all end with this. */
 final class CommandProcesses implements AutoCloseable {
-  static final List<String> SMALL = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1");
+  static final List<String> SMALL =
+      List.of(
+          "-Xmx128m",
+          "--sun-misc-unsafe-memory-access=allow",
+          "--enable-native-access=ALL-UNNAMED",
+          "-XX:TieredStopAtLevel=1");
   static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final ChildProcesses children;

@@ -31,7 +31,12 @@ public record AgentProcess(ChildProcess child, int port, Path log) {
     List<String> call = new ArrayList<>(List.of(Main.class.getName(), "agent"));
     call.addAll(List.of("--http=127.0.0.1:" + port, "--timeout=60s"));
     call.addAll(List.of(options));
-    List<String> vm = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1");
+    List<String> vm =
+        List.of(
+            "-Xmx128m",
+            "--sun-misc-unsafe-memory-access=allow",
+            "--enable-native-access=ALL-UNNAMED",
+            "-XX:TieredStopAtLevel=1");
     AgentProcess agent =
         new AgentProcess(
             SignalledJvm.start(children, name, vm, call, line -> {}), port, children.log(name));

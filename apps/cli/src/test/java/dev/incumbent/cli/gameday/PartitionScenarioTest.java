@@ -31,7 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @ExtendWith(ClassArchive.class)
 class PartitionScenarioTest {
-  private static final List<String> SMALL = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
+  private static final List<String> SMALL =
+      List.of(
+          "-Xmx256m",
+          "--sun-misc-unsafe-memory-access=allow",
+          "--enable-native-access=ALL-UNNAMED",
+          "-XX:TieredStopAtLevel=1");
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   @TempDir Path directory;

@@ -52,6 +52,8 @@ final class Launchers {
       case JAR ->
           List.of(
               JAVA,
+              "--sun-misc-unsafe-memory-access=allow",
+              "--enable-native-access=ALL-UNNAMED",
               "-XX:TieredStopAtLevel=1",
               "-XX:-MaxFDLimit",
               "-cp",

@@ -31,6 +31,8 @@ record RunProcess(Process process, Path said) implements AutoCloseable {
   static List<String> commandLine() {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "--sun-misc-unsafe-memory-access=allow",
+        "--enable-native-access=ALL-UNNAMED",
         "-XX:TieredStopAtLevel=1",
         "-XX:+UseSerialGC",
         ClassArchive.option(),

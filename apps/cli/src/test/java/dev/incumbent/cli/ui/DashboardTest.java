@@ -222,7 +222,11 @@ class DashboardTest {
     Path temporary = Files.createDirectory(directory.resolve(name + "-tmp"));
     children.java(
         name,
-        List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary),
+        List.of(
+            "--sun-misc-unsafe-memory-access=allow",
+            "--enable-native-access=ALL-UNNAMED",
+            "-XX:TieredStopAtLevel=1",
+            "-Djava.io.tmpdir=" + temporary),
         List.of(
             Main.class.getName(),
             "dev",

@@ -47,7 +47,8 @@ final class ManualShell {
           agent*) set -- "$@" --timeout=60s --ttl=60s --http=127.0.0.1:%d ;;
           'fence create') set -- "$@" --timeout=60s ;;
         esac
-        exec '%s/bin/java' -Xmx128m -XX:TieredStopAtLevel=1 -cp '%s' %s "$@"
+        exec '%s/bin/java' --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED \
+          -Xmx128m -XX:TieredStopAtLevel=1 -cp '%s' %s "$@"
         """
             .formatted(
                 agentPort,

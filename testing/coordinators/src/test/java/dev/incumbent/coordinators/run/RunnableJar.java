@@ -30,7 +30,13 @@ public final class RunnableJar {
     assertThat(jar).as("packed by ./verify and `mvn package`").isRegularFile();
     List<String> line = new ArrayList<>();
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m"));
+    line.addAll(
+        List.of(
+            "--sun-misc-unsafe-memory-access=allow",
+            "--enable-native-access=ALL-UNNAMED",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-Xmx128m"));
     line.addAll(vmOptions);
     line.addAll(List.of("-jar", jar.normalize().toString()));
     line.addAll(arguments);
