@@ -41,7 +41,8 @@ final class WriterPoolProbe {
   void inspect(Connection writes) throws SQLException {
     if (isDue()
         && dialects.of(writes) instanceof PostgresFenceDialect
-        && probe.findDetaches(writes).isEmpty()) {
+        && (PostgresDriver.findIsInTransaction(writes).orElse(false)
+            || probe.findDetaches(writes).isEmpty())) {
       var _ = start();
     }
   }
