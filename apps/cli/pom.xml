@@ -450,6 +450,10 @@
               <groupId>io.netty</groupId>
               <artifactId>netty-resolver-dns</artifactId>
             </exclusion>
+            <exclusion>
+              <groupId>tools.jackson.core</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
           </exclusions>
         </dependency>
         <dependency>
@@ -457,10 +461,10 @@
           <artifactId>incumbent-coordinator-zookeeper</artifactId>
           <scope>runtime</scope>
           <exclusions>
-            <!-- 6 MB for all platforms, in place of the JDK's own TLS. -->
+            <!-- For DNS SRV records, which our URI does not offer. -->
             <exclusion>
-              <groupId>io.netty</groupId>
-              <artifactId>netty-tcnative-boringssl-static</artifactId>
+              <groupId>dnsjava</groupId>
+              <artifactId>dnsjava</artifactId>
             </exclusion>
             <!-- Only the server uses it. -->
             <exclusion>

@@ -45,6 +45,7 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
       <optional>false</optional>
     </dependency>
     <dependency>

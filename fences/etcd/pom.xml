@@ -21,32 +21,6 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- As an application resolves these, so that the tests use the same. -->
-      <dependency>
-        <groupId>com.google.code.gson</groupId>
-        <artifactId>gson</artifactId>
-        <version>${resolved.gson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-codec-classes-quic</artifactId>
-        <version>${resolved.netty.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-codec-dns</artifactId>
-        <version>${resolved.netty.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-codec-http3</artifactId>
-        <version>${resolved.netty.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-resolver-dns</artifactId>
-        <version>${resolved.netty.version}</version>
-      </dependency>
       <!-- The versions that the command line bundles. -->
       <dependency>
         <groupId>io.netty</groupId>

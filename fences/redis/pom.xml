@@ -19,6 +19,17 @@
     <module.name>dev.incumbent.fence.redis</module.name>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- As an application resolves it, so that the tests use the same. -->
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${resolved.gson.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>dev.incumbent</groupId>
