@@ -159,7 +159,7 @@ need_servers() {
         from_conda INCUMBENT_TEST_RUFF ruff ruff=0.16.9
         from_conda INCUMBENT_TEST_MYPY mypy mypy=2.3.0
         from_npm INCUMBENT_TEST_ESLINT eslint 9.39.5 \
-          '@eslint/js@9.39.5 prettier@3.10.3 typescript@5.9.3 @types/node@26.6.13'
+          '@eslint/js@9.39.5 prettier@3.10.3 typescript@7.1.2 @types/node@26.6.13'
         from_npm INCUMBENT_TEST_JEST jest 29.7.0 'pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@26.6.13'
         from_npm INCUMBENT_TEST_PRISMA prisma 7.10.1 '@prisma/client@7.10.1 @prisma/adapter-pg@7.10.1
           drizzle-orm@0.45.4 kysely@0.28.21 sequelize@6.37.8 knex@3.3.0 postgres@4.4.0 typeorm@1.1.4

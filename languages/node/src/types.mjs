@@ -1,10 +1,12 @@
 /**
  * @typedef {object} AgentOptions
- * @property {string} [url] by default $INCUMBENT_AGENT, or else http://127.0.0.1:7460
- * @property {string} [token] the content of its --token-file, by default $INCUMBENT_AGENT_TOKEN
- * @property {Logger} [logger] by default the console
- * @property {number} [shutdownTimeoutMillis] how long a running job may continue after `stop` or
- *   SIGTERM before its signal is aborted: 0 to 1 day, by default 8 s
+ * @property {string | undefined} [url] by default $INCUMBENT_AGENT, or else
+ *   http://127.0.0.1:7460
+ * @property {string | undefined} [token] the content of its --token-file, by default
+ *   $INCUMBENT_AGENT_TOKEN
+ * @property {Logger | undefined} [logger] by default the console
+ * @property {number | undefined} [shutdownTimeoutMillis] how long a running job may continue after
+ *   `stop` or SIGTERM before its signal is aborted: 0 to 1 day, by default 8 s
  */
 
 /**
@@ -16,31 +18,33 @@
 /**
  * @typedef {object} Campaign
  * @property {string} election
- * @property {string} [name]
- * @property {string} [metadata]
- * @property {number} [priority]
- * @property {number} [preferAfterMillis] take over from a lower priority after campaigning so long
- * @property {number} [preferIntervalMillis] and after seeing that leader so long; by default 5 min
- * @property {string[]} [fences]
- * @property {boolean} [allEffectsFenced]
+ * @property {string | undefined} [name]
+ * @property {string | undefined} [metadata]
+ * @property {number | undefined} [priority]
+ * @property {number | undefined} [preferAfterMillis] take over from a lower priority after
+ *   campaigning so long
+ * @property {number | undefined} [preferIntervalMillis] and after seeing that leader so long; by
+ *   default 5 min
+ * @property {string[] | undefined} [fences]
+ * @property {boolean | undefined} [allEffectsFenced]
  */
 
 /**
  * @typedef {object} Job
  * @property {string} job
- * @property {string} [cron] without it, the job runs only on request
- * @property {string} [zone] required with `cron`
- * @property {boolean} [adjustForDst]
- * @property {boolean} [transactional]
- * @property {boolean} [allEffectsFenced]
- * @property {string} [database] the name of one of the agent's fences
- * @property {number} [catchUp]
- * @property {number} [maxAttempts]
- * @property {number} [backoffMillis]
- * @property {number} [timeoutMillis]
- * @property {number} [skipAfterMillis]
- * @property {"run-again" | "skip"} [onUnknownOutcome]
- * @property {string} [name] of this worker
+ * @property {string | undefined} [cron] without it, the job runs only on request
+ * @property {string | undefined} [zone] required with `cron`
+ * @property {boolean | undefined} [adjustForDst]
+ * @property {boolean | undefined} [transactional]
+ * @property {boolean | undefined} [allEffectsFenced]
+ * @property {string | undefined} [database] the name of one of the agent's fences
+ * @property {number | undefined} [catchUp]
+ * @property {number | undefined} [maxAttempts]
+ * @property {number | undefined} [backoffMillis]
+ * @property {number | undefined} [timeoutMillis]
+ * @property {number | undefined} [skipAfterMillis]
+ * @property {"run-again" | "skip" | undefined} [onUnknownOutcome]
+ * @property {string | undefined} [name] of this worker
  */
 
 /**

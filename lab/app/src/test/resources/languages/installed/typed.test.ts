@@ -1,9 +1,14 @@
 // Compiled as CommonJS and as an ES module. Jest runs the former, with no configuration.
 import { expect, test } from "@jest/globals";
-import { Agent, FakeRun, type Job, type Run } from "incumbent";
+import { Agent, FakeRun, type AgentOptions, type Campaign, type Job, type Run } from "incumbent";
 
 // @ts-expect-error: the declarations know the options.
 export const misspelled: Job = { job: "invoice", chron: "0 2 * * *" };
+
+// An option may be undefined, also with exactOptionalPropertyTypes, which `tsc --init` turns on.
+type Options = AgentOptions & Campaign & Job;
+export const unset = (options: { [K in Exclude<keyof Options, "election" | "job">]: undefined }) =>
+  [options, { ...options, election: "e" }, { ...options, job: "j" }] satisfies [AgentOptions, Campaign, Job];
 
 async function invoice(run: Run): Promise<number> {
   await run.fence(async () => {});

@@ -98,7 +98,10 @@ class ClientPackageTest {
     for (String name : List.of("typed.test.ts", "typed.mts")) {
       Files.copy(PROGRAMS.resolve("typed.test.ts"), project.resolve(name));
     }
-    ClientPackage.typeScript(project, "--types node --module node16 typed.test.ts typed.mts");
+    // Unlike nodenext, node16 rejects a `require` whose declarations are those of an ES module.
+    ClientPackage.typeScript(
+        project,
+        "--exactOptionalPropertyTypes --types node --module node16 typed.test.ts typed.mts");
     assertThat(
             run(
                 project,
