@@ -158,13 +158,14 @@ need_servers() {
         from_debian npm npm
         from_conda INCUMBENT_TEST_RUFF ruff ruff=0.16.9
         from_conda INCUMBENT_TEST_MYPY mypy mypy=2.3.0
-        from_npm INCUMBENT_TEST_ESLINT eslint 9.39.5 \
-          '@eslint/js@9.39.5 prettier@3.10.3 typescript@7.1.2 @types/node@26.6.13'
-        from_npm INCUMBENT_TEST_JEST jest 29.7.0 'pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@26.6.13'
+        from_npm INCUMBENT_TEST_ESLINT eslint 10.17.0 \
+          '@eslint/js@10.0.1 prettier@3.10.3 typescript@7.1.2 @types/node@26.6.13'
+        from_npm INCUMBENT_TEST_JEST jest 30.5.2 'pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@26.6.13'
+        # @prisma/client and its adapters have no release for Prisma 8. postgres3 is old on purpose.
         from_npm INCUMBENT_TEST_PRISMA prisma 7.10.1 '@prisma/client@7.10.1 @prisma/adapter-pg@7.10.1
-          drizzle-orm@0.45.4 kysely@0.28.21 sequelize@6.37.8 knex@3.3.0 postgres@4.4.0 typeorm@1.1.4
-          @mikro-orm/postgresql@6.6.17 @nestjs/core@11.2.14 @nestjs/common@11.2.14 reflect-metadata@0.2.2 rxjs@7.8.2
-          @prisma/adapter-mariadb@7.10.1 @mikro-orm/mysql@6.6.17 postgres3@npm:postgres@3.4.7
+          drizzle-orm@0.45.4 kysely@0.29.10 sequelize@6.37.8 knex@3.3.0 postgres@4.4.0 typeorm@1.1.4
+          @mikro-orm/postgresql@7.2.16 @nestjs/core@12.9.0 @nestjs/common@12.9.0 reflect-metadata@0.2.2 rxjs@7.8.2
+          @prisma/adapter-mariadb@7.10.1 @mikro-orm/mysql@7.2.16 postgres3@npm:postgres@3.4.7
           pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@26.6.13'
         ;;
       kubernetes)

@@ -65,7 +65,7 @@ class NodeLibrariesTest {
     }
     ClientPackage.typeScript(
         app,
-        "--skipLibCheck --types node --module node16 --experimentalDecorators"
+        "--skipLibCheck --types node --module nodenext --experimentalDecorators"
             + " --emitDecoratorMetadata main.ts nest.ts postgres3.ts");
   }
 
@@ -99,7 +99,7 @@ class NodeLibrariesTest {
               "kysely outside: This Kysely object is not a transaction",
               "postgresjs outside: This postgres.js object is not a transaction",
               "prisma outside: This Prisma object is not a transaction",
-              "mikroorm outside: Incumbent cannot execute SQL through this SqlEntityManager",
+              "mikroorm outside: Incumbent cannot execute SQL through this PostgreSqlEntityManager",
               "sequelize outside: 25P01",
               "typeorm outside: 25P01");
       assertThat(ledger(postgres.url()))
