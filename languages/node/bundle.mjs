@@ -1,6 +1,5 @@
 // Joins the modules of src/ into incumbent.mjs, the file that users copy. Run `npm run bundle`.
-import { readFileSync, realpathSync, writeFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { readFileSync, writeFileSync } from "node:fs";
 import * as api from "./src/index.mjs";
 
 const HEADER = `// Leader election with fencing tokens, and scheduled jobs, through \`incumbent agent\`.
@@ -37,6 +36,4 @@ export function bundle() {
   return [HEADER, [...builtins].sort().join(""), ...modules.values()].join("\n");
 }
 
-if (realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
-  writeFileSync(BUNDLE, bundle());
-}
+if (import.meta.main) writeFileSync(BUNDLE, bundle());

@@ -450,13 +450,9 @@ class Log {
    * @param {unknown[]} details
    */
   #write(level, message, details) {
-    try {
-      // One string, because loggers disagree about further arguments.
-      const result = this.#logger[level](format("incumbent: %s", message, ...details));
-      Promise.resolve(result).catch(() => {}); // An unhandled rejection would end the process.
-    } catch {
-      // There is nowhere else to report it.
-    }
+    // One string, because loggers disagree about further arguments.
+    const write = () => this.#logger[level](format("incumbent: %s", message, ...details));
+    Promise.try(write).catch(() => {}); // There is nowhere else to report a failure.
   }
 }
 
@@ -1257,19 +1253,19 @@ class JobWorker {
   /** @param {AbortSignal} signal */
   #untilEndedOrHung(signal) {
     const { label, log } = this.#connection;
-    return new Promise((resolve, reject) => {
-      const onHung = () => {
-        log.error(
-          `an attempt of the ${label} does not stop, and is left behind ` +
-            `(${this.#registrations.size} of ${MAX_HUNG_ATTEMPTS}). ` +
-            "At that limit, this process takes no runs until one has returned.",
-        );
-        resolve(undefined);
-      };
-      const registration = this.#register(signal, onHung).then(resolve, reject);
-      this.#registrations.add(registration);
-      void registration.then(() => this.#registrations.delete(registration));
-    });
+    const { promise, resolve, reject } = Promise.withResolvers();
+    const onHung = () => {
+      log.error(
+        `an attempt of the ${label} does not stop, and is left behind ` +
+          `(${this.#registrations.size} of ${MAX_HUNG_ATTEMPTS}). ` +
+          "At that limit, this process takes no runs until one has returned.",
+      );
+      resolve(undefined);
+    };
+    const registration = this.#register(signal, onHung).then(resolve, reject);
+    this.#registrations.add(registration);
+    void registration.then(() => this.#registrations.delete(registration));
+    return promise;
   }
 
   /**
@@ -1536,11 +1532,9 @@ export class Agent {
   #start(onRejection) {
     if (this.#running) throw new Error("The agent has already started. Call either start or run.");
     if (!this.#tasks.size) throw new Error("No service or job is registered. Register them first.");
-    const running = new AbortController();
-    this.#running = running;
+    this.#running = new AbortController();
+    const { signal } = this.#running;
     const tasks = [...this.#tasks].map(async ([label, task]) => {
-      // One each, because Node.js warns about more than ten listeners.
-      const signal = AbortSignal.any([running.signal]);
       for (let backoff = MIN_BACKOFF_MILLIS; !signal.aborted; backoff = nextBackoff(backoff)) {
         try {
           await task(signal);

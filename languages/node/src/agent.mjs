@@ -214,11 +214,9 @@ export class Agent {
   #start(onRejection) {
     if (this.#running) throw new Error("The agent has already started. Call either start or run.");
     if (!this.#tasks.size) throw new Error("No service or job is registered. Register them first.");
-    const running = new AbortController();
-    this.#running = running;
+    this.#running = new AbortController();
+    const { signal } = this.#running;
     const tasks = [...this.#tasks].map(async ([label, task]) => {
-      // One each, because Node.js warns about more than ten listeners.
-      const signal = AbortSignal.any([running.signal]);
       for (let backoff = MIN_BACKOFF_MILLIS; !signal.aborted; backoff = nextBackoff(backoff)) {
         try {
           await task(signal);

@@ -65,12 +65,8 @@ export class Log {
    * @param {unknown[]} details
    */
   #write(level, message, details) {
-    try {
-      // One string, because loggers disagree about further arguments.
-      const result = this.#logger[level](format("incumbent: %s", message, ...details));
-      Promise.resolve(result).catch(() => {}); // An unhandled rejection would end the process.
-    } catch {
-      // There is nowhere else to report it.
-    }
+    // One string, because loggers disagree about further arguments.
+    const write = () => this.#logger[level](format("incumbent: %s", message, ...details));
+    Promise.try(write).catch(() => {}); // There is nowhere else to report a failure.
   }
 }

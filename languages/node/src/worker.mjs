@@ -51,19 +51,19 @@ export class JobWorker {
   /** @param {AbortSignal} signal */
   #untilEndedOrHung(signal) {
     const { label, log } = this.#connection;
-    return new Promise((resolve, reject) => {
-      const onHung = () => {
-        log.error(
-          `an attempt of the ${label} does not stop, and is left behind ` +
-            `(${this.#registrations.size} of ${MAX_HUNG_ATTEMPTS}). ` +
-            "At that limit, this process takes no runs until one has returned.",
-        );
-        resolve(undefined);
-      };
-      const registration = this.#register(signal, onHung).then(resolve, reject);
-      this.#registrations.add(registration);
-      void registration.then(() => this.#registrations.delete(registration));
-    });
+    const { promise, resolve, reject } = Promise.withResolvers();
+    const onHung = () => {
+      log.error(
+        `an attempt of the ${label} does not stop, and is left behind ` +
+          `(${this.#registrations.size} of ${MAX_HUNG_ATTEMPTS}). ` +
+          "At that limit, this process takes no runs until one has returned.",
+      );
+      resolve(undefined);
+    };
+    const registration = this.#register(signal, onHung).then(resolve, reject);
+    this.#registrations.add(registration);
+    void registration.then(() => this.#registrations.delete(registration));
+    return promise;
   }
 
   /**

@@ -9,8 +9,7 @@ const ignore = () => {};
  */
 export async function writeAfterTermination(agent: Agent, election: string, libraries: [string, Library][]) {
   const campaign = { election, fences: [election] };
-  let resume = ignore;
-  const resumed = new Promise<void>((resolve) => (resume = resolve));
+  const { promise: resumed, resolve: resume } = Promise.withResolvers<void>();
   // postgres.js rejects a transaction while its function still runs, so this has both.
   const unfinished: Promise<unknown>[] = [];
 

@@ -73,7 +73,7 @@ enum ClientPackage {
     return switch (this) {
       case PYTHON -> List.of(".venv/bin/python3", "main.py");
       case NODE -> {
-        typeScript(project, "--skipLibCheck --types node --module node16 main.mts");
+        typeScript(project, "--skipLibCheck --types node --module nodenext main.mts");
         yield List.of(ServerProgram.NODE.path().toString(), "main.mjs");
       }
       case GO -> {
@@ -85,7 +85,7 @@ enum ClientPackage {
 
   static void typeScript(Path project, String arguments) throws Exception {
     Path tsc = ServerProgram.ESLINT.path().resolveSibling("tsc");
-    shell(project, tsc, "\"$0\" --strict --target es2022 --lib es2022 " + arguments);
+    shell(project, tsc, "\"$0\" --strict --target es2025 --lib es2025 " + arguments);
   }
 
   static Path modules(ServerProgram tool) {
