@@ -19,6 +19,7 @@ final class ValkeyConformanceTest extends CoordinatorKit {
 
   @Override
   protected CoordinatorUnderTest backend() {
-    return WiredClients.under(SERVER, Duration.ofSeconds(3));
+    // After a start of the server, a client with the kit's long lease waits for 30 s.
+    return WiredClients.under(SERVER, Duration.ofSeconds(3)).patience(Duration.ofSeconds(70));
   }
 }
