@@ -80,6 +80,8 @@ public final class ClassArchive implements BeforeAllCallback {
     List<String> line = new ArrayList<>();
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    line.add(
+        "--enable-native-access=ALL-UNNAMED"); // It must be the same where the archive is used.
     line.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(line)
