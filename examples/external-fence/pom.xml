@@ -20,6 +20,7 @@
     <incumbent.version>0.13.0</incumbent.version>
     <curator.version>5.9.0</curator.version>
     <shedlock.version>7.12.0</shedlock.version>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 

@@ -18,6 +18,7 @@
 
   <properties>
     <incumbent.version>0.13.0</incumbent.version>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
