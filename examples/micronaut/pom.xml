@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.micronaut.platform</groupId>
     <artifactId>micronaut-parent</artifactId>
-    <version>5.2.5</version>
+    <version>4.10.12</version>
     <relativePath/>
   </parent>
 
