@@ -28,9 +28,7 @@ public class Accounts {
     return add(id, amount);
   }
 
-  /**
-   * The transaction has a new session. The request's still has the account from before the lock.
-   */
+  /** The transaction has a new session, so it reads what the previous holder has committed. */
   @ClusterLock(name = "accounts", wide = true, waitFor = "1m")
   @Transactional
   long add(@LockKey long id, long amount) {

@@ -3,6 +3,9 @@ package dev.incumbent.examples.quarkus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
+import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.RejectedException;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.Test;
 class FencingTest {
   @Inject FencedDataSource database;
   @Inject TestCoordinator coordinator;
+  @Inject Incumbent incumbent;
+  @Inject LeadOptions fenced;
   @Inject Jobs jobs;
   @Inject Orders orders;
   @Inject Accounts accounts;
@@ -53,19 +58,24 @@ class FencingTest {
     }
   }
 
-  /** The entity has its id already, so the flush at the commit is the only statement. */
+  /**
+   * The entity has its id already, so the flush at the commit is the only statement. The election
+   * has no other writer, because the first rejected write ends the leadership.
+   */
   @Test
   void rejectsAPausedLeadersWriteThatIsFlushedAtTheCommit() {
-    Leadership paused = coordinator.awaitLeadership("heartbeat");
+    Candidacy candidacy = incumbent.lead("paused", fenced, it -> it.stopSignal().await());
+    Leadership paused = coordinator.awaitLeadership("paused");
     Heartbeat late = new Heartbeat();
     Callable<Object> write =
         Executors.callable(() -> QuarkusTransaction.requiringNew().run(late::persist));
-    Runnable wake = coordinator.pause("heartbeat");
+    Runnable wake = coordinator.pause("paused");
     try {
       assertThatThrownBy(() -> CurrentLeadership.call(paused, write))
           .hasStackTraceContaining("StaleTokenException");
     } finally {
       wake.run();
+      candidacy.close();
     }
     assertThat(Heartbeat.count("id", late.id)).isZero();
   }
@@ -74,11 +84,12 @@ class FencingTest {
   void readsUnderTheLockWhatWasCommittedSinceTheRequestsFirstRead() throws Exception {
     QuarkusTransaction.requiringNew().run(() -> new Account().persist());
     assertThat(balance()).isZero();
-    accounts.add(0, 10);
+    QuarkusTransaction.requiringNew().run(() -> Account.update("balance = 10"));
     assertThat(balance()).as("in the request's session").isZero();
     assertThat(QuarkusTransaction.requiringNew().call(FencingTest::balance)).isEqualTo(10);
 
     assertThat(accounts.deposit(0, 1)).isEqualTo(11);
+    assertThat(balance()).as("in the request's session, after the lock").isEqualTo(11);
   }
 
   private static long balance() {
