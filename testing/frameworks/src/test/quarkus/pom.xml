@@ -17,7 +17,9 @@
 
   <properties>
     <incumbent.version>0.13.0</incumbent.version>
-    <quarkus.version>3.33.2</quarkus.version>
+    <quarkus.version>3.34.1</quarkus.version>
+    <!-- Quarkus 3.27 calls it junit5. The tests use the deprecated QuarkusUnitTest, because 3.27 lacks its successor. -->
+    <quarkus.junit>junit</quarkus.junit>
     <maven.install.skip>true</maven.install.skip>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
@@ -55,7 +57,7 @@
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-junit5-internal</artifactId>
+      <artifactId>quarkus-${quarkus.junit}-internal</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -79,7 +81,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
         <configuration>
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g</argLine>
+          <!-- On Java 25, Quarkus' pool cannot reset thread locals unless java.lang is open. -->
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <quarkus.devservices.enabled>false</quarkus.devservices.enabled>

@@ -43,7 +43,7 @@ public final class ExampleBuild {
     run(log, "rm", "-rf", copy, REPOSITORY);
     Files.createDirectories(copy);
     run(log, "cp", "-R", sources.resolve("pom.xml"), sources.resolve("src"), copy);
-    maven(log, copy, option, "package");
+    maven(log, copy, "package", option);
     assertThat(Files.readString(log))
         .as("the example's own tests")
         .containsPattern("(?m)Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0$");
@@ -51,12 +51,12 @@ public final class ExampleBuild {
   }
 
   /** Runs the tests of a copy of a project in {@code src/test}, and returns Maven's log. */
-  static synchronized String test(String project, String option) throws Exception {
+  static synchronized String test(String project, String... options) throws Exception {
     Path copy = TARGET.resolve(project + "-tests");
     Path log = TARGET.resolve(project + "-tests.log");
     run(log, "rm", "-rf", copy, REPOSITORY);
     run(log, "cp", "-R", TARGET.resolveSibling("src/test").resolve(project), copy);
-    maven(log, copy, option, "test");
+    maven(log, copy, "test", options);
     return Files.readString(log);
   }
 
@@ -87,18 +87,21 @@ public final class ExampleBuild {
     String plugin =
         "org.apache.maven.plugins:maven-dependency-plugin:"
             + first("maven-dependency-plugin.version", parent);
-    maven(log, project, "--no-transfer-progress", plugin + ":copy-dependencies");
+    maven(log, project, plugin + ":copy-dependencies", "--no-transfer-progress");
     try (Stream<Path> jars = Files.list(project.resolve("target/dependency"))) {
       return String.join(File.pathSeparator, jars.map(Path::toString).sorted().toList());
     }
   }
 
-  private static void maven(Path log, Path project, String option, String goal) throws Exception {
+  private static void maven(Path log, Path project, String goal, String... options)
+      throws Exception {
     try {
       String given = System.getProperty("frameworks.repository");
       Object repository = given == null ? install(log) : given;
       Path maven = Path.of(System.getProperty("maven.home"), "bin", "mvn");
-      run(log, maven, "-B", "-f", project, "-Dmaven.repo.local=" + repository, option, goal);
+      Stream<Object> command =
+          Stream.of(maven, "-B", "-f", project, "-Dmaven.repo.local=" + repository, goal);
+      run(log, Stream.concat(command, Stream.of(options)).toArray());
     } finally {
       run(TARGET.resolve("cleanup.log"), "rm", "-rf", REPOSITORY);
     }
