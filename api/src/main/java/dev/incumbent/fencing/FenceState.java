@@ -118,8 +118,11 @@ public record FenceState(
 
   private Failure otherSpace(TokenSpace offered) {
     String message =
-        "fence scope '%s' belongs to the token space %s, not to %s: check the coordinator's URI,"
-            + " or run 'incumbent fence move'";
+        "fence scope '%s' belongs to the token space %s, not to %s: "
+            + (offered.cluster().equals(space.cluster())
+                ? "a fence serves one election, so give this one its own. Only after renaming the election,"
+                : "check the coordinator's URI, or")
+            + " run 'incumbent fence move'";
     return new Failure(
         FailureCode.REJECTED,
         message.formatted(scope, space, offered),

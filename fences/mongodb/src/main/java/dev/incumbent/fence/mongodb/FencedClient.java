@@ -19,10 +19,13 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -51,6 +54,10 @@ final class FencedClient implements InvocationHandler {
   private static final Set<Class<?>> WRAPPED =
       Set.of(MongoCluster.class, MongoDatabase.class, MongoCollection.class);
 
+  /** By the driver's client, the elections that have claimed any of its fences in this process. */
+  private static final Map<MongoClient, Set<TokenSpace>> CLAIMED =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private enum Effect {
     NONE,
     READ,
@@ -59,25 +66,23 @@ final class FencedClient implements InvocationHandler {
   }
 
   private final MongoClient client;
-  private final Predicate<TokenSpace> hasClaimed;
   private final Object target;
 
   /** The transaction that the target has joined, if the target is a query or a cursor. */
   private final @Nullable MongoTransaction<?> joined;
 
-  private FencedClient(
-      MongoClient client,
-      Predicate<TokenSpace> hasClaimed,
-      Object target,
-      @Nullable MongoTransaction<?> joined) {
+  private FencedClient(MongoClient client, Object target, @Nullable MongoTransaction<?> joined) {
     this.client = client;
-    this.hasClaimed = hasClaimed;
     this.target = target;
     this.joined = joined;
   }
 
-  static MongoClient wrap(MongoClient client, Predicate<TokenSpace> hasClaimed) {
-    return (MongoClient) new FencedClient(client, hasClaimed, client, null).as(MongoClient.class);
+  static MongoClient wrap(MongoClient client) {
+    return (MongoClient) new FencedClient(client, client, null).as(MongoClient.class);
+  }
+
+  static void noteClaim(MongoClient client, TokenSpace space) {
+    CLAIMED.computeIfAbsent(client, _ -> ConcurrentHashMap.newKeySet()).add(space);
   }
 
   /** Returns the driver's own client, which a fence needs for its documents. */
@@ -118,6 +123,10 @@ final class FencedClient implements InvocationHandler {
     if (open != null) {
       return callInside(open, method, arguments);
     }
+    if (method.getName().startsWith("createIndex")) {
+      // It changes no document. Spring Data sends it once, and would not repeat a rejected one.
+      return call(method, arguments, null);
+    }
     Lineage tasks = Lineage.ofWrite();
     boolean isLeader = LeadershipFrame.innermost() != null;
     if ((isLeader || !tasks.isEmpty()) && isUnfencedWrite(effect(method, arguments))) {
@@ -131,7 +140,7 @@ final class FencedClient implements InvocationHandler {
 
   /** A guess may be an unrelated request's, and another election's token is of no use here. */
   private boolean needsTransaction(Leadership remembered) {
-    return hasClaimed.test(remembered.space())
+    return CLAIMED.getOrDefault(client, Set.of()).contains(remembered.space())
         && !Lineage.isGuess(remembered)
         && !Lineage.tasks(remembered).isDetached();
   }
@@ -206,10 +215,13 @@ final class FencedClient implements InvocationHandler {
       remedy = "MongoDB cannot fence it, so run it at startup";
     } else if (findSession(arguments).isPresent()) {
       remedy = "Replace its own session or @Transactional with MongoFence.transaction";
+    } else if (MongoTransaction.isAnyOpen()) {
+      remedy = "The open transaction is another client's: create its fence on this client";
     } else if (LeadershipFrame.innermost() == null) {
       remedy = "Pass the leadership to this task, and call MongoFence.transaction in it";
     } else {
-      remedy = "Call it inside MongoFence.transaction, on the same thread";
+      remedy =
+          "Call it inside MongoFence.transaction of its election's own fence, on the same thread";
     }
     String what = target instanceof MongoCollection<?> it ? " on " + it.getNamespace() : "";
     String message =
@@ -228,8 +240,10 @@ final class FencedClient implements InvocationHandler {
     }
     Class<?> type = result instanceof MongoCursor ? MongoCursor.class : method.getReturnType();
     boolean isLazy = type == MongoCursor.class || MongoIterable.class.isAssignableFrom(type);
-    return result != null && (within == null ? WRAPPED.contains(type) : isLazy)
-        ? new FencedClient(client, hasClaimed, result, within).as(type)
-        : result;
+    if (result == null || !(within == null ? WRAPPED.contains(type) : isLazy)) {
+      return result;
+    }
+    Object fenced = new FencedClient(client, result, within).as(type);
+    return isLazy ? fenced : Forwarders.of(type, fenced);
   }
 }

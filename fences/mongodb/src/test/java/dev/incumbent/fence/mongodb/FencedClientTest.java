@@ -102,7 +102,7 @@ final class FencedClientTest {
 
   private List<Runnable> writesThatCannotJoin() {
     return List.of(
-        () -> effects.createIndex(new Document("effect", 1)),
+        () -> effects.dropIndexes(),
         () -> effects.aggregate(List.of(Aggregates.merge("copy"))).toCollection(),
         () -> database.getCollection("copy").drop(),
         () -> {
@@ -175,6 +175,7 @@ final class FencedClientTest {
     lead("any")
         .call(() -> {
           read();
+          effects.createIndex(new Document("effect", 1));
           for (Runnable write : all) {
             assertThatThrownBy(write::run)
                 .isInstanceOf(RejectedException.class)
@@ -212,8 +213,7 @@ final class FencedClientTest {
     TokenSpace space = leader.space();
     own.create(space);
     own.claim(new Claim(space, leader.token(), leader.grant(), leader::remaining));
-    MongoCollection<Document> fenced =
-        own.client().getDatabase(scope.database).getCollection(EFFECTS);
+    MongoCollection<Document> fenced = client.getDatabase(scope.database).getCollection(EFFECTS);
     Runnable outside = leader.call(() -> Lineage.carry(() -> fenced.insertOne(effect("outside"))));
     assertThatThrownBy(outside::run)
         .isInstanceOf(RejectedException.class)
