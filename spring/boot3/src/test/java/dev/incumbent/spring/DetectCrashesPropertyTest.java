@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
+import org.springframework.boot.jdbc.metadata.HikariDataSourcePoolMetadata;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -81,6 +83,8 @@ class DetectCrashesPropertyTest {
         .withPropertyValues(
             "incumbent.coordinator=jdbc:h2:" + directory.resolve("elections"),
             "incumbent.fast-failover=true")
+        .withBean(
+            DataSourcePoolMetadataProvider.class, () -> _ -> new HikariDataSourcePoolMetadata(pool))
         .withBean(DataSource.class, () -> pool);
   }
 

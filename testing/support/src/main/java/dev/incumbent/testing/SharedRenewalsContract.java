@@ -50,6 +50,11 @@ public abstract class SharedRenewalsContract {
   /** From how many idle leaderships the store shares renewals by default. */
   protected abstract int defaultThreshold();
 
+  /** Whether the store sends notifications. Without them, a reset can lose none. */
+  protected boolean hasSubscription() {
+    return true;
+  }
+
   @BeforeEach
   public final void startServer() throws Exception {
     server = begin();
@@ -168,7 +173,9 @@ public abstract class SharedRenewalsContract {
 
     proxy.reset();
 
-    Await.until("the record is rewritten", () -> probe.index(ORDERS) > index);
+    if (hasSubscription()) {
+      Await.until("the record is rewritten", () -> probe.index(ORDERS) > index);
+    }
     probe.await(ORDERS);
     Leading.awaitRenewal(leader);
   }

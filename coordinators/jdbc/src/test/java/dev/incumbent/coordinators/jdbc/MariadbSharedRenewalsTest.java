@@ -21,4 +21,9 @@ final class MariadbSharedRenewalsTest extends SqlSharedRenewalsContract {
   String userStatement(String user) {
     return "CREATE USER " + user + " IDENTIFIED BY '" + MysqlServer.PASSWORD + "'";
   }
+
+  @Override
+  protected boolean hasSubscription() {
+    return false;
+  }
 }

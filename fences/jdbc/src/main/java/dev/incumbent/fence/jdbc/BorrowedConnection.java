@@ -73,6 +73,15 @@ final class BorrowedConnection implements AutoCloseable {
   /** Wraps a connection, and watches it for a failover until it is closed. */
   static BorrowedConnection of(
       WatchedConnection watched, DialectSource dialects, boolean autocommit) throws SQLException {
+    return of(watched, dialects, autocommit, _ -> true);
+  }
+
+  /**
+   * @param first runs before any statement has started a transaction
+   */
+  static BorrowedConnection of(
+      WatchedConnection watched, DialectSource dialects, boolean autocommit, SqlWork<?> first)
+      throws SQLException {
     Runnable release = watched::exit;
     watched.enterUntilClosed();
     try {
@@ -80,6 +89,7 @@ final class BorrowedConnection implements AutoCloseable {
       borrowed.watched = watched;
       release = borrowed::close;
       var _ = dialects.of(borrowed.connection);
+      var _ = first.run(borrowed.connection);
       watched.identify();
       return borrowed;
     } catch (SQLException | RuntimeException | Error e) {

@@ -130,10 +130,10 @@ final class FencedClient implements InvocationHandler {
     Lineage tasks = Lineage.ofWrite();
     boolean isLeader = LeadershipFrame.innermost() != null;
     if ((isLeader || !tasks.isEmpty()) && isUnfencedWrite(effect(method, arguments))) {
+      tasks.leaderships().forEach(Lineage::requireValid);
       if (isLeader || tasks.leaderships().stream().anyMatch(this::needsTransaction)) {
         reject(method, arguments, "it is a leader's write outside a fenced transaction");
       }
-      tasks.leaderships().forEach(Lineage::requireValid);
     }
     return call(method, arguments, null);
   }
