@@ -240,11 +240,10 @@ final class CompactionCheckTest {
   private void fillThreeQuarters() throws Exception {
     ByteSequence value = ByteSequence.from(new byte[1 << 19]);
     for (int i = 0; usedBytes() < QUOTA * 0.77; i++) {
-      long before = usedBytes();
       Op put = Op.put(ByteSequence.from("/shop/large" + i, UTF_8), value, PutOption.DEFAULT);
       Await.answer(connection.commit(txn -> txn.Then(put)));
-      // The size changes only when etcd commits a batch.
-      Await.until(() -> usedBytes() > before);
+      // The size changes only when etcd commits a batch, which it does every 100 ms.
+      TimeUnit.MILLISECONDS.sleep(150);
     }
   }
 
