@@ -52,6 +52,8 @@ final class BorrowedConnection implements AutoCloseable {
       borrowed = new BorrowedConnection(connection, connection.getAutoCommit());
       if (!borrowed.autocommitBefore) {
         requireNothingWritten(connection, dialects.of(connection));
+      } else if (!autocommit) {
+        var _ = dialects.of(connection); // Its first query would start the transaction.
       }
     } catch (SQLException | RuntimeException | Error e) {
       if (e instanceof SQLException error && SqlStates.isConnectionLost(error)) {
