@@ -239,7 +239,7 @@ final class CompactionCheckTest {
   /** Adds live keys, which no compaction frees, up to just above the limit. */
   private void fillThreeQuarters() throws Exception {
     ByteSequence value = ByteSequence.from(new byte[1 << 19]);
-    for (int i = 0; usedBytes() < QUOTA * 0.77; i++) {
+    for (int i = 0; usedBytes() < QUOTA * 0.82; i++) {
       Op put = Op.put(ByteSequence.from("/shop/large" + i, UTF_8), value, PutOption.DEFAULT);
       Await.answer(connection.commit(txn -> txn.Then(put)));
       // The size changes only when etcd commits a batch, which it does every 100 ms.
