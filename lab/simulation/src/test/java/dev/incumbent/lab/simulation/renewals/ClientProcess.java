@@ -178,6 +178,11 @@ final class ClientProcess implements Surroundings {
     return nanos == null ? 0 : nanos;
   }
 
+  /** Whether a rollback has removed the version of that record that it was last shown. */
+  boolean knowsLostVersion(Version current) {
+    return lastShown.getOrDefault(current.name, current).index() > current.index();
+  }
+
   boolean hasSeen(String record) {
     return lastSeen.containsKey(record);
   }

@@ -76,6 +76,22 @@ class IdleSimulationTest {
     }
   }
 
+  /**
+   * They have garbage in a slot that was an election, a rollback that a standby discovers at the
+   * takeover, and the deleted heartbeat record of a dead holder.
+   */
+  @Test
+  @Tag("simulation")
+  void violatesNothingInSeedsThatReachTheSpecsRarestLimits() throws Exception {
+    try (LastRelease release = LastRelease.load()) {
+      for (long seed : new long[] {2_737_824_525L, 2_737_826_709L, 2_737_827_311L}) {
+        Journal journal = IdleSimulation.run(Plan.watching(seed), Optional.of(release), false);
+
+        assertThat(journal.violations).as("seed %d", seed).isEmpty();
+      }
+    }
+  }
+
   private static void assertNoViolation(
       LongFunction<Plan> plans, Optional<LastRelease> release, Predicate<Reached> required)
       throws IOException {

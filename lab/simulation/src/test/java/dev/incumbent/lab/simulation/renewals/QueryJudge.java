@@ -66,9 +66,19 @@ final class QueryJudge {
     journal.reached.add(Reached.QUERY_FAILED);
     if (asked.quiet()
         && quiet
-        && environment.store.after("").stream().noneMatch(Version::isUnreadable)) {
+        && environment.store.after("").stream()
+            .noneMatch(it -> it.isUnreadable() || lacksHeartbeat(it))) {
       journal.violate("I11", "a query of " + asked.by() + " fails in a quiet phase");
     }
+  }
+
+  /**
+   * A query cannot tell a deleted heartbeat record from a hidden one, and only a candidate replaces
+   * it. If one is running, the check for a leader (I11) requires that.
+   */
+  private boolean lacksHeartbeat(Version record) {
+    return record.slot().filter(it -> environment.store.get(it).heartbeat().isEmpty()).isPresent()
+        && processes.values().stream().noneMatch(it -> it.isUp() && it.name.equals(record.holder()));
   }
 
   private void check(Asked asked, Optional<String> election, Result result) {
@@ -102,9 +112,7 @@ final class QueryJudge {
   }
 
   private void checkIsElection(ClientProcess process, String name) {
-    if (name.startsWith(Version.HEARTBEATS)
-        && environment.store.changes().stream()
-            .noneMatch(it -> it.after().name.equals(name) && it.after().hasElection())) {
+    if (name.startsWith(Version.HEARTBEATS) && !environment.store.hasStoredElection(name)) {
       journal.violate("listing", process + " shows " + name + " as an election");
     }
   }

@@ -33,14 +33,15 @@ final class TakeoverJudge {
     world.runFor(lastMillis);
   }
 
-  /** Returns the time that it may take, or 0 if no candidate waits. */
+  /** Returns the time that it may take, or 0 if the takeover is not timed. */
   private long expectTakeover(ClientProcess holder, Plan.Election election) {
     Version record = world.store.get(election.name());
     List<ClientProcess> waiters =
         world.running().stream()
             .filter(it -> it != holder && record.waiters().contains(it.name))
             .toList();
-    if (waiters.isEmpty()) {
+    // A waiter that discovers a rollback only now first waits one TTL (S-2).
+    if (waiters.isEmpty() || waiters.stream().anyMatch(it -> it.knowsLostVersion(record))) {
       return 0;
     }
     long ttlNanos = holder.ttlNanos;

@@ -68,6 +68,11 @@ final class VersionedStore {
     return changes;
   }
 
+  /** Whether that record has ever stored an election, even if a rollback has undone that. */
+  boolean hasStoredElection(String name) {
+    return changes.stream().anyMatch(it -> it.after().name.equals(name) && it.after().hasElection());
+  }
+
   /** The version that was current at that time. */
   Version at(String name, long nanos) {
     Version version = get(name);
