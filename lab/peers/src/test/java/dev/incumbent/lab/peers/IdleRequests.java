@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Counts the requests, writes and log bytes that three idle replicas cause in 1, 10 and 100
+ * Counts the requests, writes and log bytes that three idle replicas cause in 1 and 100
  * elections: with the server's usual recipe, an earlier release, no shared renewals and the default
  * settings. All systems run at the same time, each on its own server, whose counters it reads. Only
  * those that are busy with 100 elections take turns, for a quarter of the time, because together
@@ -141,7 +141,7 @@ final class IdleRequests {
 
   private void countAll() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
-    for (int elections : List.of(1, 10, MANY)) {
+    for (int elections : List.of(1, MANY)) {
       System.err.println("Counting with " + elections + " election(s).");
       List<Future<Boolean>> counts = new ArrayList<>();
       // In reverse order, shared renewals are counted while the others take their turns.
@@ -164,8 +164,8 @@ final class IdleRequests {
         var unused = count.get();
       }
     }
-    System.out.println("| requests/min; writes/min; MB of log/day | 1 election | 10 | 100 |");
-    System.out.println("|---|---|---|---|");
+    System.out.println("| requests/min; writes/min; MB of log/day | 1 election | 100 |");
+    System.out.println("|---|---|---|");
     systems.forEach(it -> System.out.println(it.row()));
     closeAll();
   }
