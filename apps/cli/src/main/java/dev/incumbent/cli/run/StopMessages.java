@@ -62,7 +62,7 @@ final class StopMessages {
     return "processes "
         + pids
         + " left the command's process group and are still running, possibly beside the next"
-        + " leader. To have them stopped, avoid 'setsid' and use 'timeout --foreground'";
+        + " leader. To have them stopped, start them in the foreground, without 'setsid'";
   }
 
   private static String of(StopSignal.Cause cause) {

@@ -43,7 +43,7 @@ public record ProcessGroup(long id, long startTime) {
   /**
    * Sends SIGKILL repeatedly for up to 2 s. Returns whether all processes have exited.
    *
-   * @param adopted the groups that su, runuser or sudo created, which are killed too
+   * @param adopted the other groups of the command, which are killed too
    */
   boolean kill(Perl perl, List<ProcessGroup> adopted) {
     Runnable fallback =

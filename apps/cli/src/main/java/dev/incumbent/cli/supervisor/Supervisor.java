@@ -26,13 +26,14 @@ import java.util.function.LongSupplier;
  * after the grace period or before the deadline, whichever comes first. {@link #ended} completes
  * after the whole group has exited, or reports that it has not. A stop cannot be cancelled.
  * Processes that remain after the command has ended by itself are stopped after the linger time, or
- * earlier by any of these rules or by a signal. What {@code su}, {@code runuser} or {@code sudo}
- * started in a group or session of its own counts as part of the group.
+ * earlier by any of these rules or by a signal. The groups that its descendants create, as {@code
+ * timeout} does, count as part of the group. So do the sessions of {@code su}, {@code runuser} and
+ * {@code sudo}.
  *
  * <p>If supervision fails and this process cannot take over, it {@linkplain Halt halts}, which
  * makes the watchdog stop the group.
  *
- * <p>Not guaranteed: anything about a process that has left the group in another way; the deadline,
+ * <p>Not guaranteed: anything about a process that has called {@code setsid}; the deadline,
  * if the watchdog and this process are both paused or dead; the exit of a process that survives
  * SIGKILL (another user's, or one in uninterruptible sleep).
  *

@@ -1,6 +1,7 @@
 # The watchdog of `incumbent run`: starts the command in its own process group and kills that group
 # before the lease ends, even if the wrapper (the JVM that started this script) is paused or dead.
-# It also kills the groups that su, runuser and sudo create for the command.
+# It also kills the groups that the command's descendants create, unless they call setsid, and the
+# sessions that su, runuser and sudo create for it.
 # It requires Linux with /proc and the modules of Debian's essential package perl-base.
 #
 # From the wrapper, one per line. Times are nanoseconds on this script's monotonic clock:
@@ -14,8 +15,8 @@
 #   hello PID CLOCK                     CLOCK is read before the line is sent
 #   late · forked PGID STARTTIME · executing · refused ERRNO TEXT
 #   lingering                           the command has ended by itself, and other processes remain
-#   adopted [PGID STARTTIME]…           all current groups that su, runuser or sudo created
-#   detached PID…                       processes that left the group, and outlive a stopped command
+#   adopted [PGID STARTTIME]…           all other current groups that belong to the command
+#   detached PID…                       processes that left these groups, and outlive a stopped command
 #   stopping CAUSE · killing            CAUSE: deadline, wall, stop, wrapper or leftover
 #   ended exit|signal N empty|occupied · stuck PID… · broken TEXT
 #
@@ -130,6 +131,7 @@ sub now {
 
 my ($wrapper, $inbox) = (undef, '');
 my $wrapper_group = getpgrp;
+my ($own_start, $own_session) = (stat_of($$))[START, SESSION];
 my (@arguments, %environment);
 my ($term_at, $kill_at, $grace, $margin, $linger, $frozen);
 my ($pid, $exec_status, $exec_error);    # The command: process and group id.
@@ -183,9 +185,31 @@ sub signal_all {
 }
 
 # ---------------------------------------------------------------------------------------------
-# Descendants. su, runuser and sudo can run their child in a new session, which is adopted as part
-# of the command. Only the child's parent shows that, and a signal can end both. So a scan precedes
-# the first signal, and also runs periodically, for signals from elsewhere and for a late wake-up.
+# Descendants. A group that one creates, as `timeout` and `set -m` do, is adopted as part of the
+# command. So is a session in which su, runuser or sudo runs its child. Only the child's parent shows
+# that, and a signal can end both. So a scan precedes the first signal, and also runs periodically,
+# for signals from elsewhere and for a late wake-up.
+
+my %PRCTL = (
+    (map { $_ => 157 } qw(x86_64)),
+    (map { $_ => 167 } qw(aarch64 riscv64 loongarch64)),
+    (map { $_ => 171 } qw(ppc64le powerpc64le powerpc)),
+    (map { $_ => 172 } qw(s390x arm i386 i486 i586 i686)),
+);
+use constant PR_SET_CHILD_SUBREAPER => 36;
+my $CHILDREN = "/proc/$$/task/$$/children";
+
+# Becomes the parent of each descendant whose own parent exits, however soon after its start. Where
+# that is not possible, an orphan is known only if a scan has seen it with its parent.
+sub inherit_orphans {
+    syscall $PRCTL{$MACHINE}, PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0 if $PRECISE && -r $CHILDREN;
+}
+
+# Waits for each by its id, because the command must stay a zombie.
+sub reap_orphans {
+    open my $file, '<', $CHILDREN or return;
+    waitpid $_, POSIX::WNOHANG() for grep { $_ != $pid } split ' ', <$file> // '';
+}
 
 sub processes {
     opendir my $processes, '/proc' or return;
@@ -218,21 +242,25 @@ sub scan {
         my @stat = stat_of($process) or next;
         $table{$process} = \@stat;
     }
-    record_descendants(\%table);
+    record_descendants(\%table, \%skipped);
     my %used = map { $_ => 1 } map { @$_[GROUP, SESSION] } values %table;
     delete @adopted{ grep { !$used{$_} && !kill(0, -$_) && $!{ESRCH} } keys %adopted };
     delete @descendants{ grep { !$table{$_} } keys %descendants };
-    %unrelated = (%skipped, map { $_ => $table{$_}[GROUP] } grep { !exists $descendants{$_} } keys %table);
+    # A descendant looks unrelated for one scan if its parent exits during that scan.
+    my @settled = grep { $table{$_}[START] < $own_start || $table{$_}[SESSION] != $own_session } keys %table;
+    %unrelated = (%skipped, map { $_ => $table{$_}[GROUP] } grep { !exists $descendants{$_} } @settled);
     # A millisecond for each process keeps the cost low on a large host.
     $scan_at = (monotonic())[0] + (@all > 200 ? @all : 200) * SECOND / 1000;
 }
 
+# $skipped has the groups of the processes that $table lacks. It is undefined if the scan gave up.
 sub record_descendants {
-    my ($table) = @_;
+    my ($table, $skipped) = @_;
     my (%children, %visited);
     push @{ $children{ $table->{$_}[PARENT] } }, $_ for keys %$table;
     my $known = keys %adopted;
     my @queue = grep { is_member($_, $table->{$_}) || ($descendants{$_} // -1) == $table->{$_}[START] } keys %$table;
+    push @queue, @{ $children{$$} // [] };
     while (my $process = shift @queue) {
         next if $visited{$process}++;
         my ($start, $group, $session) = @{ $table->{$process} }[START, GROUP, SESSION];
@@ -242,7 +270,22 @@ sub record_descendants {
         # The group of a process that is exiting can be 0 or -1, which mean more to `kill`.
         $adopted{$group} //= (stat_of($group))[START] // 0 if exists $adopted{$session} && $group > 1;
     }
-    record_descendants($table) if keys %adopted > $known;
+    adopt_groups($table, $skipped, \%visited);
+    record_descendants($table, $skipped) if keys %adopted > $known;
+}
+
+# The caller's groups are in the command's session too, and a descendant can join one of them. So a
+# group is adopted only if its leader is a descendant, or has exited and left only descendants.
+sub adopt_groups {
+    my ($table, $skipped, $is_descendant) = @_;
+    my %foreign = map { $_ => 1 } values %{ $skipped // {} },
+        map { $table->{$_}[GROUP] } grep { !$is_descendant->{$_} } keys %$table;
+    for my $stat (grep { $_->[SESSION] == $own_session } @$table{ keys %$is_descendant }) {
+        my $group = $stat->[GROUP];
+        next if $group <= 1 || grep { $group == $_ } $pid, $wrapper_group, $own_session;
+        if    ($is_descendant->{$group})      { $adopted{$group} //= $table->{$group}[START] }
+        elsif ($skipped && !$foreign{$group}) { $adopted{$group} //= 0 }
+    }
 }
 
 # Whether it is the child of the command's su, runuser or sudo, or a descendant in that child's session.
@@ -315,6 +358,7 @@ sub give_terminal_back {
 # The child waits until its process id has been reported. If this script dies, either the wrapper
 # knows which group to kill, or the command never started.
 sub start_command {
+    inherit_orphans();
     pipe my $go_reader, my $go or die "pipe: $!\n";
     pipe $exec_status, my $status_writer or die "pipe: $!\n";
     $pid = fork // die "fork: $!\n";
@@ -395,10 +439,13 @@ sub live_members {
 }
 
 # A scan misses a process that forks and exits meanwhile, and its child. A stopped group cannot fork.
+# The last member may also have created a group since the last scan.
 sub confirmed_members {
     my @alive = live_members();
     return @alive if @alive;
+    scan();
     signal_all('STOP');
+    scan();
     @alive = live_members();
     signal_all('CONT');
     return @alive;
@@ -433,6 +480,7 @@ sub expire {
 # that its id, which is also the group's, cannot be reused.
 sub follow_command {
     undef $child_changed;
+    reap_orphans();
     lend_terminal() if !defined $stop_at && !defined $linger_until;
     my ($runs, $status) = (stat_of($pid))[ALIVE, WAIT_STATUS];
     return if $runs && !defined $killed_at;
@@ -462,6 +510,7 @@ sub begin_linger {
 sub end_command {
     on_exec_status() if $exec_status;
     give_terminal_back();
+    reap_orphans();
     waitpid $pid, 0;
     my $how = $? & 127 ? 'signal ' . ($? & 127) : 'exit ' . ($? >> 8);
     # kill(0) also finds processes that /proc hides, such as another user's. It finds unreaped
@@ -506,7 +555,7 @@ my %ON = (
         return begin_stop('stop', now()) if defined $linger_until;
         # A command that survives HUP has only reloaded its configuration.
         $interrupted = 1 if $name ne 'HUP';
-        # su, runuser and sudo pass the signal on. What remains after them is stopped as a leftover.
+        # Whatever created another group passes the signal on, or leaves that to be stopped as a leftover.
         scan($term_at);
         # A stopped process does not handle the signal until it is continued.
         signal_group($_) for $name, 'CONT';
