@@ -85,6 +85,16 @@ class BadInputTest {
   }
 
   @Test
+  void refusesAnEmptyPipeAsAValue() {
+    Map<String, String> leading =
+        Map.of("INCUMBENT_ELECTION", "e", "INCUMBENT_TOKEN", "1", "INCUMBENT_GRANT", GRANT);
+    assertRefused(
+        CommandLineRun.with(leading, "", "put", "k", "-", "--coordinator", NOBODY),
+        "the piped input is empty",
+        "incumbent put k ''");
+  }
+
+  @Test
   void refusesAValueOverTheBound() {
     Map<String, String> leading =
         Map.of("INCUMBENT_ELECTION", "e", "INCUMBENT_TOKEN", "1", "INCUMBENT_GRANT", GRANT);

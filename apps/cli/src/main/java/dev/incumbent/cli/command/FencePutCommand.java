@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
       "Call it from the command of 'incumbent run --fence'. The content is that of FILE, of stdin "
           + "(-), or the output of COMMAND.",
       "Prefer COMMAND to a pipe: its output is written only if it exits with 0. The partial "
-          + "output of a program that fails in a pipe looks complete, and is written."
+          + "output of a program that fails in a pipe looks complete, and is written. An empty pipe is rejected."
     },
     footer = {
       "",
@@ -94,7 +94,7 @@ public final class FencePutCommand implements Callable<Integer> {
     if (isCommand) {
       write.fromCommand(source, options);
     } else if (source.get(0).equals("-")) {
-      write.from(options.surroundings().in(), options);
+      write.fromStdin(options);
     } else {
       write.fromFile(source.get(0), options);
     }

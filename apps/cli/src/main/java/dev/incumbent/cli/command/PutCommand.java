@@ -2,10 +2,13 @@ package dev.incumbent.cli.command;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.PipedInput;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.FencedStore;
+import dev.incumbent.output.ShellWords;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +35,7 @@ public final class PutCommand implements Runnable {
   @Parameters(
       index = "1",
       paramLabel = "VALUE",
-      description = "The value, or - to read it from stdin.")
+      description = "The value, or - to read it from stdin. An empty pipe is rejected.")
   private String value = "";
 
   @Option(
@@ -78,7 +81,10 @@ public final class PutCommand implements Runnable {
 
   private byte[] readStdin() {
     try {
-      return options.surroundings().in().readNBytes(MAX_VALUE_BYTES + 1);
+      InputStream in = options.surroundings().in();
+      String remedy = "incumbent put " + ShellWords.quote(key) + " ''";
+      return (PipedInput.isStdinPipe() ? PipedInput.requireContent(in, "value", remedy) : in)
+          .readNBytes(MAX_VALUE_BYTES + 1);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

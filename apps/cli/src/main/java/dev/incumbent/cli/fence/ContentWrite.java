@@ -4,12 +4,14 @@ import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.PipedInput;
 import dev.incumbent.cli.ProcessText;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.ContentFence;
 import dev.incumbent.fencing.ManagedFence;
 import dev.incumbent.fencing.WriterIdentity;
+import dev.incumbent.output.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -24,7 +26,7 @@ public record ContentWrite(FenceLocation location, WriterIdentity writer, String
   /** Writes the output of a command, if that exits with 0. */
   public void fromCommand(List<String> command, GlobalOptions options) throws Exception {
     try (InputStream content = new ProducerOutput(command)) {
-      from(content, options);
+      from(content, false, options);
     }
   }
 
@@ -37,12 +39,17 @@ public record ContentWrite(FenceLocation location, WriterIdentity writer, String
               .formatted(file));
     }
     try (InputStream content = Files.newInputStream(path)) {
-      from(content, options);
+      from(content, PipedInput.isPipe(path), options);
     }
   }
 
+  /** Writes the standard input. */
+  public void fromStdin(GlobalOptions options) throws Exception {
+    from(options.surroundings().in(), PipedInput.isStdinPipe(), options);
+  }
+
   /** Writes everything up to the end of the stream, and prints the result. */
-  public void from(InputStream content, GlobalOptions options) throws Exception {
+  private void from(InputStream source, boolean isPipe, GlobalOptions options) throws Exception {
     location.requireEncodable("name", name);
     try (ManagedFence fence =
         location.forElection(writer.space().election().value()).open(options)) {
@@ -50,6 +57,8 @@ public record ContentWrite(FenceLocation location, WriterIdentity writer, String
         throw CommandFailedException.badInput(
             "fence '%s' does not hold files: use a file:, s3: or redis: fence".formatted(location));
       }
+      String remedy = "incumbent fence put " + ShellWords.quote(name) + " /dev/null";
+      InputStream content = isPipe ? PipedInput.requireContent(source, "file", remedy) : source;
       JsonObject object =
           location.call(() -> {
             store.replace(writer, name, content);

@@ -199,6 +199,31 @@ final class FencedRunTest {
     assertThat(report).hasSize(3_000_000);
   }
 
+  @Test
+  void putRejectsAnEmptyPipeAndStoresAnEmptyFileOnPurpose() throws Exception {
+    create();
+    Map<String, String> environment = runs.lead(fence);
+    Path report = directory.resolve("out/report");
+    assertThat(put(environment, "--", "echo", "good").exitCode()).isZero();
+    String pipe = directory.resolve("pipe").toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    Process producer = new ProcessBuilder("sh", "-c", "false >" + pipe).start();
+
+    try {
+      for (String source : new String[] {"-", pipe}) {
+        CommandLineRun empty = put(environment, source);
+        assertThat(empty.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+        assertThat(empty.err()).contains("is empty", "incumbent fence put report /dev/null");
+        assertThat(report).hasContent("good");
+      }
+    } finally {
+      producer.destroy();
+    }
+
+    assertThat(put(environment, "/dev/null").exitCode()).isZero();
+    assertThat(report).isEmptyFile();
+  }
+
   private static CommandLineRun put(Map<String, String> environment, String... arguments) {
     String[] all =
         Stream.concat(Stream.of("fence", "put", "report"), Stream.of(arguments))
