@@ -1,16 +1,17 @@
 package dev.incumbent.coordinators.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Cluster;
+import io.fabric8.kubernetes.api.model.ExecConfig;
 import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import io.fabric8.kubernetes.client.utils.Utils;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,23 @@ final class Kubeconfigs {
    * @param file null for the default kubeconfig, or else the pod's service account
    */
   static Config read(@Nullable String file, @Nullable String context) {
-    Config config = file == null ? Config.autoConfigure(context) : readFile(file, context);
-    String proxy = cluster(config).map(Cluster::getProxyUrl).orElse("");
+    Optional<KubeconfigContext> selected = KubeconfigContext.find(files(file), context);
+    Optional<Cluster> cluster = selected.flatMap(KubeconfigContext::findCluster);
+    Config config;
+    if (selected.flatMap(KubeconfigContext::findProgram).isPresent()) {
+      config = Config.fromKubeconfig(selected.orElseThrow().logIn());
+      if (file == null) {
+        Config.configFromSysPropsOrEnvVars(config);
+      }
+    } else {
+      config = file == null ? Config.autoConfigure(context) : readFile(file, context);
+    }
+    if (file != null) {
+      // Version 6.13 lets variables override the file. All versions must find the same Leases.
+      cluster.map(Cluster::getServer).ifPresent(config::setMasterUrl);
+      selected.ifPresent(it -> config.setNamespace(it.context().getContext().getNamespace()));
+    }
+    String proxy = cluster.map(Cluster::getProxyUrl).orElse("");
     if (!proxy.isEmpty()) {
       // fabric8 uses an http:// proxy only for an http:// server.
       config.setHttpProxy(proxy);
@@ -51,9 +67,6 @@ final class Kubeconfigs {
     } catch (NoSuchMethodError beforeVersion7) {
       @SuppressWarnings("deprecation") // Version 6.13 has no other method that takes a context.
       Config config = Config.fromKubeconfig(context, text(new File(file)), file);
-      // This method lets variables override the file. All versions must find the same Leases.
-      cluster(config).map(Cluster::getServer).ifPresent(config::setMasterUrl);
-      config.setNamespace(config.getCurrentContext().getContext().getNamespace());
       return config;
     }
   }
@@ -66,45 +79,42 @@ final class Kubeconfigs {
             .anyMatch(Utils::isNotNullOrEmpty);
   }
 
-  /** Returns the credential program if it has failed, which fabric8 only logs. */
-  static Optional<String> failedProgram(Config config) {
-    if (hasCredentials(config)) {
-      return Optional.empty();
+  /** Returns the credential program if it has failed. */
+  static Optional<String> failedProgram(@Nullable String file, Config config) {
+    return hasCredentials(config)
+        ? Optional.empty()
+        : contextOf(file, config).flatMap(KubeconfigContext::findProgram).map(ExecConfig::getCommand);
+  }
+
+  /** Returns the context that these settings were read from; empty without a kubeconfig. */
+  static Optional<KubeconfigContext> contextOf(@Nullable String file, Config config) {
+    return Optional.ofNullable(config.getCurrentContext())
+        .flatMap(it -> KubeconfigContext.find(files(file), it.getName()));
+  }
+
+  /** Returns the files that fabric8 reads. */
+  private static List<File> files(@Nullable String file) {
+    if (file != null) {
+      return List.of(new File(file));
     }
-    return parse(config, it -> it.getFileWithAuthInfo())
-        .flatMap(it -> it.getUsers().stream())
-        .filter(it -> it.getName().equals(config.getCurrentContext().getContext().getUser()))
-        .findFirst()
-        .map(it -> it.getUser() == null ? null : it.getUser().getExec())
-        .map(it -> it.getCommand());
+    return Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_AUTH_TRYKUBECONFIG_SYSTEM_PROPERTY, true)
+        ? defaultFiles().stream().map(File::new).filter(it -> it.isFile() && it.canRead()).toList()
+        : List.of();
   }
 
-  /** Returns the current context's cluster; empty without a kubeconfig. */
-  static Optional<Cluster> cluster(Config config) {
-    return parse(config, it -> it.getFileWithCluster())
-        .flatMap(it -> it.getClusters().stream())
-        .filter(it -> it.getName().equals(config.getCurrentContext().getContext().getCluster()))
-        .findFirst()
-        .map(it -> it.getCluster());
-  }
-
-  /**
-   * @param source selects one of the merged files. Pass a lambda: a reference to a missing method
-   *     fails in the caller
-   */
-  private static Stream<io.fabric8.kubernetes.api.model.Config> parse(
-      Config config, Function<Config, @Nullable File> source) {
-    File file;
+  private static Collection<String> defaultFiles() {
     try {
-      file = source.apply(config);
+      return Config.getKubeconfigFilenames();
     } catch (NoSuchMethodError beforeVersion7) {
-      file = config.getCurrentContext() == null ? null : config.getFile();
+      try {
+        return List.of((String) Config.class.getMethod("getKubeconfigFilename").invoke(null));
+      } catch (ReflectiveOperationException e) {
+        throw new LinkageError("this version of fabric8 is not supported", e);
+      }
     }
-    return Stream.ofNullable(file)
-        .map(it -> Serialization.unmarshal(text(it), io.fabric8.kubernetes.api.model.Config.class));
   }
 
-  private static String text(File file) {
+  static String text(File file) {
     try {
       return new String(Files.readAllBytes(file.toPath()), StandardCharsets.UTF_8);
     } catch (IOException e) {

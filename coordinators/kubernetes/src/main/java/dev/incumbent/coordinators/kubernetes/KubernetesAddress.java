@@ -63,7 +63,7 @@ record KubernetesAddress(
   Config reload() {
     var context = config.getCurrentContext();
     return requireCluster(
-        toString(), read(toString(), file, context == null ? null : context.getName()));
+        toString(), file, read(toString(), file, context == null ? null : context.getName()));
   }
 
   private static Config config(String label, Map<String, String> settings) {
@@ -72,7 +72,7 @@ record KubernetesAddress(
     if (file != null && !new File(file).isFile()) {
       throw refused(label, "kubeconfig " + file + " does not exist");
     }
-    Config config = requireCluster(label, read(label, file, context));
+    Config config = requireCluster(label, file, read(label, file, context));
     // The library falls back to the current context if the requested one does not exist.
     boolean isThere =
         context == null
@@ -94,8 +94,8 @@ record KubernetesAddress(
   }
 
   /** Rejects the library's default server address, unless the user or a pod has chosen it. */
-  static Config requireCluster(String label, Config config) {
-    if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL) && !namesCluster(config)) {
+  static Config requireCluster(String label, @Nullable String file, Config config) {
+    if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL) && !namesCluster(file, config)) {
       throw refused(
           label,
           "no cluster is configured. Run in a pod with a service account, or set"
@@ -104,11 +104,11 @@ record KubernetesAddress(
     return config;
   }
 
-  private static boolean namesCluster(Config config) {
+  private static boolean namesCluster(@Nullable String file, Config config) {
     return config.getCaCertFile() != null
         || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_MASTER_SYSTEM_PROPERTY) != null
         || Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_SERVICE_HOST_PROPERTY) != null
-        || Kubeconfigs.cluster(config).isPresent();
+        || Kubeconfigs.contextOf(file, config).flatMap(KubeconfigContext::findCluster).isPresent();
   }
 
   private static String require(String label, String what, String value, Pattern form) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  * kubernetes://NAMESPACE}.
  *
  * <p>Credentials come from the pod's service account or from the kubeconfig. Incumbent never prints
- * them, but fabric8 logs the output of a credential program that fails.
+ * them, nor the output of a credential program.
  *
  * <p>A kubeconfig's {@code tokenFile} is not supported; use {@code token} or {@code exec}. Its
  * {@code tls-server-name} applies only if {@code server} is an IP address. Requests go through the

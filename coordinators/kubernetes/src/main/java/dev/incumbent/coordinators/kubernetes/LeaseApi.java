@@ -136,10 +136,9 @@ final class LeaseApi {
   }
 
   private Optional<UnavailableException> notLoggedIn(KubernetesClientException e) {
-    // fabric8 parses the program's stderr together with its stdout.
     String message =
-        "the kubeconfig's credential program '%s' returned no credentials. Check that it succeeds"
-            + " and prints nothing to stderr, or wrap it in a script that discards stderr";
+        "the kubeconfig's credential program '%s' returned no credentials. Run it as this user"
+            + " to see its output, which is not logged because it can contain secrets";
     return connection
         .failedProgram(e.getCode())
         .map(it -> new StoreDeniedException(message.formatted(it), e));

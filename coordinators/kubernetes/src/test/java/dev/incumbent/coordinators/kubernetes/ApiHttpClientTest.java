@@ -236,7 +236,7 @@ final class ApiHttpClientTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"exit 1, CN=anna", "echo a warning >&2, Bearer issued"})
+  @CsvSource({"exit 1, CN=anna", "echo a warning, Bearer issued"})
   void namesAProgramThatFailsAtTheStartAndRunsItAgain(
       String fault, String identity, @TempDir Path own) throws Exception {
     Path script =
@@ -247,7 +247,7 @@ final class ApiHttpClientTest {
         List.<ThrowingCallable>of(() -> identity(api), () -> api.list("", "", 1), api::anyRecord)) {
       assertThatThrownBy(call)
           .isInstanceOf(StoreDeniedException.class)
-          .hasMessageContainingAll("credential program '/bin/sh'", "stderr")
+          .hasMessageContainingAll("credential program '/bin/sh'", "its output")
           .hasMessageNotContainingAny("Role", "permission", "issued");
     }
 

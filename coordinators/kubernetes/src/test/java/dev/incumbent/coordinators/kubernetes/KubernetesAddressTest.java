@@ -108,7 +108,7 @@ final class KubernetesAddressTest {
 
   @Test
   void refusesToGuessACluster() {
-    assertThatThrownBy(() -> KubernetesAddress.requireCluster("kubernetes:/", Config.empty()))
+    assertThatThrownBy(() -> KubernetesAddress.requireCluster("kubernetes:/", null, Config.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("$KUBECONFIG");
   }
