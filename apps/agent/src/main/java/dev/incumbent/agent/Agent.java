@@ -57,7 +57,7 @@ public final class Agent {
     server.start(
         new AgentRoutes(agent, candidacies, leaders).endpoints(),
         agent.output()::redact,
-        why -> agent.reject("an application was rejected: " + why));
+        agent::reject);
   }
 
   /** Asks all leaders to stop, and abandons those that have not confirmed within the grace. */

@@ -4,11 +4,15 @@ import com.sun.net.httpserver.Headers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -22,30 +26,75 @@ public final class ApiAccess {
   private static final Pattern BEARER = Pattern.compile("(?i)^Bearer +");
   private static final Pattern LOOPBACK =
       Pattern.compile("(?i)(localhost|127(\\.[0-9]{1,3}){3}|\\[::1])(:[0-9]{1,5})?");
+  private static final String FORM =
+      "expected a readable file with 16 to 4096 ASCII characters and no spaces";
+
+  /** Names no path, because problems are shown without the token. */
+  private static final String UNUSABLE =
+      "the agent's --token-file has become unusable, and no token is valid after a minute of that: "
+          + FORM;
+
+  /** Time to finish or correct a rotation, before the leaders that use the last token stop. */
+  private static final long UNUSABLE_GRACE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Optional<Path> file;
-  private volatile String token = "";
+  private final LongSupplier nanos;
+  private String token = "";
+
+  /** When unusable content was first read. Only a usable token resets it. */
+  private OptionalLong unusableSinceNanos = OptionalLong.empty();
 
   public ApiAccess(Optional<Path> file) {
+    this(file, System::nanoTime);
+  }
+
+  ApiAccess(Optional<Path> file, LongSupplier nanos) {
     this.file = file;
-    if (file.isPresent() && reload(file.get()).isEmpty()) {
+    this.nanos = nanos;
+    file.ifPresent(this::read);
+    if (file.isPresent() && token.isEmpty()) {
       throw new IllegalArgumentException(
-          "--token-file '%s' is unusable: expected a readable file with 16 to 4096 ASCII characters and no spaces"
-              .formatted(file.get()));
+          "--token-file '%s' is unusable: %s".formatted(file.get(), FORM));
     }
   }
 
-  /** Keeps the last token while the file is being replaced. */
-  private String reload(Path path) {
+  boolean hasFile() {
+    return file.isPresent();
+  }
+
+  /** Reads the file again, unless it is a pipe, and returns what is wrong with it. */
+  synchronized Optional<String> reload() {
+    file.filter(Files::isRegularFile).ifPresent(this::read);
+    return unusableSinceNanos.isPresent() ? Optional.of(UNUSABLE) : Optional.empty();
+  }
+
+  /** A missing or empty file changes nothing, because it may be in the middle of a rotation. */
+  private void read(Path path) {
     try (InputStream in = Files.newInputStream(path)) {
-      String text = new String(in.readNBytes(2 * MAX_TOKEN_BYTES), StandardCharsets.UTF_8).strip();
+      String content = new String(in.readNBytes(2 * MAX_TOKEN_BYTES), StandardCharsets.UTF_8);
+      String text = content.replaceFirst("\\A\ufeff", "").strip();
       if (TOKEN.matcher(text).matches()) {
         token = text;
+        unusableSinceNanos = OptionalLong.empty();
+      } else if (!text.isEmpty()) {
+        markUnusable();
       }
-      return token;
+    } catch (AccessDeniedException e) {
+      markUnusable();
     } catch (IOException e) {
-      return token;
+      // The file was removed just now, or this process has no file descriptor to spare.
     }
+  }
+
+  private void markUnusable() {
+    unusableSinceNanos = OptionalLong.of(unusableSinceNanos.orElseGet(nanos));
+  }
+
+  private synchronized boolean accepts(String header) {
+    return unusableSinceNanos.stream().allMatch(it -> nanos.getAsLong() - it < UNUSABLE_GRACE_NANOS)
+        && MessageDigest.isEqual(
+            BEARER.matcher(header).replaceFirst("Bearer ").getBytes(StandardCharsets.UTF_8),
+            ("Bearer " + token).getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -65,14 +114,13 @@ public final class ApiAccess {
       }
       return;
     }
-    String header = Objects.toString(headers.getFirst("Authorization"), "");
-    if (!MessageDigest.isEqual(
-        BEARER.matcher(header).replaceFirst("Bearer ").getBytes(StandardCharsets.UTF_8),
-        ("Bearer " + reload(file.get())).getBytes(StandardCharsets.UTF_8))) {
+    Optional<String> problem = reload();
+    if (!accepts(Objects.toString(headers.getFirst("Authorization"), ""))) {
       throw new ApiException(
           401,
           "unauthorized",
-          "the bearer token is missing or wrong. Send the content of the agent's --token-file");
+          problem.orElse(
+              "the bearer token is missing or wrong. Send the content of the agent's --token-file"));
     }
   }
 }

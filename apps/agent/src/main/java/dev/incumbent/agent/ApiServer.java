@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,6 +47,8 @@ public final class ApiServer implements AutoCloseable {
   private final ApiAccess access;
   private final ExecutorService threads =
       Daemon.pool(THREADS, it -> Daemon.thread("incumbent-http", it));
+  private final ScheduledExecutorService timer =
+      Daemon.timer(it -> Daemon.thread("incumbent-token-file", it));
 
   /**
    * @param bind is called after the settings are in place, because the JDK reads them only once
@@ -66,10 +70,16 @@ public final class ApiServer implements AutoCloseable {
    * Starts answering.
    *
    * @param redactor removes secrets from error messages
-   * @param onUnauthorized receives the error of each POST that lacks the token
+   * @param onProblem is called for each POST that lacks the token, and repeatedly while the token
+   *     file is unusable
    */
   void start(
-      List<Endpoint> endpoints, UnaryOperator<String> redactor, Consumer<String> onUnauthorized) {
+      List<Endpoint> endpoints, UnaryOperator<String> redactor, Consumer<String> onProblem) {
+    if (access.hasFile()) {
+      // Otherwise an idle agent would honour a replaced token for a minute from its next use.
+      Runnable check = () -> access.reload().ifPresent(onProblem);
+      var _ = timer.scheduleWithFixedDelay(Daemon.lasting(check), 1, 1, TimeUnit.SECONDS);
+    }
     List<Map.Entry<Pattern, Endpoint>> routes =
         endpoints.stream()
             .map(it -> Map.entry(Pattern.compile(it.path().replaceAll("\\{.*}", "([^/]+)")), it))
@@ -85,7 +95,8 @@ public final class ApiServer implements AutoCloseable {
                     ApiException error = errorOf(failure);
                     HttpPage page = error.page(redactor);
                     if (page.status() == 401 && exchange.getRequestMethod().equals("POST")) {
-                      onUnauthorized.accept(String.valueOf(error.getMessage()));
+                      String rejected = "an application was rejected: " + error.getMessage();
+                      onProblem.accept(access.reload().orElse(rejected));
                     }
                     return page;
                   })
@@ -163,5 +174,6 @@ public final class ApiServer implements AutoCloseable {
   public void close() {
     server.stop(0);
     threads.shutdownNow();
+    timer.shutdownNow();
   }
 }

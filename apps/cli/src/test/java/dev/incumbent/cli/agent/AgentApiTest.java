@@ -304,6 +304,33 @@ class AgentApiTest {
   }
 
   @Test
+  void reportsAnUnusableTokenFileWithoutACall() throws Exception {
+    Path file = Files.writeString(directory.resolve("spoiled"), "first-secret-token");
+    AgentProcess guarded = another("--token-file=" + file);
+
+    Files.writeString(file, "a secret-token with spaces");
+
+    Await.until(() -> guarded.output().contains("--token-file has become unusable"));
+    assertThat(guarded.metrics()).contains("cannot-start\"} 1");
+    assertThat(guarded.output()).doesNotContain("secret-token");
+  }
+
+  @Test
+  void readsATokenFromAPipeOnce() throws Exception {
+    String pipe = directory.resolve("pipe").toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    Process writer = new ProcessBuilder("sh", "-c", "echo first-secret-token >" + pipe).start();
+    try {
+      AgentProcess guarded = another("--token-file=" + pipe);
+      String[] token = {"Authorization", "Bearer first-secret-token"};
+
+      AgentProcess.ok(Await.answer(guarded.send("GET", "/v1/elections/e", "", token)));
+    } finally {
+      writer.destroy();
+    }
+  }
+
+  @Test
   void rejectsBadOptions() {
     for (String option :
         List.of(
