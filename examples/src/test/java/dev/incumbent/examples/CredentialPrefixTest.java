@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
 import dev.incumbent.certs.CertificateAuthority;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
@@ -105,8 +106,9 @@ class CredentialPrefixTest {
   }
 
   @Test
-  void candidacyOutsideThePrefixFailsInsteadOfRetrying() {
-    assertThatThrownBy(() -> Await.answer(incumbent.lead("billing", leadership -> {}).finished()))
+  void singleAttemptOutsideThePrefixFailsInsteadOfRetrying() {
+    LeadOptions once = LeadOptions.defaults().campaign(it -> it.onlyIfVacant());
+    assertThatThrownBy(() -> Await.answer(incumbent.lead("billing", once, leadership -> {}).finished()))
         .cause()
         .isInstanceOfSatisfying(
             PermissionDeniedException.class,
