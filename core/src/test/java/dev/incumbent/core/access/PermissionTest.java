@@ -79,6 +79,19 @@ class PermissionTest {
     assertThat(denial.message()).endsWith("incumbent certs issue orders --lead 'a'\\''; rm x'");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "shop/tenants/member/0, --lead shop/tenants/member/ --lead shop/tenants/shard/",
+    "tenants/shard/17, --lead tenants/member/ --lead tenants/shard/",
+    "accounts/lock/255, --lead accounts/lock/",
+    "accounts/lock/065535, --lead accounts/lock/",
+    "accounts/lock/main, --lead accounts/lock/main"
+  })
+  void denialAdvisesThePermissionsOfTheWholeGroup(String election, String options) {
+    assertThat(Permission.lead(election).deniedTo("app").message())
+        .endsWith("incumbent certs issue app " + options);
+  }
+
   @Test
   void longestLabelStillFitsAfterTheName() {
     String label = new Principal("orders", List.of()).label("\ud83d\ude00".repeat(63));
