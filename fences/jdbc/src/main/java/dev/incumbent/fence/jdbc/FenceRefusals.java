@@ -43,6 +43,16 @@ final class FenceRefusals {
             + " Java, call create() (and createScope(…) for a JdbcFence)");
   }
 
+  /** The usual advice for a row of another token space, a move, would ruin this row's purpose. */
+  static Failure reserved() {
+    return new Failure(
+        FailureCode.REJECTED,
+        "the fence scope '*' is reserved: that row of incumbent_fence allows elections to create"
+            + " their own. Rename the election '*', or give its fence another scope",
+        FenceTable.ANY_SCOPE,
+        "another scope");
+  }
+
   /** A leader writes through a data source whose fence it did not claim. */
   static Failure unclaimed(ElectionName election) {
     return new Failure(

@@ -154,6 +154,13 @@ final class FenceTable {
     return true;
   }
 
+  /** Rejects an election that would use the row of {@link #ANY_SCOPE} as its own. */
+  static void requireUnreserved(FenceRecord row, TokenSpace space) {
+    if (row.space().equals(ANY_SPACE) && !space.equals(ANY_SPACE)) {
+      throw FenceRefusals.reserved().toException();
+    }
+  }
+
   static FenceRecord record(ResultSet row) throws SQLException {
     return new FenceRecord(
         row.getString(1),
