@@ -140,7 +140,8 @@ func (a Agent) newRequest(ctx context.Context, path string, body any) (*http.Req
 	if campaign, ok := body.(campaignRequest); ok && campaign.isLock {
 		request.Header.Set("Incumbent-Lock", "true")
 	}
-	token := strings.TrimSpace(firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN")))
+	token := firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN"))
+	token = strings.TrimSpace(strings.TrimPrefix(token, "\ufeff"))
 	if strings.IndexFunc(token, unicode.IsControl) >= 0 {
 		return nil, &Error{0, "the agent's token has a control character; use a single line"}
 	}

@@ -150,6 +150,12 @@ func TestReturnsARejectionWithoutRetrying(t *testing.T) {
 	equal(t, hasStatus(Agent{Token: "two\nlines"}.Serve(context.Background(), Campaign{}, nil), 0), true)
 }
 
+func TestIgnoresTheByteOrderMarkOfATokenFile(t *testing.T) {
+	request, err := Agent{Token: "\ufeffsecret\r\n"}.newRequest(context.Background(), "/", nil)
+	equal(t, err, nil)
+	equal(t, request.Header.Get("Authorization"), "Bearer secret")
+}
+
 func TestScheduleReportsEachOutcomeWithItsTokenAndRegistersAgain(t *testing.T) {
 	s := script(t)
 	var tokens []int64

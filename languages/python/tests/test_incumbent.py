@@ -204,6 +204,10 @@ class ServiceTest(AgentCase):
         for _ in range(3):
             self.server.expect("candidacies")
 
+    def test_ignores_the_byte_order_mark_of_a_token_file(self) -> None:
+        headers = internals("_http").Http(self.url, "\ufeffsecret\r\n")._headers
+        self.assertEqual(headers["Authorization"], "Bearer secret")
+
     def test_rejects_mistakes_in_the_set_up(self) -> None:
         self.assertRaises(ValueError, Agent, "localhost:1")
         self.assertRaises(ValueError, Agent, self.url, "two\nlines")

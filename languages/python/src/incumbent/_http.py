@@ -37,7 +37,7 @@ class Http:
         self._url = url.rstrip("/")
         self._recent_problems: dict[str, tuple[float]] = {}
         self._headers = {"Content-Type": "application/json"}
-        if token := token.strip():
+        if token := token.removeprefix("\ufeff").strip():
             if not token.isprintable():
                 raise ValueError("The agent's token has a control character. Use a single line.")
             self._headers["Authorization"] = "Bearer " + token
