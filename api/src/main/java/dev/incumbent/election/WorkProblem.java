@@ -57,11 +57,11 @@ public record WorkProblem(Kind kind, String name, String cause) {
     /**
      * The work cannot start here, as when the job table cannot be read or a health check fails.
      *
-     * <p>It is also reported while a due job cannot start, a service lacks a permission, other members have another shard count,
-     * or an agent's workers describe a job differently. A replica that was switched off reports it
-     * while no other has served an election or a {@code @PerShard} group for 20 s. The agent
-     * reports it for 2 minutes after it has rejected a service, a job or a token, and while one of
-     * its standbys cannot lead.
+     * <p>It is also reported while a due job cannot start, a service lacks a permission, other
+     * members have another shard count, or an agent's workers describe a job differently. A replica
+     * that was switched off reports it while no other has served an election or a {@code @PerShard}
+     * group for 20 s. The agent reports it for 2 minutes after it has rejected a service, a job or
+     * a token, and while one of its standbys cannot lead.
      */
     CANNOT_START,
     /**

@@ -108,7 +108,8 @@ class CredentialPrefixTest {
   @Test
   void singleAttemptOutsideThePrefixFailsInsteadOfRetrying() {
     LeadOptions once = LeadOptions.defaults().campaign(it -> it.onlyIfVacant());
-    assertThatThrownBy(() -> Await.answer(incumbent.lead("billing", once, leadership -> {}).finished()))
+    assertThatThrownBy(
+            () -> Await.answer(incumbent.lead("billing", once, leadership -> {}).finished()))
         .cause()
         .isInstanceOfSatisfying(
             PermissionDeniedException.class,

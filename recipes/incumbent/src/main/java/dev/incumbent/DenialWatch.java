@@ -42,7 +42,8 @@ final class DenialWatch {
     }
     String election = config.election().value();
     List<WorkProblem> problem =
-        List.of(new WorkProblem(WorkProblem.Kind.CANNOT_START, election, denial.failure().message()));
+        List.of(
+            new WorkProblem(WorkProblem.Kind.CANNOT_START, election, denial.failure().message()));
     reported = Optional.of(CoordinatorWiring.of(coordinator).reportProblems(() -> problem));
     return true;
   }

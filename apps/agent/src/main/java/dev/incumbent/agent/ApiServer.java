@@ -73,8 +73,7 @@ public final class ApiServer implements AutoCloseable {
    * @param onProblem is called for each POST that lacks the token, and repeatedly while the token
    *     file is unusable
    */
-  void start(
-      List<Endpoint> endpoints, UnaryOperator<String> redactor, Consumer<String> onProblem) {
+  void start(List<Endpoint> endpoints, UnaryOperator<String> redactor, Consumer<String> onProblem) {
     if (access.hasFile()) {
       // Otherwise an idle agent would honour a replaced token for a minute from its next use.
       Runnable check = () -> access.reload().ifPresent(onProblem);

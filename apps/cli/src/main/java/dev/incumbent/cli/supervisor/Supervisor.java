@@ -33,9 +33,9 @@ import java.util.function.LongSupplier;
  * <p>If supervision fails and this process cannot take over, it {@linkplain Halt halts}, which
  * makes the watchdog stop the group.
  *
- * <p>Not guaranteed: anything about a process that has called {@code setsid}; the deadline,
- * if the watchdog and this process are both paused or dead; the exit of a process that survives
- * SIGKILL (another user's, or one in uninterruptible sleep).
+ * <p>Not guaranteed: anything about a process that has called {@code setsid}; the deadline, if the
+ * watchdog and this process are both paused or dead; the exit of a process that survives SIGKILL
+ * (another user's, or one in uninterruptible sleep).
  *
  * <p>Thread-safe. Only {@link #start} and {@link #close} block, for a bounded time. Callbacks of
  * the futures never run on the supervising thread. Callers share the futures and must not complete

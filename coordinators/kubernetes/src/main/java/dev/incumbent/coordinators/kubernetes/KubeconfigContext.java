@@ -31,7 +31,8 @@ record KubeconfigContext(
     List<Config> all = files.stream().flatMap(KubeconfigContext::parse).toList();
     return Stream.concat(Stream.of(name), all.stream().map(Config::getCurrentContext))
         .filter(Utils::isNotNullOrEmpty)
-        .flatMap(wanted -> entries(all, Config::getContexts).filter(it -> wanted.equals(it.getName())))
+        .flatMap(
+            wanted -> entries(all, Config::getContexts).filter(it -> wanted.equals(it.getName())))
         .filter(it -> it.getContext() != null)
         .findFirst()
         .map(it -> select(all, it));

@@ -83,7 +83,9 @@ final class Kubeconfigs {
   static Optional<String> failedProgram(@Nullable String file, Config config) {
     return hasCredentials(config)
         ? Optional.empty()
-        : contextOf(file, config).flatMap(KubeconfigContext::findProgram).map(ExecConfig::getCommand);
+        : contextOf(file, config)
+            .flatMap(KubeconfigContext::findProgram)
+            .map(ExecConfig::getCommand);
   }
 
   /** Returns the context that these settings were read from; empty without a kubeconfig. */
@@ -97,7 +99,8 @@ final class Kubeconfigs {
     if (file != null) {
       return List.of(new File(file));
     }
-    return Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_AUTH_TRYKUBECONFIG_SYSTEM_PROPERTY, true)
+    return Utils.getSystemPropertyOrEnvVar(
+            Config.KUBERNETES_AUTH_TRYKUBECONFIG_SYSTEM_PROPERTY, true)
         ? defaultFiles().stream().map(File::new).filter(it -> it.isFile() && it.canRead()).toList()
         : List.of();
   }

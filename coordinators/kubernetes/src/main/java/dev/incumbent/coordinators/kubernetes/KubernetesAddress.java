@@ -95,7 +95,8 @@ record KubernetesAddress(
 
   /** Rejects the library's default server address, unless the user or a pod has chosen it. */
   static Config requireCluster(String label, @Nullable String file, Config config) {
-    if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL) && !namesCluster(file, config)) {
+    if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL)
+        && !namesCluster(file, config)) {
       throw refused(
           label,
           "no cluster is configured. Run in a pod with a service account, or set"

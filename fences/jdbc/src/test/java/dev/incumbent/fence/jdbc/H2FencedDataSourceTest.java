@@ -46,7 +46,8 @@ final class H2FencedDataSourceTest extends FencedSessionsContract {
     JdbcFence own = JdbcFence.of(database().dataSource(), "*", "db");
 
     for (ThrowingCallable call :
-        List.<ThrowingCallable>of(() -> fenced.fence().claim(claim), () -> own.createScope(space))) {
+        List.<ThrowingCallable>of(
+            () -> fenced.fence().claim(claim), () -> own.createScope(space))) {
       assertThatThrownBy(call)
           .isInstanceOf(RejectedException.class)
           .hasMessageContainingAll("'*' is reserved", "Rename the election")
