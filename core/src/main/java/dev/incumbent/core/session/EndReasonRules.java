@@ -4,7 +4,7 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
-import dev.incumbent.spi.Secrets;
+import dev.incumbent.spi.internal.StoredErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -106,7 +106,7 @@ final class EndReasonRules {
    * recognized, so it is masked first.
    */
   void detail(String why) {
-    detail = detail.isEmpty() ? EndDetail.of(Secrets.mask(why)) : detail;
+    detail = detail.isEmpty() ? EndDetail.of(StoredErrors.redact(why)) : detail;
   }
 
   /** The human-readable detail; may be empty. */

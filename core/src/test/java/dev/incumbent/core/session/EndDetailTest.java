@@ -46,7 +46,7 @@ final class EndDetailTest {
     for (Consumer<EndReasonRules> end : ends) {
       EndReasonRules rules = new EndReasonRules();
       end.accept(rules);
-      assertThat(rules.detail()).isEqualTo("no driver for postgres://***@db/shop");
+      assertThat(rules.detail()).isEqualTo("no driver for postgres://db");
     }
   }
 

@@ -6,6 +6,7 @@ import dev.incumbent.fence.jdbc.internal.CompanionTables;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobRow.Request;
+import dev.incumbent.spi.internal.StoredErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -618,13 +619,13 @@ final class JobTable {
 
   /** A form that every encoding can hold, also if the column's length counts bytes. */
   static String toAscii(String detail) {
-    String text = detail.replaceAll("\\P{ASCII}", "?");
+    String text = StoredErrors.redact(detail).replaceAll("\\P{ASCII}", "?");
     return text.length() <= MAX_DETAIL ? text : text.substring(0, MAX_DETAIL - 3) + "...";
   }
 
-  /** PostgreSQL rejects NUL, and H2 counts UTF-16 units. */
+  /** The stored form of an error. PostgreSQL rejects NUL, and H2 counts UTF-16 units. */
   private static String shorten(String detail) {
-    String text = detail.replaceAll("\\p{Cntrl}+", " ");
+    String text = StoredErrors.redact(detail.replaceAll("\\p{Cntrl}+", " "));
     if (text.length() <= MAX_DETAIL) {
       return text;
     }

@@ -189,6 +189,23 @@ class JobLoggingTest {
   }
 
   @Test
+  void logsAnErrorsUrlAndStoresOnlyItsHost() {
+    String error = "pay --password Sesame https://pay/v1?sig=Sesame";
+    try (Jobs jobs = builder().build()) {
+      jobs.schedule(
+          JOB,
+          run -> {
+            throw new IllegalStateException(error);
+          });
+      jobs.runNow("cleanup");
+
+      Await.until(() -> !lines(error).isEmpty());
+      assertThat(jobs.history("cleanup", 1).get(0).detail())
+          .endsWith("pay --password *** https://pay");
+    }
+  }
+
+  @Test
   void storesTheRootCauseOfAnErrorWithALongMessage() {
     try (Jobs jobs = builder().build()) {
       jobs.schedule(
@@ -200,7 +217,7 @@ class JobLoggingTest {
 
       Await.until(() -> !lines("failed and is not retried").isEmpty());
       assertThat(jobs.history("cleanup", 1).get(0).detail())
-          .endsWith("...; caused by java.lang.ArithmeticException: overflow");
+          .endsWith("…; caused by java.lang.ArithmeticException: overflow");
     }
   }
 

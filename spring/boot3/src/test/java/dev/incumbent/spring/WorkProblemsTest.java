@@ -46,9 +46,10 @@ class WorkProblemsTest {
       String error = " failed: IllegalStateException: no broker at amqp://***@mq";
       awaitProblem(a, "Work.relay()" + error + ", name=outbox, problem=failing");
       awaitProblem(a, "Work.serve() for shard 2" + error + ", name=tenants, problem=failing");
-      Await.until(() -> published(a, "outbox").equals("Work.relay()" + error));
+      String stored = error.replace("***@", "");
+      Await.until(() -> published(a, "outbox").equals("Work.relay()" + stored));
       Await.until(
-          () -> published(a, "tenants/member/0").equals("Work.serve() for shard 2" + error));
+          () -> published(a, "tenants/member/0").equals("Work.serve() for shard 2" + stored));
       assertThat(
               a.bean(MeterRegistry.class)
                   .get("incumbent.problems")

@@ -370,7 +370,8 @@ final class PostgresAgentTest extends AgentDatabaseContract {
       String service = service(agent, "ship");
       agent.await(service, "leading");
       agent.post(
-          service + "/leave", "{'stopped':true,'error':'OSError:\\nno postgres://u:Sesame@db/x'}");
+          service + "/leave",
+          "{'stopped':true,'error':'OSError:\\nno postgres://u:Sesame@db/x?key=Sesame'}");
     }
     Await.until(() -> command("show", "ship"), () -> command("show", "ship").contains("FLAPPING"));
     assertThat(command("show", "ship"))
