@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -225,6 +226,43 @@ func TestOnlyLeadMarksALockAndOnlyOnRequest(t *testing.T) {
 	_ = c.Serve(context.Background(), Campaign{}, nil)
 	agent.Close()
 	equal(t, strings.Join(marks, ","), ",true,")
+}
+
+func TestLeadReportsOnlyWorkThatFinishesByItself(t *testing.T) {
+	for isStopped, body := range map[bool]string{
+		false: `{"token":1,"stopped":true,"returned":true}`,
+		true:  `{"stopped":true}`,
+	} {
+		s, isStopped := script(t), isStopped
+		ctx, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		done := make(chan error)
+		go func() {
+			done <- s.Lead(ctx, Campaign{}, func(context.Context, *Leadership) error {
+				if isStopped {
+					cancel()
+				}
+				return nil
+			})
+		}()
+		s.expect("candidacies", grant(1, ""))
+		s.expect("leave "+body, standby)
+		check(t, <-done)
+	}
+}
+
+func TestStoresAnErrorAsTheOtherLanguagesDoAndBeforeItIsShortened(t *testing.T) {
+	stored := func(err error) string { return describeFailure(context.Background(), err, maxJobErrorLength) }
+	table, err := os.ReadFile("../stored-errors.txt")
+	check(t, err)
+	for _, line := range strings.Split(string(table), "\n") {
+		if line != "" && line[0] != '#' {
+			sides := strings.Split(line, " => ")
+			equal(t, stored(errors.New(sides[0])), sides[len(sides)-1])
+		}
+	}
+	long := errors.New("https://pay/" + strings.Repeat("x", 999) + "?sig=Sesame")
+	equal(t, stored(fmt.Errorf("failed: %w", long)), "failed: https://pay")
 }
 
 func TestPingFailsUnlessTheAgentAnswers(t *testing.T) {

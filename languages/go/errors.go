@@ -40,11 +40,11 @@ func describeFailure(work context.Context, err error, limit int) string {
 	if err == nil || work.Err() != nil {
 		return ""
 	}
-	line := firstNonEmpty(firstLine(err), "an error without a message")
+	line := firstNonEmpty(storedLine(err), "an error without a message")
 	shortened := abbreviate(line, limit)
 	var missing []string
 	for _, cause := range rootCauses(err, maxCauseDepth) {
-		if text := firstLine(cause); text != line && !strings.Contains(shortened, text) {
+		if text := storedLine(cause); text != line && !strings.Contains(shortened, text) {
 			missing = append(missing, text)
 		}
 	}
@@ -76,10 +76,11 @@ func rootCauses(err error, depth int) (roots []error) {
 	return roots
 }
 
-func firstLine(err error) string {
+// storedLine returns the first line, without secrets.
+func storedLine(err error) string {
 	text := fmt.Sprint(err) // Sprint survives a panic in Error.
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-	return strings.TrimSpace(line)
+	return redactError(strings.TrimSpace(line))
 }
 
 // abbreviate removes the middle, because the cause is usually at the end.

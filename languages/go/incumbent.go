@@ -32,9 +32,8 @@ type Client struct {
 	// leases end. If your default transport has one, pass a client without it.
 	HTTPClient *http.Client
 
-	// LeadAsLock makes Lead mark its election as a lock, for one-off work such as a migration.
-	// Monitoring then expects no leader, so do not set it for a service that you build on Lead.
-	// Serve ignores it, and so does an agent before 0.12.0.
+	// LeadAsLock makes Lead mark its election as a lock. Monitoring then expects no standby, and no
+	// leader even after a failure. Serve ignores it.
 	LeadAsLock bool
 
 	logQueue *logQueue // of the call of Serve, Schedule or Lead that has this copy

@@ -151,13 +151,14 @@ export class StoppedError extends Error {
  *
  * @param {unknown} error
  * @param {number} [limit] the maximum length
+ * @param {(text: string) => string} [filter] applied to each part before it is shortened
  */
-function describe(error, limit = 500) {
+function describe(error, limit = 500, filter = String) {
   try {
     const text = `${error}` === "[object Object]" ? JSON.stringify(error) : `${error}`;
-    const line = firstLine(text);
+    const line = filter(firstLine(text));
     const shortened = abbreviate(line, limit);
-    const cause = findCause(error);
+    const cause = filter(findCause(error) ?? "");
     if (!cause || shortened.includes(cause.replace(/^\w*error: /i, ""))) return shortened;
     const suffix = ` (${abbreviate(cause, limit * 0.75)})`;
     return abbreviate(line, limit - suffix.length) + suffix;
@@ -708,8 +709,6 @@ const NOT_A_QUERY = /^bound (transaction|beginTransaction|commit|rollback|getCon
 
 /** The connections that have our error listener. @type {WeakSet<object>} */
 const guardedConnections = new WeakSet();
-/** The logs that have the error about postgres.js 3. @type {WeakSet<Log>} */
-const notifiedLogs = new WeakSet();
 
 /**
  * Recognizes a library by the shape of its objects, so that we depend on none. The order matters:
@@ -779,7 +778,7 @@ function prepareForTermination(tx, log) {
   // A pool wraps the same connection in a new promise API at each checkout.
   else if (isMysql2Connection(tx)) listenForErrors(tx.connection ?? tx, log);
   // Drizzle keeps the driver's transaction in its session.
-  else reportPostgresJs3(isDrizzle(tx) ? tx._?.session?.client : tx, log);
+  else rejectPostgresJs3(isDrizzle(tx) ? tx._?.session?.client : tx);
 }
 
 /**
@@ -802,18 +801,15 @@ function listenForErrors(connection, log) {
 }
 
 /**
- * Version 3 cannot be made safe from outside, and rejecting it would stop running programs.
+ * Version 3 cannot be made safe from outside.
  *
  * @param {any} tx
- * @param {Log} log
  */
-function reportPostgresJs3(tx, log) {
-  if (notifiedLogs.has(log) || !isPostgresJs3(tx)) return;
-  notifiedLogs.add(log);
-  log.error(
-    "postgres.js 3 continues a terminated transaction on a new connection, without the fence, " +
-      "so a stale leader's writes can commit and a transactional job can write twice. " +
-      "Version 4 is required: run `npm install postgres@4`.",
+function rejectPostgresJs3(tx) {
+  if (!isPostgresJs3(tx)) return;
+  throw new TypeError(
+    "postgres.js 3 cannot be fenced, because it continues a terminated transaction on a new " +
+      "connection. Version 4 is required: run `npm install postgres@4`.",
   );
 }
 
@@ -1086,6 +1082,36 @@ export class Run extends Leadership {
   }
 }
 
+/** The rest of a word, without the punctuation that follows it. */
+const REST = /(?:[^\s"]*[^\s".,:;)\]}'>`])?/.source;
+/** A password can contain a slash, and a truncated URL may have lost its at sign. */
+const USER = /(?:[\w.%~-]*:[^\s"\d/][^\s"]*@|[^\s"/?#]*[@…])?/.source;
+const HOST = /(?:[\w.,-]|\[[\da-fA-F:]+\]|:\d+\b){0,255}/.source;
+/** Its groups are kept. A URL without a host is a local path; urllib3 omits the host. */
+const URL_PARTS = new RegExp(
+  String.raw`(:///)|(://)${USER}(${HOST})${REST}|(?:(url: /)|\?[\w.%-]+=)${REST}`,
+  "g",
+);
+const FLAG = new RegExp(
+  String.raw`((?:^|[\s'"\[(,])-[\w.-]{0,40}` +
+    String.raw`(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|auth|credentials?)['"]?[=, ]+)` +
+    String.raw`(?:'[^']*'?|"[^"]*"?|\S)${REST}`,
+  "gi",
+);
+/** MySQL's -pSECRET and curl's -u USER:SECRET. */
+const SHORT_FLAG =
+  /(\b(?:mysql|mariadb).{0,200}?[\s'"]-p|[\s'"](?:-u|--user)['",= ]+[\w.@-]*:)[^\s'"]+/g;
+
+/**
+ * Drops each URL's user, path and query, and masks the argument of a secret's flag, before an error
+ * is shortened and stored. It follows StoredErrors.java.
+ *
+ * @param {string} text
+ */
+function redact(text) {
+  return text.replace(URL_PARTS, "$1$2$3$4").replace(FLAG, "$1***").replace(SHORT_FLAG, "$1***");
+}
+
 const MAX_JOB_ERROR_LENGTH = 500;
 const MAX_SERVICE_ERROR_LENGTH = 160; // what an election's history keeps
 
@@ -1145,7 +1171,7 @@ async function supervise({ label, log }, candidacy, leadership, work) {
 function failure(leadership, error) {
   if (leadership.signal.aborted) return {};
   const limit = leadership instanceof Run ? MAX_JOB_ERROR_LENGTH : MAX_SERVICE_ERROR_LENGTH;
-  return { error: describe(error, limit) || "an error without a message" };
+  return { error: describe(error, limit, redact) || "an error without a message" };
 }
 
 /**
@@ -1460,8 +1486,9 @@ export class Agent {
    * nothing of it may still be running. Outages are logged and retried. Throws an AgentError if
    * the campaign is rejected.
    *
-   * For one-off work such as a migration, `asLock` marks the election as a lock. Monitoring then
-   * expects no leader, so do not set it for a service.
+   * If it returns, and was not asked to stop, the work is finished, and monitoring expects no
+   * leader. So use `service` for a service. With `asLock`, monitoring expects no standby, and no
+   * leader after a failure either.
    *
    * @template T
    * @param {Campaign & {asLock?: boolean}} options
@@ -1476,7 +1503,10 @@ export class Agent {
     const connection = { ...this.#connect(`service ${campaign.election}`), headers };
     return leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
       try {
-        return await work(leadership);
+        const result = await work(leadership);
+        const { token } = leadership;
+        if (!leadership.signal.aborted) candidacy.outcome = { returned: true, token };
+        return result;
       } catch (error) {
         candidacy.outcome = failure(leadership, error);
         throw error;

@@ -14,6 +14,7 @@ import json
 import logging
 import math
 import os
+import re
 import signal
 import sys
 import threading
@@ -23,72 +24,16 @@ import urllib.error
 import urllib.parse
 import urllib.request
 import uuid
+import weakref
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from contextlib import ContextDecorator, closing, contextmanager, suppress
 from contextvars import Context, ContextVar, copy_context
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from functools import cache, partial
+from functools import partial
 from http.client import HTTPException
 from typing import Any, Literal, Protocol, TypeVar
-
-
-# _errors.py
-# The exceptions, and the text of an error for the history.
-
-_MAX_ERROR_LENGTH = 500
-_MAX_ERROR_PARTS = 4
-
-
-class AgentError(Exception):
-    """A failed call. `status` is the HTTP status, or 0 if there was no reply."""
-
-    def __init__(self, status: int, message: str) -> None:
-        super().__init__(message)
-        self.status = status
-        self.is_temporary = status in (0, 429) or status >= 500
-
-    def __reduce__(self) -> tuple[object, ...]:
-        return type(self), (self.status, *self.args), vars(self)
-
-
-class StoppedError(Exception):
-    """The work must not continue. Let it propagate, so that your transaction rolls back."""
-
-
-def describe(error: BaseException) -> str:
-    """One line with the error and its causes. The root cause survives the limits on length."""
-    parts: list[str] = []
-    seen: set[int] = set()
-    link: BaseException | None = error
-    while link is not None and id(link) not in seen:
-        seen.add(id(link))
-        name, message = type(link).__name__, _first_line(link)
-        # Django and SQLAlchemy repeat the driver's message.
-        if not (message and parts and parts[-1].endswith(" " + message)):
-            parts.append(f"{name}: {message}" if message else name)
-        link = _cause(link)
-    del parts[_MAX_ERROR_PARTS - 1 : -1]
-    separator = "; caused by "
-    if len(text := separator.join(parts)) <= _MAX_ERROR_LENGTH:
-        return text
-    share = (_MAX_ERROR_LENGTH + len(separator)) // len(parts) - len(separator)
-    return separator.join(part[:share] for part in parts)
-
-
-def _first_line(error: BaseException) -> str:
-    """A driver's further lines quote statements and rows."""
-    with suppress(Exception):  # It can be empty, and its __str__ can fail.
-        return str(error).strip().splitlines()[0]
-    return ""
-
-
-def _cause(error: BaseException) -> BaseException | None:
-    if any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__):
-        return next(iter(getattr(error, "exceptions", ())), None)
-    # Not `__context__`: a handler may have replaced that error because it contains a secret.
-    return error.__cause__
 
 
 # _common.py
@@ -101,6 +46,121 @@ RETRY_SECONDS = 0.25
 HUNG_SECONDS = 5.0
 
 Json = dict[str, Any]
+
+
+# _binds.py
+# Keeps a fenced SQLAlchemy session from writing through a connection that is not fenced.
+#
+# The fence is plain SQL, so a session sends it to its default bind, whichever one its entities use.
+
+FENCE_OPTION = "incumbent_fence"
+
+# The root transactions of sessions and of connections.
+_FENCED: weakref.WeakSet[Any] = weakref.WeakSet()
+_WATCHED_SESSIONS: weakref.WeakSet[Any] = weakref.WeakSet()
+_SESSION_OF: weakref.WeakKeyDictionary[Any, weakref.ref[Any]] = weakref.WeakKeyDictionary()
+
+
+def note_fenced(connection: Any) -> None:
+    if transaction := connection.get_transaction():
+        _FENCED.add(transaction)
+
+
+def watch_session(session: Any) -> None:
+    """The listeners stay, and reject nothing outside a fenced transaction."""
+    if session not in _WATCHED_SESSIONS:
+        _WATCHED_SESSIONS.add(session)
+        listen = sys.modules["sqlalchemy"].event.listen
+        listen(session, "after_begin", _watch_connection)
+        # These find the connections that the session had opened before the fence.
+        listen(session, "do_orm_execute", _before_statement)
+        listen(session, "after_transaction_create", _before_writes)
+        listen(session, "after_transaction_end", _after_writes)
+
+
+def _before_statement(state: Any) -> None:
+    session = state.session
+    if state.execution_options.get(FENCE_OPTION):
+        note_fenced(session.connection(bind_arguments=dict(state.bind_arguments)))
+        _FENCED.add(session.get_transaction())
+    elif _is_write(state.statement) and session.get_transaction() in _FENCED:
+        connection = session.connection(bind_arguments=dict(state.bind_arguments))
+        _watch_connection(session, None, connection)
+
+
+def _before_writes(session: Any, transaction: Any) -> None:
+    """A flush and the `bulk_` methods use a subtransaction, but no event names their binds."""
+    if transaction.parent and not transaction.nested and session.get_transaction() in _FENCED:
+        session.get_bind = partial(_get_watched_bind, session, session.get_bind)
+
+
+def _after_writes(session: Any, _: object) -> None:
+    if getattr(session.get_bind, "func", None) is _get_watched_bind:
+        session.get_bind = session.get_bind.args[1]
+
+
+def _get_watched_bind(session: Any, get_bind: Any, *args: object, **kwargs: object) -> Any:
+    bind = get_bind(*args, **kwargs)
+    _watch_connection(session, None, session.connection(bind_arguments={"bind": bind}))
+    return bind
+
+
+def _watch_connection(session: Any, _: object, connection: Any) -> None:
+    if connection not in _SESSION_OF:
+        sys.modules["sqlalchemy"].event.listen(connection, "before_execute", _reject_unfenced_write)
+    _SESSION_OF[connection] = weakref.ref(session)
+
+
+def _reject_unfenced_write(
+    connection: Any, statement: Any, _many: object, _parameters: object, _options: object
+) -> None:
+    session = _SESSION_OF[connection]()
+    if (
+        _is_write(statement)
+        and session is not None
+        and session.get_transaction() in _FENCED
+        and connection.get_transaction() not in _FENCED
+    ):
+        raise RuntimeError(
+            "This SQLAlchemy session is fenced, but writes through a bind that is not. Also pass "
+            'session.connection(bind_arguments={"mapper": YourModel}) to `fence`, or use another '
+            "session for writes that need no fence."
+        )
+
+
+def _is_write(statement: object) -> bool:
+    """`select().from_statement(…)` has the write as its element."""
+    return any(
+        getattr(it, "is_dml", False) for it in (statement, getattr(statement, "element", None))
+    )
+
+
+# _redact.py
+# Removes secrets from an error before it is shortened and stored. It follows StoredErrors.java.
+
+# The rest of a word, without the punctuation that follows it.
+_REST = r"""(?:[^\s"]*[^\s".,:;)\]}'>`])?"""
+# A password can contain a slash, and a truncated URL may have lost its @.
+_USER = r"""(?:[\w.%~-]*:[^\s"\d/][^\s"]*@|[^\s"/?#]*[@…])?"""
+_HOST = r"(?:[\w.,-]|\[[\da-fA-F:]+\]|:\d+\b){0,255}"
+# Its groups are kept. A URL without a host is a local path; urllib3 omits the host.
+_URL = rf"(:///)|(://){_USER}({_HOST}){_REST}|(?:(url: /)|\?[\w.%-]+=){_REST}"
+_FLAG = (
+    r"""(?i)((?:^|[\s'"\[(,])-[\w.-]{0,40}"""
+    r"""(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|auth|credentials?)['"]?[=, ]+)"""
+    r"""(?:'[^']*'?|"[^"]*"?|\S)""" + _REST
+)
+# MySQL's -pSECRET and curl's -u USER:SECRET.
+_SHORT_FLAG = (
+    r"""(\b(?:mysql|mariadb).{0,200}?[\s'"]-p|[\s'"](?:-u|--user)['",= ]+[\w.@-]*:)[^\s'"]+"""
+)
+
+
+def redact(text: str) -> str:
+    """Drops each URL's user, path and query, and masks the argument of a secret's flag."""
+    for pattern, kept in (_URL, r"\1\2\3\4"), (_FLAG, r"\1***"), (_SHORT_FLAG, r"\1***"):
+        text = re.sub(pattern, kept, text, flags=re.ASCII)
+    return text
 
 
 # _hosts.py
@@ -210,80 +270,6 @@ def stop_on_signal(stop: Callable[[], None]) -> Iterator[Callable[[], None]]:
         yield restore_if_due
     finally:
         restore()
-
-
-# _http.py
-# Calls to the agent.
-
-# The agent is never behind the environment's proxy.
-_OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-_QUIET_SECONDS = 60.0
-# It is outside the versioned API, and its reply is not JSON.
-HEALTH_PATH = "/health"
-
-
-@dataclass(frozen=True)
-class Reply:
-    """The body of a reply, and the monotonic and wall time at which its request was sent."""
-
-    body: Json
-    sent: float
-    sent_wall: float
-
-
-class Http:
-    def __init__(self, url: str, token: str) -> None:
-        if urllib.parse.urlsplit(url).scheme not in ("http", "https"):
-            raise ValueError("The agent's URL is not an HTTP URL. Write it as http://HOST:PORT.")
-        self._url = url.rstrip("/")
-        self._recent_problems: dict[str, tuple[float]] = {}
-        self._headers = {"Content-Type": "application/json"}
-        if token := token.removeprefix("\ufeff").strip():
-            if not token.isprintable():
-                raise ValueError("The agent's token has a control character. Use a single line.")
-            self._headers["Authorization"] = "Bearer " + token
-
-    def is_news(self, problem: str) -> bool:
-        """True once a minute for a problem, of which every service and job may hear.
-
-        It takes no lock, because a forked child could inherit that while it is held.
-        """
-        now = (time.monotonic(),)  # An object that only this call has.
-        for text, (logged,) in self._recent_problems.copy().items():
-            if now[0] - logged >= _QUIET_SECONDS:
-                self._recent_problems.pop(text, None)
-        return self._recent_problems.setdefault(problem, now) is now
-
-    def call(
-        self,
-        path: str,
-        body: object = None,
-        timeout: float = 20,
-        headers: dict[str, str] | None = None,
-    ) -> Reply:
-        is_api = path != HEALTH_PATH
-        url = self._url + ("/v1" if is_api else "") + path
-        data = None if body is None else json.dumps(body).encode()
-        request = urllib.request.Request(url, data, self._headers | (headers or {}))
-        sent, sent_wall = time.monotonic(), time.time()
-        try:
-            try:
-                with _OPENER.open(request, timeout=timeout) as response:
-                    return Reply(json.load(response) if is_api else {}, sent, sent_wall)
-            except urllib.error.HTTPError as error:
-                with error:
-                    message = _message(error.read().decode())
-                if error.code == 401:
-                    message += " (as $INCUMBENT_AGENT_TOKEN, or with Agent(token=...))"
-                raise AgentError(error.code, message) from None
-        except (OSError, HTTPException, ValueError) as error:
-            raise AgentError(0, f"no reply from the agent: {error}") from error
-
-
-def _message(body: str) -> str:
-    with suppress(ValueError, LookupError, TypeError):  # A proxy may have replied.
-        return str(json.loads(body)["error"]["message"])
-    return body.strip()
 
 
 # _log.py
@@ -466,8 +452,9 @@ def _submit(target: Any, statement: str) -> Any:
     """Recognizes a library without importing it. The result of an asynchronous one is awaitable."""
     sqlalchemy = _sqlalchemy_bases(target)
     if sqlalchemy & _SQLALCHEMY_TRANSACTIONS:
-        _check_binds(target)
-        return target.execute(sys.modules["sqlalchemy"].text(statement.replace(":", r"\:")))
+        _guard_binds(target)
+        text = sys.modules["sqlalchemy"].text(statement.replace(":", r"\:"))
+        return target.execute(text.execution_options(**{FENCE_OPTION: True}))
     if sqlalchemy & _SQLALCHEMY_FACTORIES or isinstance(target, type):
         raise _unsupported(target)
     if hasattr(target, "execute"):
@@ -508,31 +495,13 @@ def _is_unexecuted(result: object) -> bool:
     )
 
 
-def _check_binds(target: Any) -> None:
-    """A session sends plain SQL to its default bind, whichever one its entities use."""
+def _guard_binds(target: Any) -> None:
     if _sqlalchemy_bases(target) & {"scoped_session", "async_scoped_session"}:
         target = target()
-    session = getattr(target, "sync_session", target)
-    if "Session" not in _sqlalchemy_bases(session):
-        return
-    binds = getattr(session, "_Session__binds", None) or getattr(session, "binds", None) or {}
-    router = getattr(session.get_bind, "__module__", None) or ""
-    # Flask-SQLAlchemy overrides `get_bind` even for a single database.
-    if is_flask := router.startswith("flask_sqlalchemy"):
-        binds = getattr(getattr(session, "_db", None), "engines", binds)
-    is_routing = not is_flask and router != "sqlalchemy.orm.session"
-    if is_routing or len({session.bind, *binds.values()} - {None}) > 1:
-        _warn_once_about_binds(type(session).__name__)
-
-
-@cache
-def _warn_once_about_binds(session_class: str) -> None:
-    LOG.warning(
-        "incumbent: this SQLAlchemy %s has several binds or its own get_bind, and only its default "
-        "connection is fenced. Pass the connection that writes instead: "
-        'session.connection(bind_arguments={"mapper": YourModel}).',
-        session_class,
-    )
+    if "Session" in _sqlalchemy_bases(session := getattr(target, "sync_session", target)):
+        watch_session(session)
+    elif connection := getattr(target, "sync_connection", target):
+        note_fenced(connection)
 
 
 def _unsupported(target: object) -> TypeError:
@@ -547,6 +516,64 @@ def _unsupported(target: object) -> TypeError:
         f"{what} cannot execute SQL in your transaction. Pass the transaction's connection, "
         "cursor or SQLAlchemy session, or a function that executes one statement in it."
     )
+
+
+# _errors.py
+# The exceptions, and the text of an error for the history.
+
+_MAX_ERROR_LENGTH = 500
+_MAX_ERROR_PARTS = 4
+
+
+class AgentError(Exception):
+    """A failed call. `status` is the HTTP status, or 0 if there was no reply."""
+
+    def __init__(self, status: int, message: str) -> None:
+        super().__init__(message)
+        self.status = status
+        self.is_temporary = status in (0, 429) or status >= 500
+
+    def __reduce__(self) -> tuple[object, ...]:
+        return type(self), (self.status, *self.args), vars(self)
+
+
+class StoppedError(Exception):
+    """The work must not continue. Let it propagate, so that your transaction rolls back."""
+
+
+def describe(error: BaseException, is_stored: bool = False) -> str:
+    """One line with the error and its causes. The root cause survives the limits on length."""
+    parts: list[str] = []
+    seen: set[int] = set()
+    link: BaseException | None = error
+    while link is not None and id(link) not in seen:
+        seen.add(id(link))
+        name, message = type(link).__name__, _first_line(link)
+        message = redact(message) if is_stored else message
+        # Django and SQLAlchemy repeat the driver's message.
+        if not (message and parts and parts[-1].endswith(" " + message)):
+            parts.append(f"{name}: {message}" if message else name)
+        link = _cause(link)
+    del parts[_MAX_ERROR_PARTS - 1 : -1]
+    separator = "; caused by "
+    if len(text := separator.join(parts)) <= _MAX_ERROR_LENGTH:
+        return text
+    share = (_MAX_ERROR_LENGTH + len(separator)) // len(parts) - len(separator)
+    return separator.join(part[:share] for part in parts)
+
+
+def _first_line(error: BaseException) -> str:
+    """A driver's further lines quote statements and rows."""
+    with suppress(Exception):  # It can be empty, and its __str__ can fail.
+        return str(error).strip().splitlines()[0]
+    return ""
+
+
+def _cause(error: BaseException) -> BaseException | None:
+    if any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__):
+        return next(iter(getattr(error, "exceptions", ())), None)
+    # Not `__context__`: a handler may have replaced that error because it contains a secret.
+    return error.__cause__
 
 
 # _django.py
@@ -618,6 +645,80 @@ def _ignoring_errors() -> Iterator[None]:
         yield
     except Exception:  # noqa: BLE001 - the work reports a connection that is still broken
         log(logging.DEBUG, "Django's stale connections were not closed", exc_info=True)
+
+
+# _http.py
+# Calls to the agent.
+
+# The agent is never behind the environment's proxy.
+_OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+_QUIET_SECONDS = 60.0
+# It is outside the versioned API, and its reply is not JSON.
+HEALTH_PATH = "/health"
+
+
+@dataclass(frozen=True)
+class Reply:
+    """The body of a reply, and the monotonic and wall time at which its request was sent."""
+
+    body: Json
+    sent: float
+    sent_wall: float
+
+
+class Http:
+    def __init__(self, url: str, token: str) -> None:
+        if urllib.parse.urlsplit(url).scheme not in ("http", "https"):
+            raise ValueError("The agent's URL is not an HTTP URL. Write it as http://HOST:PORT.")
+        self._url = url.rstrip("/")
+        self._recent_problems: dict[str, tuple[float]] = {}
+        self._headers = {"Content-Type": "application/json"}
+        if token := token.removeprefix("\ufeff").strip():
+            if not token.isprintable():
+                raise ValueError("The agent's token has a control character. Use a single line.")
+            self._headers["Authorization"] = "Bearer " + token
+
+    def is_news(self, problem: str) -> bool:
+        """True once a minute for a problem, of which every service and job may hear.
+
+        It takes no lock, because a forked child could inherit that while it is held.
+        """
+        now = (time.monotonic(),)  # An object that only this call has.
+        for text, (logged,) in self._recent_problems.copy().items():
+            if now[0] - logged >= _QUIET_SECONDS:
+                self._recent_problems.pop(text, None)
+        return self._recent_problems.setdefault(problem, now) is now
+
+    def call(
+        self,
+        path: str,
+        body: object = None,
+        timeout: float = 20,
+        headers: dict[str, str] | None = None,
+    ) -> Reply:
+        is_api = path != HEALTH_PATH
+        url = self._url + ("/v1" if is_api else "") + path
+        data = None if body is None else json.dumps(body).encode()
+        request = urllib.request.Request(url, data, self._headers | (headers or {}))
+        sent, sent_wall = time.monotonic(), time.time()
+        try:
+            try:
+                with _OPENER.open(request, timeout=timeout) as response:
+                    return Reply(json.load(response) if is_api else {}, sent, sent_wall)
+            except urllib.error.HTTPError as error:
+                with error:
+                    message = _message(error.read().decode())
+                if error.code == 401:
+                    message += " (as $INCUMBENT_AGENT_TOKEN, or with Agent(token=...))"
+                raise AgentError(error.code, message) from None
+        except (OSError, HTTPException, ValueError) as error:
+            raise AgentError(0, f"no reply from the agent: {error}") from error
+
+
+def _message(body: str) -> str:
+    with suppress(ValueError, LookupError, TypeError):  # A proxy may have replied.
+        return str(json.loads(body)["error"]["message"])
+    return body.strip()
 
 
 # _leadership.py
@@ -715,6 +816,9 @@ class Leadership:
         autocommit mode. The transaction can then only roll back. Raises TypeError for any other
         kind of `cursor`.
 
+        A session is fenced on its default bind. Until its transaction ends, a flush or a write
+        through another bind raises RuntimeError, unless you fence that connection too.
+
         Above READ COMMITTED, it fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
         """
         execute(cursor, self._statements("fence", name), self._find_sql(name))
@@ -807,6 +911,47 @@ class Run(Leadership):
 # _asyncio.py
 # Runs `async def` functions on an event loop, for the supervisor's threads.
 
+_STALL_SECONDS = 60.0
+_STALL_FRAMES = 5
+_STALLED = "The event loop has not answered for a minute. See the application's log."
+
+
+class LoopProbe:
+    """Detects a hung event loop, whose work keeps leading because nothing can stop it."""
+
+    def __init__(self, loop: asyncio.AbstractEventLoop, label: str) -> None:
+        self._loop = loop
+        self._label = label
+        self._asked: float | None = None  # None once the loop has answered.
+        self._thread = 0  # The loop's, once it has answered.
+        self._is_logged = False
+
+    def find_stall(self) -> str:
+        """Returns the problem, if any, and logs its start and its end. Call it regularly."""
+        if (asked := self._asked) is None:
+            self._asked = time.monotonic()
+            with suppress(RuntimeError):  # The loop is closed.
+                self._loop.call_soon_threadsafe(self._answer)
+        is_stalled = asked is not None and time.monotonic() - asked >= _STALL_SECONDS
+        if is_stalled and not self._is_logged:
+            frame = sys._current_frames().get(self._thread)
+            log(
+                logging.ERROR,
+                "the event loop of the %s has not answered for a minute, and no standby can take "
+                "over. Move blocking code to a plain `def` or a thread, or restart this process.%s",
+                self._label,
+                "\n" + "".join(traceback.format_stack(frame, _STALL_FRAMES)) if frame else "",
+            )
+        elif self._is_logged and not is_stalled:
+            log(logging.WARNING, "the event loop of the %s answers again", self._label)
+        self._is_logged = is_stalled
+        return _STALLED if is_stalled else ""
+
+    def _answer(self) -> None:
+        self._thread = threading.get_ident()
+        self._asked = None
+
+
 async def drive(
     work: Awaitable[object],
     leadership: Leadership,
@@ -891,6 +1036,7 @@ class Candidacy:
     ) -> None:
         # What to report about the newest grant. A worker may not even have seen it.
         self.outcome: Json = {"declined": True} if "job" in request else {}
+        self.stall = ""  # Why the work makes no progress. The heartbeats report it.
         self._http = http
         self._request = request | {"requestId": uuid.uuid4().hex}
         self._headers = {"Incumbent-Lock": "true"} if as_lock else {}
@@ -985,7 +1131,8 @@ class Candidacy:
                 query = f"?while={state}&waitMillis={min(int(left * 1000 / 3), 10000)}"
                 try:
                     if self._path:
-                        reply = self._http.call(self._path + query, timeout=left * 0.75)
+                        headers = {"Incumbent-Stalled": self.stall} if self.stall else {}
+                        reply = self._http.call(self._path + query, None, left * 0.75, headers)
                     else:
                         reply = self._register()
                     state = reply.body["state"]
@@ -1051,7 +1198,7 @@ class Candidacy:
 
 def failure(leadership: Leadership, error: BaseException) -> Json:
     """Work that was asked to stop is interrupted, and has not failed."""
-    return {} if leadership.should_stop() else {"error": describe(error)}
+    return {} if leadership.should_stop() else {"error": describe(error, is_stored=True)}
 
 
 # _fakes.py
@@ -1335,7 +1482,7 @@ class Supervisor:
                 if not leadership.should_stop():
                     ended = self._start_threads(task, candidacy, leadership)
                     candidacy.outcome = {}
-                    candidacy.outcome = self._work(task, leadership, ended)
+                    candidacy.outcome = self._work(task, candidacy, leadership, ended)
                 candidacy.log_lost_lease(task.label, leadership)
                 if not isinstance(leadership, Run):
                     return not leadership.should_stop(), time.monotonic() - began
@@ -1381,10 +1528,12 @@ class Supervisor:
             raise
         return ended
 
-    def _work(self, task: Task, leadership: Leadership, ended: threading.Event) -> Json:
+    def _work(
+        self, task: Task, candidacy: Candidacy, leadership: Leadership, ended: threading.Event
+    ) -> Json:
         try:
             if inspect.isawaitable(result := task.work(leadership)):
-                self._await(result, leadership, task.cancel_after)
+                self._await(task, candidacy, leadership, result)
             elif inspect.isgenerator(result) or inspect.isasyncgen(result):
                 raise TypeError("The function returned a generator, which has not run.")
             if not isinstance(leadership, Run):
@@ -1460,16 +1609,22 @@ class Supervisor:
             self._changed.notify_all()
             return self._loop
 
-    def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
+    def _await(
+        self, task: Task, candidacy: Candidacy, leadership: Leadership, work: Awaitable[object]
+    ) -> None:
         loop = self._require_loop()
         if not loop.is_closed():
             done = threading.Event()
             with fresh_async_connections(loop):
-                call = drive(work, leadership, cancel_after, partial(self._may_finish, leadership))
+                may_finish = partial(self._may_finish, leadership)
+                probe = LoopProbe(loop, task.label)
+                probe.find_stall()  # Before the work, which may block at once.
+                call = drive(work, leadership, task.cancel_after, may_finish)
                 future = asyncio.run_coroutine_threadsafe(call, loop)
                 future.add_done_callback(lambda _: done.set())
                 while not done.wait(RETRY_SECONDS) and not loop.is_closed():
-                    pass
+                    candidacy.stall = probe.find_stall()
+                candidacy.stall = ""
             if future.done():
                 if error := future.result():
                     raise error
@@ -1555,6 +1710,7 @@ class Agent:
         and retries. It registers again with an agent that has restarted.
 
         A thread sends the heartbeats, so a function or an event loop that hangs keeps leading.
+        After a minute, a hung loop is logged as an error, and the agent reports it as a problem.
 
         With `prefer_after`, it takes over from a leader of lower priority once it has campaigned
         for that many seconds, and has seen that leader for `prefer_interval` (by default 300).
@@ -1683,8 +1839,9 @@ class Agent:
 
         Outages are logged and retried. Raises AgentError if the campaign is rejected.
 
-        For one-off work such as a migration, `as_lock` marks the election as a lock. Monitoring
-        then expects no leader, so do not set it for a service.
+        If the block ends normally, and was not asked to stop, the work is finished, and monitoring
+        expects no leader. So use `service` for a service. With `as_lock`, monitoring expects no
+        standby, and no leader after a failure either.
         """
         campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
         campaign.update(_preference(prefer_after, prefer_interval))
@@ -1696,6 +1853,8 @@ class Agent:
                 if (leadership := candidacy.await_grant()) and not leadership.should_stop():
                     try:
                         yield leadership
+                        if not leadership.should_stop():
+                            candidacy.outcome = {"returned": True, "token": leadership.token}
                     except Exception as error:
                         candidacy.outcome = failure(leadership, error)
                         raise

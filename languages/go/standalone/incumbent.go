@@ -21,6 +21,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"regexp"
 	"runtime/debug"
 	"strings"
 	"sync"
@@ -59,14 +60,15 @@ type Work func(ctx context.Context, leadership *Leadership) error
 
 // Lead waits to be elected, runs work once, and returns its result. Outages are logged and
 // retried. It returns an *Error if the campaign is rejected, and ctx.Err() if ctx ends first.
-// To keep campaigning after a hand-over or an error, use Serve. For one-off work, set
-// [Client.LeadAsLock], or monitoring reports the missing leader afterwards.
+//
+// If work returns nil before its context has ended, it is finished, and monitoring expects no
+// leader. So use Serve for a service, which also campaigns again after a hand-over or an error.
 func (c Client) Lead(ctx context.Context, campaign Campaign, work Work) error {
 	c.logQueue = &logQueue{logger: c.logger()}
 	defer c.logQueue.flush()
 	c.warnOfBareDurations(campaign)
 	for ctx.Err() == nil {
-		if led, err := c.campaign(ctx, campaign, c.LeadAsLock, work); led || err != nil {
+		if led, err := c.campaign(ctx, campaign, true, work); led || err != nil {
 			return err
 		}
 		sleepUnlessDone(ctx, retryDelay)
@@ -80,13 +82,13 @@ func (c Client) warnOfBareDurations(campaign Campaign) {
 }
 
 // campaign registers once, and runs work if that candidacy is elected.
-func (c Client) campaign(ctx context.Context, campaign Campaign, isLock bool, work Work) (led bool, err error) {
+func (c Client) campaign(ctx context.Context, campaign Campaign, isOneOff bool, work Work) (led bool, err error) {
 	request := campaignRequest{
 		Campaign:             campaign,
 		Announce:             true,
 		PreferAfterMillis:    campaign.PreferAfter.Milliseconds(),
 		PreferIntervalMillis: campaign.PreferInterval.Milliseconds(),
-		isLock:               isLock,
+		isLock:               isOneOff && c.LeadAsLock,
 	}
 	if request.RequestID, err = newRequestID(); err != nil {
 		return false, err
@@ -101,13 +103,17 @@ func (c Client) campaign(ctx context.Context, campaign Campaign, isLock bool, wo
 	if r, err = candidacy.awaitGrant(ctx, r, 0); err != nil || r.left() == 0 {
 		return false, err
 	}
-	ctx, lease := candidacy.hold(ctx, r, func() {}, nil)
+	leading, lease := candidacy.hold(ctx, r, func() {}, nil)
 	defer lease.end()
-	if ctx.Err() != nil {
+	if leading.Err() != nil {
 		return false, nil
 	}
-	err = work(ctx, lease.leadership)
-	result.Error = describeFailure(ctx, err, maxServiceErrorLength)
+	err = work(leading, lease.leadership)
+	result.Error = describeFailure(leading, err, maxServiceErrorLength)
+	// The work may have watched ctx, which ends first.
+	if isOneOff && err == nil && ctx.Err() == nil && leading.Err() == nil {
+		result = outcome{Token: r.Token, Returned: true}
+	}
 	return true, err
 }
 
@@ -306,11 +312,11 @@ func describeFailure(work context.Context, err error, limit int) string {
 	if err == nil || work.Err() != nil {
 		return ""
 	}
-	line := firstNonEmpty(firstLine(err), "an error without a message")
+	line := firstNonEmpty(storedLine(err), "an error without a message")
 	shortened := abbreviate(line, limit)
 	var missing []string
 	for _, cause := range rootCauses(err, maxCauseDepth) {
-		if text := firstLine(cause); text != line && !strings.Contains(shortened, text) {
+		if text := storedLine(cause); text != line && !strings.Contains(shortened, text) {
 			missing = append(missing, text)
 		}
 	}
@@ -342,10 +348,11 @@ func rootCauses(err error, depth int) (roots []error) {
 	return roots
 }
 
-func firstLine(err error) string {
+// storedLine returns the first line, without secrets.
+func storedLine(err error) string {
 	text := fmt.Sprint(err) // Sprint survives a panic in Error.
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-	return strings.TrimSpace(line)
+	return redactError(strings.TrimSpace(line))
 }
 
 // abbreviate removes the middle, because the cause is usually at the end.
@@ -711,9 +718,8 @@ type Client struct {
 	// leases end. If your default transport has one, pass a client without it.
 	HTTPClient *http.Client
 
-	// LeadAsLock makes Lead mark its election as a lock, for one-off work such as a migration.
-	// Monitoring then expects no leader, so do not set it for a service that you build on Lead.
-	// Serve ignores it, and so does an agent before 0.12.0.
+	// LeadAsLock makes Lead mark its election as a lock. Monitoring then expects no standby, and no
+	// leader even after a failure. Serve ignores it.
 	LeadAsLock bool
 
 	logQueue *logQueue // of the call of Serve, Schedule or Lead that has this copy
@@ -1220,6 +1226,34 @@ type standardLogger struct{}
 
 func (standardLogger) Warn(message string, _ ...any)  { log.Print(message) }
 func (standardLogger) Error(message string, _ ...any) { log.Print(message) }
+
+const (
+	// The rest of a word, without the punctuation that follows it.
+	restOfWord = `(?:[^\s"]*[^\s".,:;)\]}'>\x60])?`
+	// A password can contain a slash, and a truncated URL may have lost its @.
+	urlUser = `(?:[\w.%~-]*:[^\s"\d/][^\s"]*@|[^\s"/?#]*[@…])?`
+	urlHost = `(?:[\w.,-]|\[[\da-fA-F:]+\]|:\d+\b){0,255}`
+)
+
+var (
+	// Its groups are kept. A URL without a host is a local path; urllib3 omits the host.
+	urlParts = regexp.MustCompile(`(:///)|(://)` + urlUser + `(` + urlHost + `)` + restOfWord +
+		`|(?:(url: /)|\?[\w.%-]+=)` + restOfWord)
+	secretFlag = regexp.MustCompile(`(?i)((?:^|[\s'"\[(,])-[\w.-]{0,40}` +
+		`(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|auth|credentials?)['"]?[=, ]+)` +
+		`(?:'[^']*'?|"[^"]*"?|\S)` + restOfWord)
+	// MySQL's -pSECRET and curl's -u USER:SECRET.
+	shortSecretFlag = regexp.MustCompile(
+		`(\b(?:mysql|mariadb).{0,200}?[\s'"]-p|[\s'"](?:-u|--user)['",= ]+[\w.@-]*:)[^\s'"]+`)
+)
+
+// redactError drops each URL's user, path and query, and masks the argument of a secret's flag,
+// before an error is shortened and stored. It follows StoredErrors.java.
+func redactError(text string) string {
+	text = urlParts.ReplaceAllString(text, "$1$2$3$4")
+	text = secretFlag.ReplaceAllString(text, "$1***")
+	return shortSecretFlag.ReplaceAllString(text, "$1***")
+}
 
 const (
 	minBackoff = time.Second

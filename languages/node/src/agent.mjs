@@ -142,8 +142,9 @@ export class Agent {
    * nothing of it may still be running. Outages are logged and retried. Throws an AgentError if
    * the campaign is rejected.
    *
-   * For one-off work such as a migration, `asLock` marks the election as a lock. Monitoring then
-   * expects no leader, so do not set it for a service.
+   * If it returns, and was not asked to stop, the work is finished, and monitoring expects no
+   * leader. So use `service` for a service. With `asLock`, monitoring expects no standby, and no
+   * leader after a failure either.
    *
    * @template T
    * @param {Campaign & {asLock?: boolean}} options
@@ -158,7 +159,10 @@ export class Agent {
     const connection = { ...this.#connect(`service ${campaign.election}`), headers };
     return leadOnce(connection, campaign, signal, async (leadership, candidacy) => {
       try {
-        return await work(leadership);
+        const result = await work(leadership);
+        const { token } = leadership;
+        if (!leadership.signal.aborted) candidacy.outcome = { returned: true, token };
+        return result;
       } catch (error) {
         candidacy.outcome = failure(leadership, error);
         throw error;

@@ -28,13 +28,14 @@ export class StoppedError extends Error {
  *
  * @param {unknown} error
  * @param {number} [limit] the maximum length
+ * @param {(text: string) => string} [filter] applied to each part before it is shortened
  */
-export function describe(error, limit = 500) {
+export function describe(error, limit = 500, filter = String) {
   try {
     const text = `${error}` === "[object Object]" ? JSON.stringify(error) : `${error}`;
-    const line = firstLine(text);
+    const line = filter(firstLine(text));
     const shortened = abbreviate(line, limit);
-    const cause = findCause(error);
+    const cause = filter(findCause(error) ?? "");
     if (!cause || shortened.includes(cause.replace(/^\w*error: /i, ""))) return shortened;
     const suffix = ` (${abbreviate(cause, limit * 0.75)})`;
     return abbreviate(line, limit - suffix.length) + suffix;

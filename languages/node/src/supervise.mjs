@@ -1,5 +1,6 @@
 import { describe } from "./errors.mjs";
 import { Run, completed, uncompleted } from "./leadership.mjs";
+import { redact } from "./redact.mjs";
 import { HUNG_MILLIS, sleep } from "./time.mjs";
 
 /** @import { Candidacy, Connection } from "./candidacy.mjs" */
@@ -65,5 +66,5 @@ export async function supervise({ label, log }, candidacy, leadership, work) {
 export function failure(leadership, error) {
   if (leadership.signal.aborted) return {};
   const limit = leadership instanceof Run ? MAX_JOB_ERROR_LENGTH : MAX_SERVICE_ERROR_LENGTH;
-  return { error: describe(error, limit) || "an error without a message" };
+  return { error: describe(error, limit, redact) || "an error without a message" };
 }

@@ -10,8 +10,6 @@ const NOT_A_QUERY = /^bound (transaction|beginTransaction|commit|rollback|getCon
 
 /** The connections that have our error listener. @type {WeakSet<object>} */
 const guardedConnections = new WeakSet();
-/** The logs that have the error about postgres.js 3. @type {WeakSet<Log>} */
-const notifiedLogs = new WeakSet();
 
 /**
  * Recognizes a library by the shape of its objects, so that we depend on none. The order matters:
@@ -81,7 +79,7 @@ export function prepareForTermination(tx, log) {
   // A pool wraps the same connection in a new promise API at each checkout.
   else if (isMysql2Connection(tx)) listenForErrors(tx.connection ?? tx, log);
   // Drizzle keeps the driver's transaction in its session.
-  else reportPostgresJs3(isDrizzle(tx) ? tx._?.session?.client : tx, log);
+  else rejectPostgresJs3(isDrizzle(tx) ? tx._?.session?.client : tx);
 }
 
 /**
@@ -104,18 +102,15 @@ function listenForErrors(connection, log) {
 }
 
 /**
- * Version 3 cannot be made safe from outside, and rejecting it would stop running programs.
+ * Version 3 cannot be made safe from outside.
  *
  * @param {any} tx
- * @param {Log} log
  */
-function reportPostgresJs3(tx, log) {
-  if (notifiedLogs.has(log) || !isPostgresJs3(tx)) return;
-  notifiedLogs.add(log);
-  log.error(
-    "postgres.js 3 continues a terminated transaction on a new connection, without the fence, " +
-      "so a stale leader's writes can commit and a transactional job can write twice. " +
-      "Version 4 is required: run `npm install postgres@4`.",
+function rejectPostgresJs3(tx) {
+  if (!isPostgresJs3(tx)) return;
+  throw new TypeError(
+    "postgres.js 3 cannot be fenced, because it continues a terminated transaction on a new " +
+      "connection. Version 4 is required: run `npm install postgres@4`.",
   );
 }
 

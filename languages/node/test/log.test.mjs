@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import http from "node:http";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { FakeLeadership } from "../src/fakes.mjs";
+import { failure } from "../src/supervise.mjs";
 import { describe } from "../src/errors.mjs";
 import { Log } from "../src/log.mjs";
 import { grant, script, skipSleeps, STANDBY } from "./script.mjs";
@@ -206,6 +209,29 @@ test("lead marks a lock only on request, and not in the body", async (t) => {
     await rejected;
   }
   assert.deepEqual(marks, [undefined, "true"]);
+});
+
+test("lead reports only work that finishes by itself", async (t) => {
+  const { agent, expect } = await script(t);
+  for (const isStopped of [false, true]) {
+    const stop = new AbortController();
+    const led = agent.lead({ election: "e" }, async () => isStopped && stop.abort(), stop.signal);
+    await expect("candidacies", grant(1));
+    await expect("leave", {}, { stopped: true, ...(isStopped || { returned: true, token: 1 }) });
+    await led;
+  }
+});
+
+test("an error is stored as in the other languages, and before it is shortened", () => {
+  const stored = (error) => failure(new FakeLeadership(), error).error;
+  const table = readFileSync(new URL("../../stored-errors.txt", import.meta.url), "utf8");
+  for (const line of table.match(/^[^#\n].*/gm)) {
+    const sides = line.split(" => ");
+    assert.equal(stored(sides[0]), sides.at(-1));
+  }
+  const cause = new Error(`https://pay/${"x".repeat(999)}?sig=Sesame`);
+  assert.equal(stored(new Error("failed", { cause })), "Error: failed (Error: https://pay)");
+  assert.match(describe(cause), /Sesame/);
 });
 
 test("ping throws unless the agent answers", async (t) => {

@@ -43,6 +43,7 @@ class Handler(BaseHTTPRequestHandler):
             self.end_headers()
             self.wfile.write(b"this process is running")
             return
+        self.server.stalls.put(self.headers["Incumbent-Stalled"])
         self.reply(self.server.polls[self.path.split("/")[3].split("?")[0]].get())
 
     def do_POST(self) -> None:
@@ -73,6 +74,7 @@ class ScriptedAgent(ThreadingHTTPServer):
         self.replies: dict[str, list[Any]] = {}
         self.polls: dict[str, queue.Queue[object]] = {}
         self.lock_marks: list[str | None] = []
+        self.stalls: queue.Queue[str | None] = queue.Queue()  # One for each poll.
         self.posts: queue.Queue[tuple[str, Any]] = queue.Queue()
         threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
 

@@ -4,6 +4,7 @@ import builtins
 import ctypes
 import threading
 import unittest
+from pathlib import Path
 from unittest import mock
 
 from scripted import PATIENCE, STANDBY, AgentCase, internals, leading
@@ -118,6 +119,48 @@ class MonitoringTest(AgentCase):
         with self.agent.lead("e"), self.agent.lead("e", as_lock=True):
             self.assertEqual(self.server.lock_marks, [None, "true"])
 
+    def test_lead_reports_only_a_block_that_finishes_by_itself(self) -> None:
+        self.elect(leading(), leading(), leading())
+        with self.agent.lead("e"):
+            self.server.expect("candidacies")
+        self.assertEqual(
+            self.server.expect("leave"), {"stopped": True, "token": 1, "returned": True}
+        )
+        with self.agent.lead("e") as leadership:
+            self.server.expect("candidacies")
+            self.server.answer(leading(state="stopping"))
+            leadership.should_stop(PATIENCE)
+        self.assertEqual(self.server.expect("leave"), {"stopped": True})
+        with self.assertRaises(SystemExit), self.agent.lead("e"):
+            self.server.expect("candidacies")
+            raise SystemExit(0)
+        self.assertEqual(self.server.expect("leave"), {"stopped": True})
+
+    def test_reports_a_hung_event_loop_until_it_answers(self) -> None:
+        released = threading.Event()
+        self.addCleanup(released.set)
+
+        async def hang(run: Run) -> None:
+            released.wait(PATIENCE)
+            await run.ashould_stop(PATIENCE)
+
+        def await_heartbeat(is_stalled: bool) -> None:
+            for _ in range(1000):
+                if bool(self.server.stalls.get(timeout=PATIENCE)) == is_stalled:
+                    return
+                self.server.answer(leading())
+            self.fail(f"No heartbeat has {is_stalled=}.")
+
+        with mock.patch.object(internals("_asyncio"), "_STALL_SECONDS", 2):
+            self.start(hang)
+            self.server.answer(leading())
+            self.assertRegex(self.await_log("loop of the job j"), "(?s)not answered.*in hang")
+            await_heartbeat(is_stalled=True)
+            released.set()
+            self.assertIn("answers again", self.await_log("loop of the job j"))
+            self.server.answer(leading())
+            await_heartbeat(is_stalled=False)
+
     def test_ping_raises_unless_the_agent_answers(self) -> None:
         self.agent.ping()
         self.server.shutdown()
@@ -138,6 +181,21 @@ class CauseTest(AgentCase):
         self.start(work)
         self.server.answer(leading())
         return str(self.server.expect("stopped")["error"])
+
+    def test_stores_what_the_other_languages_store(self) -> None:
+        table = Path(__file__).parents[2].joinpath("stored-errors.txt").read_text("utf-8")
+        for line in table.splitlines():
+            if line and not line.startswith("#"):
+                sides = line.split(" => ")
+                stored = internals("_errors").describe(OSError(sides[0]), is_stored=True)
+                self.assertEqual(stored, "OSError: " + sides[-1])
+
+    def test_logs_a_url_and_reports_only_its_host(self) -> None:
+        error = caused(ValueError("no invoice"), OSError("https://pay/v1?sig=Sesame"))
+        self.assertEqual(
+            self.report(error), "ValueError: no invoice; caused by OSError: https://pay"
+        )
+        self.assertIn("sig=Sesame", self.await_log("the job j failed"))
 
     def test_keeps_the_first_line_of_each_cause(self) -> None:
         cause = OSError("\nrefused\nrow")

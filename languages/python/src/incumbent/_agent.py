@@ -95,6 +95,7 @@ class Agent:
         and retries. It registers again with an agent that has restarted.
 
         A thread sends the heartbeats, so a function or an event loop that hangs keeps leading.
+        After a minute, a hung loop is logged as an error, and the agent reports it as a problem.
 
         With `prefer_after`, it takes over from a leader of lower priority once it has campaigned
         for that many seconds, and has seen that leader for `prefer_interval` (by default 300).
@@ -223,8 +224,9 @@ class Agent:
 
         Outages are logged and retried. Raises AgentError if the campaign is rejected.
 
-        For one-off work such as a migration, `as_lock` marks the election as a lock. Monitoring
-        then expects no leader, so do not set it for a service.
+        If the block ends normally, and was not asked to stop, the work is finished, and monitoring
+        expects no leader. So use `service` for a service. With `as_lock`, monitoring expects no
+        standby, and no leader after a failure either.
         """
         campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
         campaign.update(_preference(prefer_after, prefer_interval))
@@ -236,6 +238,8 @@ class Agent:
                 if (leadership := candidacy.await_grant()) and not leadership.should_stop():
                     try:
                         yield leadership
+                        if not leadership.should_stop():
+                            candidacy.outcome = {"returned": True, "token": leadership.token}
                     except Exception as error:
                         candidacy.outcome = failure(leadership, error)
                         raise

@@ -4,15 +4,59 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import logging
 import math
+import sys
 import threading
 import time
+import traceback
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
 from ._common import RETRY_SECONDS
 from ._errors import StoppedError
 from ._leadership import Leadership
+from ._log import log
+
+_STALL_SECONDS = 60.0
+_STALL_FRAMES = 5
+_STALLED = "The event loop has not answered for a minute. See the application's log."
+
+
+class LoopProbe:
+    """Detects a hung event loop, whose work keeps leading because nothing can stop it."""
+
+    def __init__(self, loop: asyncio.AbstractEventLoop, label: str) -> None:
+        self._loop = loop
+        self._label = label
+        self._asked: float | None = None  # None once the loop has answered.
+        self._thread = 0  # The loop's, once it has answered.
+        self._is_logged = False
+
+    def find_stall(self) -> str:
+        """Returns the problem, if any, and logs its start and its end. Call it regularly."""
+        if (asked := self._asked) is None:
+            self._asked = time.monotonic()
+            with suppress(RuntimeError):  # The loop is closed.
+                self._loop.call_soon_threadsafe(self._answer)
+        is_stalled = asked is not None and time.monotonic() - asked >= _STALL_SECONDS
+        if is_stalled and not self._is_logged:
+            frame = sys._current_frames().get(self._thread)
+            log(
+                logging.ERROR,
+                "the event loop of the %s has not answered for a minute, and no standby can take "
+                "over. Move blocking code to a plain `def` or a thread, or restart this process.%s",
+                self._label,
+                "\n" + "".join(traceback.format_stack(frame, _STALL_FRAMES)) if frame else "",
+            )
+        elif self._is_logged and not is_stalled:
+            log(logging.WARNING, "the event loop of the %s answers again", self._label)
+        self._is_logged = is_stalled
+        return _STALLED if is_stalled else ""
+
+    def _answer(self) -> None:
+        self._thread = threading.get_ident()
+        self._asked = None
 
 
 async def drive(

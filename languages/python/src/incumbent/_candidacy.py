@@ -39,6 +39,7 @@ class Candidacy:
     ) -> None:
         # What to report about the newest grant. A worker may not even have seen it.
         self.outcome: Json = {"declined": True} if "job" in request else {}
+        self.stall = ""  # Why the work makes no progress. The heartbeats report it.
         self._http = http
         self._request = request | {"requestId": uuid.uuid4().hex}
         self._headers = {"Incumbent-Lock": "true"} if as_lock else {}
@@ -133,7 +134,8 @@ class Candidacy:
                 query = f"?while={state}&waitMillis={min(int(left * 1000 / 3), 10000)}"
                 try:
                     if self._path:
-                        reply = self._http.call(self._path + query, timeout=left * 0.75)
+                        headers = {"Incumbent-Stalled": self.stall} if self.stall else {}
+                        reply = self._http.call(self._path + query, None, left * 0.75, headers)
                     else:
                         reply = self._register()
                     state = reply.body["state"]
@@ -199,4 +201,4 @@ class Candidacy:
 
 def failure(leadership: Leadership, error: BaseException) -> Json:
     """Work that was asked to stop is interrupted, and has not failed."""
-    return {} if leadership.should_stop() else {"error": describe(error)}
+    return {} if leadership.should_stop() else {"error": describe(error, is_stored=True)}

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from ._redact import redact
+
 _MAX_ERROR_LENGTH = 500
 _MAX_ERROR_PARTS = 4
 
@@ -24,7 +26,7 @@ class StoppedError(Exception):
     """The work must not continue. Let it propagate, so that your transaction rolls back."""
 
 
-def describe(error: BaseException) -> str:
+def describe(error: BaseException, is_stored: bool = False) -> str:
     """One line with the error and its causes. The root cause survives the limits on length."""
     parts: list[str] = []
     seen: set[int] = set()
@@ -32,6 +34,7 @@ def describe(error: BaseException) -> str:
     while link is not None and id(link) not in seen:
         seen.add(id(link))
         name, message = type(link).__name__, _first_line(link)
+        message = redact(message) if is_stored else message
         # Django and SQLAlchemy repeat the driver's message.
         if not (message and parts and parts[-1].endswith(" " + message)):
             parts.append(f"{name}: {message}" if message else name)

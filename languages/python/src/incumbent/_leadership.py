@@ -107,6 +107,9 @@ class Leadership:
         autocommit mode. The transaction can then only roll back. Raises TypeError for any other
         kind of `cursor`.
 
+        A session is fenced on its default bind. Until its transaction ends, a flush or a write
+        through another bind raises RuntimeError, unless you fence that connection too.
+
         Above READ COMMITTED, it fixes PostgreSQL's snapshot, so lock tables only at READ COMMITTED.
         """
         execute(cursor, self._statements("fence", name), self._find_sql(name))

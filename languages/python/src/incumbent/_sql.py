@@ -6,10 +6,10 @@ import inspect
 import sys
 from collections.abc import Callable, Iterable
 from contextlib import ContextDecorator, closing, suppress
-from functools import cache
 from typing import Any, Protocol
 
-from ._common import LOG, Json
+from ._binds import FENCE_OPTION, note_fenced, watch_session
+from ._common import Json
 
 _SQLALCHEMY_TRANSACTIONS = {
     "Connection",
@@ -87,8 +87,9 @@ def _submit(target: Any, statement: str) -> Any:
     """Recognizes a library without importing it. The result of an asynchronous one is awaitable."""
     sqlalchemy = _sqlalchemy_bases(target)
     if sqlalchemy & _SQLALCHEMY_TRANSACTIONS:
-        _check_binds(target)
-        return target.execute(sys.modules["sqlalchemy"].text(statement.replace(":", r"\:")))
+        _guard_binds(target)
+        text = sys.modules["sqlalchemy"].text(statement.replace(":", r"\:"))
+        return target.execute(text.execution_options(**{FENCE_OPTION: True}))
     if sqlalchemy & _SQLALCHEMY_FACTORIES or isinstance(target, type):
         raise _unsupported(target)
     if hasattr(target, "execute"):
@@ -129,31 +130,13 @@ def _is_unexecuted(result: object) -> bool:
     )
 
 
-def _check_binds(target: Any) -> None:
-    """A session sends plain SQL to its default bind, whichever one its entities use."""
+def _guard_binds(target: Any) -> None:
     if _sqlalchemy_bases(target) & {"scoped_session", "async_scoped_session"}:
         target = target()
-    session = getattr(target, "sync_session", target)
-    if "Session" not in _sqlalchemy_bases(session):
-        return
-    binds = getattr(session, "_Session__binds", None) or getattr(session, "binds", None) or {}
-    router = getattr(session.get_bind, "__module__", None) or ""
-    # Flask-SQLAlchemy overrides `get_bind` even for a single database.
-    if is_flask := router.startswith("flask_sqlalchemy"):
-        binds = getattr(getattr(session, "_db", None), "engines", binds)
-    is_routing = not is_flask and router != "sqlalchemy.orm.session"
-    if is_routing or len({session.bind, *binds.values()} - {None}) > 1:
-        _warn_once_about_binds(type(session).__name__)
-
-
-@cache
-def _warn_once_about_binds(session_class: str) -> None:
-    LOG.warning(
-        "incumbent: this SQLAlchemy %s has several binds or its own get_bind, and only its default "
-        "connection is fenced. Pass the connection that writes instead: "
-        'session.connection(bind_arguments={"mapper": YourModel}).',
-        session_class,
-    )
+    if "Session" in _sqlalchemy_bases(session := getattr(target, "sync_session", target)):
+        watch_session(session)
+    elif connection := getattr(target, "sync_connection", target):
+        note_fenced(connection)
 
 
 def _unsupported(target: object) -> TypeError:

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from ._asyncio import drive, running_loop, start_loop
+from ._asyncio import LoopProbe, drive, running_loop, start_loop
 from ._candidacy import Candidacy, failure
 from ._common import HUNG_SECONDS, RETRY_SECONDS, Json
 from ._django import (
@@ -238,7 +238,7 @@ class Supervisor:
                 if not leadership.should_stop():
                     ended = self._start_threads(task, candidacy, leadership)
                     candidacy.outcome = {}
-                    candidacy.outcome = self._work(task, leadership, ended)
+                    candidacy.outcome = self._work(task, candidacy, leadership, ended)
                 candidacy.log_lost_lease(task.label, leadership)
                 if not isinstance(leadership, Run):
                     return not leadership.should_stop(), time.monotonic() - began
@@ -284,10 +284,12 @@ class Supervisor:
             raise
         return ended
 
-    def _work(self, task: Task, leadership: Leadership, ended: threading.Event) -> Json:
+    def _work(
+        self, task: Task, candidacy: Candidacy, leadership: Leadership, ended: threading.Event
+    ) -> Json:
         try:
             if inspect.isawaitable(result := task.work(leadership)):
-                self._await(result, leadership, task.cancel_after)
+                self._await(task, candidacy, leadership, result)
             elif inspect.isgenerator(result) or inspect.isasyncgen(result):
                 raise TypeError("The function returned a generator, which has not run.")
             if not isinstance(leadership, Run):
@@ -363,16 +365,22 @@ class Supervisor:
             self._changed.notify_all()
             return self._loop
 
-    def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
+    def _await(
+        self, task: Task, candidacy: Candidacy, leadership: Leadership, work: Awaitable[object]
+    ) -> None:
         loop = self._require_loop()
         if not loop.is_closed():
             done = threading.Event()
             with fresh_async_connections(loop):
-                call = drive(work, leadership, cancel_after, partial(self._may_finish, leadership))
+                may_finish = partial(self._may_finish, leadership)
+                probe = LoopProbe(loop, task.label)
+                probe.find_stall()  # Before the work, which may block at once.
+                call = drive(work, leadership, task.cancel_after, may_finish)
                 future = asyncio.run_coroutine_threadsafe(call, loop)
                 future.add_done_callback(lambda _: done.set())
                 while not done.wait(RETRY_SECONDS) and not loop.is_closed():
-                    pass
+                    candidacy.stall = probe.find_stall()
+                candidacy.stall = ""
             if future.done():
                 if error := future.result():
                     raise error

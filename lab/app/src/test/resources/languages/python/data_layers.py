@@ -3,7 +3,6 @@
 import asyncio
 import importlib.util
 import itertools
-import re
 import unittest
 import uuid
 from collections.abc import Awaitable, Callable
@@ -311,36 +310,77 @@ class DataLayerTest(unittest.TestCase):
                 with self.subTest(it), self.assertRaisesRegex(TypeError, "cannot execute SQL"):
                     asyncio.run(leadership.afence(it))
 
-    def test_warns_once_about_a_session_with_several_binds(self) -> None:
+
+class SeveralBindsTest(unittest.TestCase):
+    """The default bind is on PostgreSQL, and Ledger's on MySQL."""
+
+    WRITES: dict[str, Callable[[Session], object]] = {
+        "flush": lambda db: (db.add(Ledger(id=1)), db.flush()),
+        "commit": lambda db: (db.add(Ledger(id=1)), db.commit()),
+        "insert": lambda db: db.execute(sqlalchemy.insert(Ledger).values(id=1)),
+        "table": lambda db: db.execute(Ledger.__table__.delete()),
+        "update": lambda db: db.query(Ledger).update({"id": 1}),
+        "delete": lambda db: (db.delete(db.get(Ledger, 7)), db.flush()),
+        "bulk": lambda db: db.bulk_insert_mappings(Ledger, [{"id": 1}]),
+    }
+
+    def setUp(self) -> None:
+        for database in "postgres", "mysql":
+            sql("CREATE TABLE IF NOT EXISTS ledger (id int)", database)
+            sql("DELETE FROM ledger", database)
+        sql("INSERT INTO ledger VALUES (7)", "mysql")
+        leading = ExitStack()
+        self.addCleanup(leading.close)
+        self.leadership = leading.enter_context(Agent().lead("e", fences=["postgres", "mysql"]))
+
+    def test_rejects_a_write_through_another_bind(self) -> None:
         class Routing(Session):
-            def get_bind(self, *args: Any, **kwargs: Any) -> Any:
-                return ENGINE
+            def get_bind(self, mapper: Any = None, clause: Any = None, **_: Any) -> Any:
+                return ENGINE if getattr(clause, "text", None) else MYSQL_ENGINE
 
-        class Scoped(Session): ...
+        sessions = {
+            "binds": partial(Session, ENGINE, binds={Ledger: MYSQL_ENGINE}),
+            "scoped": lambda: scoped_session(sessionmaker(ENGINE, binds={Ledger: MYSQL_ENGINE})),
+            "routing": Routing,
+        }
+        for kind, name, has_read in itertools.product(sessions, self.WRITES, (False, True)):
+            with self.subTest(f"{name} on {kind}, {has_read=}"), closing(sessions[kind]()) as db:
+                if has_read:
+                    db.query(Ledger).all()
+                self.leadership.fence(db, "postgres")
+                self.assertRaisesRegex(RuntimeError, "bind that is not", self.WRITES[name], db)
+                with suppress(Exception):
+                    db.commit()
+                self.assertEqual(sql("SELECT * FROM ledger", "mysql"), [7])
 
-        class Awaited(Session): ...
-
-        class Single(Session): ...
-
-        async def fence_asynchronously() -> None:
+    def test_rejects_it_in_an_asynchronous_session(self) -> None:
+        async def main() -> None:
             engine, other = create_async_engine(ASYNC_URL), create_async_engine(ASYNC_URL)
-            db = AsyncSession(engine, binds={Ledger: other}, sync_session_class=Awaited)
-            async with db:
-                await leadership.afence(db)
-            await engine.dispose()
+            async with AsyncSession(engine, binds={Ledger: other}) as db:
+                await self.leadership.afence(db, "postgres")
+                db.add(Ledger(id=1))
+                with self.assertRaisesRegex(RuntimeError, "bind that is not"):
+                    await db.commit()
+            for it in engine, other:
+                await it.dispose()
 
-        binds = {Ledger: MYSQL_ENGINE}
-        with Agent().lead("e", fences=["postgres"]) as leadership:
-            with self.assertLogs("incumbent", "WARNING") as logs:
-                for db in 2 * [
-                    Single(ENGINE),
-                    Single(ENGINE, binds={Ledger: ENGINE}),
-                    Session(ENGINE, binds=binds),
-                    scoped_session(sessionmaker(ENGINE, class_=Scoped, binds=binds)),
-                    Routing(),
-                ]:
-                    with closing(db):
-                        leadership.fence(db)
-                asyncio.run(fence_asynchronously())
-            named = re.findall(r"(\w+) has several binds", str(logs.output))
-            self.assertEqual(named, ["Session", "Scoped", "Routing", "Awaited"])
+        asyncio.run(main())
+        self.assertEqual(sql("SELECT * FROM ledger"), [])
+
+    def test_accepts_reads_fenced_binds_and_later_transactions(self) -> None:
+        with Session(ENGINE, binds={Ledger: MYSQL_ENGINE}) as db:
+            self.leadership.fence(db, "postgres")
+            db.execute(sqlalchemy.table("ledger", sqlalchemy.column("id")).insert().values(id=1))
+            self.assertEqual(db.query(Ledger).count(), 1)
+            self.leadership.fence(db.connection(bind_arguments={"mapper": Ledger}), "mysql")
+            db.add(Ledger(id=8))
+            db.commit()
+            db.add(Ledger(id=9))
+            db.commit()
+        with Session(ENGINE) as db:
+            self.leadership.fence(db, "postgres")
+            with db.begin_nested():
+                db.add(Ledger(id=2))
+            db.commit()
+        self.assertEqual(sql("SELECT * FROM ledger ORDER BY id"), [1, 2])
+        self.assertEqual(sql("SELECT * FROM ledger ORDER BY id", "mysql"), [7, 8, 9])

@@ -7,6 +7,7 @@ import dev.incumbent.testing.ServerProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientStyleTest {
   private static final Path SOAK_WORKERS = Path.of("../../testing/soak/src/test/resources/workers");
 
-  @TempDir Path directory;
+  private Path directory;
+
+  /** The unit tests read a table beside their client's directory. */
+  @BeforeEach
+  void createDirectory(@TempDir Path parent) throws Exception {
+    String table = "stored-errors.txt";
+    Files.copy(ClientPrograms.CLIENTS.resolve(table), parent.resolve(table));
+    directory = Files.createDirectory(parent.resolve("client"));
+  }
 
   @Test
   void python() throws Exception {

@@ -118,9 +118,8 @@ class NodeLibrariesTest {
     }
   }
 
-  /** Its stale rows also show that the other tests would detect a driver that reconnects. */
   @Test
-  void postgresJs3StillRunsAndLogsOneError() throws Exception {
+  void postgresJs3IsRejectedAndCommitsNothing() throws Exception {
     PostgresServer postgres = PostgresServer.begin();
     try {
       String url = "postgres://postgres@127.0.0.1:" + postgres.port() + "/postgres";
@@ -128,12 +127,12 @@ class NodeLibrariesTest {
 
       for (String library : List.of("postgresjs", "drizzlepostgresjs")) {
         assertThat(output)
-            .filteredOn(it -> it.startsWith(library + " incumbent: "))
+            .filteredOn(it -> it.startsWith(library + " rejected: "))
             .singleElement()
             .asString()
             .contains("postgres.js 3", "Version 4 is required");
-        assertThat(ledger(postgres.url())).contains(library + 4, library + 5);
       }
+      assertThat(ledger(postgres.url())).isEmpty();
     } finally {
       postgres.stop();
     }

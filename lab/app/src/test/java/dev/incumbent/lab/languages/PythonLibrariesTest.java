@@ -64,7 +64,7 @@ class PythonLibrariesTest {
   @ParameterizedTest
   @EnumSource(names = {"PYTHON", "NEWEST_PYTHON"})
   void fencesThroughEachDataLayer(ServerProgram python) throws Exception {
-    assertThat(unittest(python, "data_layers")).contains("Ran 8 tests");
+    assertThat(unittest(python, "data_layers")).contains("Ran 10 tests");
   }
 
   @ParameterizedTest
