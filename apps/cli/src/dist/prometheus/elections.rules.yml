@@ -104,9 +104,7 @@ groups:
           error: *error
           description: >-
             Start a replica. If replicas are running, their logs give the cause. This is only the coordinator's view: a
-            leader that survives outages may be cut off and still work. Mark the election of one-off work as a lock:
-            give `incumbent run` the option `--wait`, or set `LeadAsLock` in Go, `as_lock` in Python or `asLock` in
-            Node.js.
+            leader that survives outages may be cut off and still work.
       - alert: IncumbentElectionNoStandby
         expr: last:incumbent_election_problem{problem="no-standby"}
         for: 10m

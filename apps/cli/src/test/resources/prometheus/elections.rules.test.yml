@@ -297,9 +297,7 @@ tests:
               error: ''
               description: >-
                 Start a replica. If replicas are running, their logs give the cause. This is only the coordinator's
-                view: a leader that survives outages may be cut off and still work. Mark the election of one-off work
-                as a lock: give `incumbent run` the option `--wait`, or set `LeadAsLock` in Go, `as_lock` in Python or
-                `asLock` in Node.js.
+                view: a leader that survives outages may be cut off and still work.
       - {eval_time: 8m, alertname: IncumbentElectionNoLeader}
       - {eval_time: 8m, alertname: IncumbentReplicaDown}
       - eval_time: 8m

@@ -71,7 +71,8 @@ public record WorkProblem(Kind kind, String name, String cause) {
      * <p>A method or job is slow after a minute and three times its usual maximum. A minute alone
      * suffices for the start of a bound component, for a leadership listener, and for a method that
      * blocks its election's other work after its stop signal. A database call is slow if it may be
-     * waiting for a vanished primary. The problem ends with the call or the request.
+     * waiting for a vanished primary. The problem ends with the call or the request. The agent
+     * reports work whose asyncio event loop has not answered for a minute.
      *
      * <p>The usual maximum is the second longest success, or the only one. It is taken from a job's
      * newest 100 runs, or a method's newest 100 successes on this replica. Work without such a

@@ -9,6 +9,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
@@ -22,6 +23,7 @@ import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.periodic.JobRecord;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -188,6 +190,45 @@ final class IncumbentTest {
             .get();
     assertThat(read.value().orElseThrow().view().history().get(0).detail())
         .contains("at message 7 error: IllegalStateException: no mail server [job ");
+  }
+
+  @Test
+  void onlyWorkThatReturnsByItselfAndLeavesHasFinished() throws Exception {
+    Incumbent replica = replicas.add("a");
+    replica.lead("once", leadership -> leadership.annotateEnd("7 rows"));
+    replica.lead("again", LeadOptions.defaults().again(Duration.ofDays(1)), leadership -> {});
+    Candidacy service = replica.lead("service", leadership -> serve(leadership, "a"));
+    next();
+    service.close();
+
+    assertThat(JobRecord.isLock(awaitEnd(replica, "once"))).isTrue();
+    assertThat(JobRecord.strip(awaitEnd(replica, "once").history().getFirst().detail()))
+        .isEqualTo("7 rows");
+    assertThat(JobRecord.isLock(awaitEnd(replica, "again"))).isFalse();
+    assertThat(JobRecord.isLock(awaitEnd(replica, "service"))).isFalse();
+  }
+
+  @Test
+  void storesAnErrorWithoutItsSecrets() throws Exception {
+    Incumbent replica = replicas.add("a");
+    replica.lead(
+        "mail",
+        leadership -> {
+          throw new IllegalStateException("send --token Sesame https://mail/v1?key=Sesame failed");
+        });
+
+    assertThat(awaitEnd(replica, "mail").history().getLast().detail())
+        .contains("send --token *** https://mail failed");
+  }
+
+  private static ElectionView awaitEnd(Incumbent replica, String election) throws Exception {
+    var elections = replica.coordinator().elections();
+    for (; ; TimeUnit.MILLISECONDS.sleep(10)) {
+      var listed = elections.find(new ElectionName(election), Freshness.LINEARIZABLE).get().value();
+      if (listed.filter(it -> !it.view().history().isEmpty()).isPresent()) {
+        return listed.get().view();
+      }
+    }
   }
 
   @Test

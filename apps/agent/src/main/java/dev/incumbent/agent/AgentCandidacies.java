@@ -1,6 +1,7 @@
 package dev.incumbent.agent;
 
 import dev.incumbent.agent.RemoteCandidacy.State;
+import dev.incumbent.election.internal.CoordinatorWiring;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,6 +34,9 @@ final class AgentCandidacies {
     this.agent = agent;
     this.fences = fences;
     this.max = max;
+    var _ =
+        CoordinatorWiring.of(agent.coordinator())
+            .reportProblems(() -> all().stream().flatMap(it -> it.findStall().stream()).toList());
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.output.Output;
@@ -47,6 +48,9 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   private long lookedUpNanos = System.nanoTime();
   private boolean isRevoking;
 
+  /** Why the work makes no progress, by the latest poll. Volatile, to be read under any lock. */
+  private volatile Optional<String> stall = Optional.empty();
+
   /** For the application's log, while there is no other problem. A job's attempt clears it. */
   volatile Optional<String> warning = Optional.empty();
 
@@ -66,6 +70,9 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
 
   /** What keeps this candidacy from leading, other than the coordinator. */
   abstract Optional<String> findOwnProblem();
+
+  /** Called when the reported stall has started, changed or ended. */
+  void stallChanged(Optional<String> cause) {}
 
   /** The job's attempt under the current leadership. */
   JsonElement run() {
@@ -126,6 +133,7 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
       return state;
     }
     polls.wake();
+    reportStall(stall); // It ends with the work.
     if (state == State.LOST) {
       if (remote.findAbandoned().isPresent()) {
         agent.losses().increment();
@@ -146,6 +154,19 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
             Output.word(state),
             remote.findReason().map(it -> " (" + Output.word(it) + ")").orElse(""),
             findOwnProblem().map(it -> ": " + it).orElse(""));
+  }
+
+  /** Notes what a poll says about the running work. */
+  synchronized void reportStall(Optional<String> cause) {
+    Optional<String> before = stall;
+    stall = cause.filter(it -> state == State.LEADING || state == State.STOPPING);
+    if (!stall.equals(before)) {
+      stallChanged(stall);
+    }
+  }
+
+  Optional<WorkProblem> findStall() {
+    return stall.map(it -> new WorkProblem(WorkProblem.Kind.SLOW, request.election().value(), it));
   }
 
   /** Applies a decision that is not the application's. */

@@ -69,7 +69,9 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     Optional<State> known =
         query.choice("while", List.of(State.STANDBY, State.ELECTED, State.LEADING, State.STOPPING));
     long waitNanos = waitNanos(query);
-    return candidacies.get(request.parameter()).poll(known, waitNanos).thenApply(AgentRoutes::ok);
+    AgentCandidacy candidacy = candidacies.get(request.parameter());
+    candidacy.reportStall(request.header("Incumbent-Stalled").map("%.300s"::formatted));
+    return candidacy.poll(known, waitNanos).thenApply(AgentRoutes::ok);
   }
 
   private static long waitNanos(ApiRequest.Body query) {

@@ -37,9 +37,9 @@ final class ApiRequest {
     this.body = body;
   }
 
-  /** Whether this header is {@code true}. Copied clients mark a lock with a header. */
-  boolean headerFlag(String name) {
-    return Boolean.parseBoolean(headers.getFirst(name));
+  /** Unlike an unknown field, a header is ignored by an agent that is older than its client. */
+  Optional<String> header(String name) {
+    return Optional.ofNullable(headers.getFirst(name)).filter(it -> !it.isBlank());
   }
 
   /** The decoded value of the placeholder in the endpoint's path. */

@@ -78,7 +78,7 @@ record CampaignRequest(
         body.flag("allEffectsFenced"),
         body.text("requestId"),
         body.flag("announce"),
-        request.headerFlag("Incumbent-Lock"),
+        request.header("Incumbent-Lock").filter(Boolean::parseBoolean).isPresent(),
         Optional.empty());
   }
 

@@ -48,7 +48,7 @@ final class RemoteCandidacy {
   /**
    * How the work ended, by the application's word.
    *
-   * @param returned whether a job's code returned normally
+   * @param returned whether a job's code, or one-off work, returned normally
    * @param declined whether the work is known not to have started
    */
   record WorkResult(boolean returned, boolean declined, Optional<String> error) {

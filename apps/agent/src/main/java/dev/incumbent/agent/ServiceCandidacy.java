@@ -106,6 +106,9 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
     return work.thenAccept(result -> {
       Duration led = Duration.ofNanos(System.nanoTime() - startNanos);
       result.error().ifPresent(it -> ServiceErrors.annotateEnd(leadership, led, it));
+      if (result.returned() && !request().isLock()) {
+        JobRecord.annotateFinished(leadership);
+      }
       if (remote.findReason().equals(Optional.of(Reason.NOT_FETCHED))) {
         leadership.annotateEnd(("the application did not fetch the grant " + mark).strip());
       }
@@ -131,6 +134,14 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
       } else {
         agent.workers().execute(candidacy::close);
       }
+    }
+  }
+
+  /** Shows the election as failing, unless the application has metadata of its own. */
+  @Override
+  synchronized void stallChanged(Optional<String> cause) {
+    if (candidacy != null && request().metadata().isEmpty() && !request().isLock()) {
+      var _ = candidacy.updateMetadata(ServiceErrors.metadata(cause));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.incumbent.periodic;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.periodic.JobStatus.FailedRuns;
 import dev.incumbent.periodic.PeriodicRun.Result;
@@ -38,7 +39,8 @@ import java.util.stream.Stream;
  * <p>A cron schedule is {@code cron=START,ZONE,EXPRESSION} instead of {@code every}, with the start
  * in seconds and underscores for spaces. A reader without a {@link CronParser} sees no schedule.
  *
- * <p>The record of an occasional lock starts with {@code lock=1}, and has no schedule.
+ * <p>The record of an occasional lock starts with {@code lock=1}, and has no schedule. That of
+ * other work that has returned by itself, successfully, starts with {@code finished=1}.
  */
 public final class JobRecord {
   /** Of the 255 bytes of a detail, the rest is left to the reason for the end. */
@@ -53,6 +55,7 @@ public final class JobRecord {
   private static final int MAX_HOST_BYTES = 64;
   private static final String UNKNOWN_HOST = "?";
   private static final String LOCK = "[job lock=1";
+  private static final String FINISHED = "[job finished=1";
   private static final Pattern RECORD = Pattern.compile("(?:^| )\\[job ([^\\[\\]]*)\\]$");
 
   /** Reads the cron expression of a record. */
@@ -102,6 +105,14 @@ public final class JobRecord {
   /** The same {@linkplain #detail record}, for an occasional lock. */
   public static String asLock(String record) {
     return LOCK + record.substring("[job".length());
+  }
+
+  /** Adds to the end's note that the work has finished, and needs no successor. */
+  public static void annotateFinished(Leadership leadership) {
+    String note = leadership.endNote();
+    boolean hasRecord = RECORD.matcher(note).find();
+    leadership.annotateEnd(
+        hasRecord ? note.replace("[job", FINISHED) : (note + " " + FINISHED + "]").strip());
   }
 
   /**
@@ -170,8 +181,15 @@ public final class JobRecord {
     return published.map(status::updatedBy).orElse(status);
   }
 
-  /** Whether the election's latest candidate used it as an occasional lock. */
+  /**
+   * Whether the election's latest candidate used it as an occasional lock. Finished work counts
+   * only until the next grant, which may be to a service that then crashes.
+   */
   public static boolean isLock(ElectionView view) {
+    if (view.holder().isEmpty()
+        && view.history().stream().limit(1).anyMatch(it -> it.detail().contains(FINISHED))) {
+      return true;
+    }
     // A holder with metadata of its own could not add the mark.
     Optional<String> shown =
         view.holder().map(it -> it.metadata().toUtf8()).filter(it -> strip(it).isEmpty());

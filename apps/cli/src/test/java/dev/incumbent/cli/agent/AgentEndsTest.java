@@ -12,6 +12,7 @@ import dev.incumbent.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -91,6 +92,43 @@ class AgentEndsTest {
       assertThat(show(election).get("history").toString()).doesNotContain("[job");
     }
     assertThat(show("failed").get("history").toString()).contains("error: xxx");
+  }
+
+  @Test
+  void finishedWorkNeedsNoLeaderUntilAServiceLeads() throws Exception {
+    AgentProcess agent = start(false, "--ttl=60s", "--grace=0s");
+    String once = agent.campaign("{'election':'e'}");
+    agent.await(once, "leading");
+    agent.post(once + "/leave", "{'stopped':true,'returned':true,'token':1}");
+    Await.until(() -> kind("e").equals("lock"));
+    assertThat(show("e").get("problems").toString()).isEqualTo("[]");
+
+    String service = agent.campaign("{'election':'e','metadata':'mine'}");
+    agent.await(service, "leading");
+    assertThat(kind("e")).isEqualTo("service");
+    agent.post(service + "/leave", "{'stopped':true}");
+    Await.until(() -> show("e").get("problems").toString().contains("no-leader"));
+  }
+
+  @Test
+  void reportsAStallUntilAPollOmitsItOrTheWorkEnds() throws Exception {
+    AgentProcess agent = start(false, "--ttl=60s", "--grace=0s");
+    String service = agent.campaign("{'election':'e'}");
+    agent.await(service, "leading");
+    Supplier<String> health = () -> agent.send("GET", "/health", "").join().body();
+
+    for (Runnable end :
+        List.<Runnable>of(
+            () -> agent.get(service), () -> agent.post(service + "/leave", "{'stopped':true}"))) {
+      AgentProcess.ok(agent.send("GET", service, "", "Incumbent-Stalled", "it hangs").join());
+      assertThat(health.get()).contains("e: it hangs");
+      Await.until(() -> show("e").get("problems").toString().contains("failing"));
+      assertThat(agent.get("/v1/elections/e").toString()).doesNotContain("hangs");
+
+      end.run();
+      assertThat(health.get()).doesNotContain("hangs");
+      Await.until(() -> !show("e").get("problems").toString().contains("failing"));
+    }
   }
 
   private static String lock(AgentProcess agent, String body) {

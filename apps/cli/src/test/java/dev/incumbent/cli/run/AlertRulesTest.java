@@ -295,13 +295,17 @@ class AlertRulesTest {
     fires(
         () -> {
           standby.close();
-          run("run mailer -- true");
+          run("run migration -- true");
+          Candidacy mailer = application.lead("mailer", it -> it.stopSignal().await());
+          Await.until(() -> mailer.findLeadership().isPresent());
+          mailer.close();
           members.forEach(Shards::close);
         },
         "ElectionNoStandby election='orders'",
         "ElectionNoLeader election='mailer'",
         "ShardsUnowned group='accounts'");
     assertThat(prometheus.query("ALERTS{group='accounts'}")).hasSize(1);
+    assertThat(prometheus.query("ALERTS{election='migration'}")).isEmpty();
   }
 
   @Test

@@ -61,6 +61,21 @@ class ScheduledRunTest {
   }
 
   @Test
+  void onlyACommandThatSucceedsByItselfNeedsNoLeader() throws Exception {
+    exit(start("a", "-q", "true"), 0);
+    assertThat(command("list", "--json")).doesNotContain("no-leader");
+
+    exit(start("b", "-q", "exit 3"), 3);
+    assertThat(command("list", "--json")).contains("no-leader");
+
+    RunProcess service = start("c", "-q", "trap 'exit 0' TERM; touch ready; " + UNTIL_TERM);
+    Await.until(() -> Files.exists(directory.resolve("ready")));
+    service.signal("TERM");
+    exit(service, 0);
+    assertThat(command("list", "--json")).contains("no-leader");
+  }
+
+  @Test
   void recordsOutcomesStopsAtTheLimitOfAttemptsAndRunsWhenForced() throws Exception {
     LocalTime at = LocalTime.now(ZoneOffset.UTC).minusHours(1).withNano(0);
     String nightly = "-q --zone UTC --max-attempts 1 --at " + at;

@@ -84,12 +84,11 @@ class DashboardAdviceTest {
   }
 
   @Test
-  void aOneOffCommandBecomesALockOrIsDeleted() {
+  void aFailedCommandIsRepeatedOrDeleted() {
     useDatabase();
-    run("run migrate -- true");
+    CommandLineRun.at(uri, "run", "migrate", "--", "false");
     await("No leader");
     follow("run migrate --");
-    follow("run migrate --wait");
     awaitNo("No leader");
     follow("delete-election");
   }
@@ -160,7 +159,9 @@ class DashboardAdviceTest {
           throw new IllegalStateException("no driver for postgres://db?password=Sesame");
         });
     campaign("orders", it -> it.fencedBy(broken));
-    assertThat(await("Blocked") + follow("show")).contains("password=***").doesNotContain("Sesame");
+    assertThat(await("Blocked") + follow("show"))
+        .contains("postgres://db")
+        .doesNotContain("Sesame");
   }
 
   @Test

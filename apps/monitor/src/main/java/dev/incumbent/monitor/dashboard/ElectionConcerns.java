@@ -147,7 +147,6 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         Problem.NO_LEADER,
         vacancy(),
         run("Start the service, or for a command", "-- <command>"),
-        run("If it is a one-off command, run it as a lock next time", "--wait 1h -- <command>"),
         command("If it is no longer used", "delete-election", ""));
   }
 

@@ -64,7 +64,7 @@ public record ElectionHealth(
     SHARD,
     /** The slot of a member of a shard group. */
     MEMBER,
-    /** Held now and then, by {@code run --once}, {@code run --wait} or a named lock. */
+    /** Held now and then, by one-off work, {@code run --once}, {@code run --wait} or a lock. */
     LOCK,
     /** One of the elections that the keys of a lock group share. */
     STRIPE

@@ -62,6 +62,20 @@ class AttentionRulesTest {
   }
 
   @Test
+  void finishedWorkNeedsNoLeaderUnlessALaterOneHasCrashed() {
+    String finished = "[job finished=1]";
+    Listing done = new Listing("e").ended(EndReason.RESIGNED, ofMinutes(2), finished);
+    Listing crashed =
+        new Listing("e")
+            .ended(EndReason.EXPIRED, ofMinutes(1), "")
+            .ended(EndReason.RESIGNED, ofMinutes(2), finished);
+
+    assertThat(kinds(done)).isEmpty();
+    assertThat(kinds(crashed)).containsExactly(Kind.NO_LEADER);
+    assertThat(kinds(done.led(5_001))).containsExactly(Kind.NO_LEADER);
+  }
+
+  @Test
   void offersNoDeletionWhileAHolderMayOnlyBeCutOff() {
     Concern concern = new Listing("orders").led(5_001).concerns().get(0);
 
