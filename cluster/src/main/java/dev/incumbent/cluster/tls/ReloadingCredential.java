@@ -36,14 +36,15 @@ final class ReloadingCredential {
     this.node = node;
     handled = new Reading(files.read(), Optional.empty());
     previous = handled;
-    current = load(files, handled, node);
+    current = load(files, handled, node, Optional.empty());
   }
 
-  private static TlsCredential load(CredentialFiles files, Reading reading, boolean node) {
+  private static TlsCredential load(
+      CredentialFiles files, Reading reading, boolean node, Optional<TlsCredential> before) {
     if (reading.problem().isPresent()) {
       throw new IllegalArgumentException(reading.problem().get());
     }
-    TlsCredential credential = new TlsCredential(files, reading.texts());
+    TlsCredential credential = new TlsCredential(files, reading.texts(), before);
     if (node) {
       credential.requireNode();
     }
@@ -82,9 +83,17 @@ final class ReloadingCredential {
     }
     handled = reading;
     try {
-      current = load(files, reading, node);
+      TlsCredential before = current;
+      current = load(files, reading, node, Optional.of(before));
       stale = false;
       LOG.log(Level.INFO, "reloaded credential '" + files + "', valid until " + current.expiry());
+      long omitted = current.issuers().omittedSince(before.issuers());
+      if (omitted > 0) {
+        LOG.log(
+            Level.WARNING,
+            "credential '%s' lacks %s of its earlier revocations, which stay in force only until a restart. If the file is cut off or outdated, copy it again"
+                .formatted(files, omitted));
+      }
     } catch (IllegalArgumentException e) {
       stale = true;
       if (isNew) {

@@ -53,9 +53,10 @@ final class TlsCredential {
 
   /**
    * @param texts the contents of the files
+   * @param previous the version that this replaces, whose revocations it keeps
    * @throws IllegalArgumentException if they are not a usable credential
    */
-  TlsCredential(CredentialFiles files, List<String> texts) {
+  TlsCredential(CredentialFiles files, List<String> texts, Optional<TlsCredential> previous) {
     this.files = files;
     List<PemBundle> parsed = new ArrayList<>();
     for (int i = 0; i < texts.size(); i++) {
@@ -81,7 +82,8 @@ final class TlsCredential {
     issuers =
         new TrustedIssuers(
             authorities(parsed, leaf),
-            parsed.stream().flatMap(it -> it.revocationLists().stream()).toList());
+            parsed.stream().flatMap(it -> it.revocationLists().stream()).toList(),
+            previous.map(TlsCredential::issuers));
     try {
       requireCurrent();
       requirePair(key, leaf);

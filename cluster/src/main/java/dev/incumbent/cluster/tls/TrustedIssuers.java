@@ -4,6 +4,7 @@ import dev.incumbent.core.access.Principal;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PublicKey;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
@@ -19,28 +20,62 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * The CAs and revocation lists of a credential. A list counts because it is in the credential, so
- * it applies even after its next update was due. Thread-safe.
+ * it applies even after its next update was due.
+ *
+ * <p>A revocation outlasts a reload, because a file that is cut off or outdated still parses. Only
+ * a certificate on hold is released, by a list of its CA that omits it. Memory is bounded by the
+ * number of certificates that the CAs have revoked. Thread-safe.
  */
 final class TrustedIssuers {
   private static final int MAX_REMEMBERED = 16_384;
 
   private final List<X509Certificate> authorities;
   private final List<X509CRL> revocationLists;
+  private final Set<RevokedCertificate> listed;
+
+  /** The revocations that only earlier versions of the credential had. */
+  private final Set<RevokedCertificate> kept;
 
   /** Many connections share a certificate, and all are checked again after a reload. */
   private final Map<List<X509Certificate>, Instant> accepted = new ConcurrentHashMap<>();
 
-  TrustedIssuers(List<X509Certificate> authorities, List<X509CRL> revocationLists) {
+  TrustedIssuers(
+      List<X509Certificate> authorities,
+      List<X509CRL> revocationLists,
+      Optional<TrustedIssuers> previous) {
     this.authorities = List.copyOf(authorities);
     this.revocationLists = List.copyOf(revocationLists);
+    listed =
+        revocationLists.stream()
+            .flatMap(list -> RevokedCertificate.in(list, authorities))
+            .collect(Collectors.toSet());
+    List<X500Principal> withList =
+        revocationLists.stream().map(X509CRL::getIssuerX500Principal).toList();
+    kept =
+        previous.stream()
+            .flatMap(it -> Stream.concat(it.listed.stream(), it.kept.stream()))
+            .filter(it -> !listed.contains(it) && !(it.onHold() && withList.contains(it.issuer())))
+            .collect(Collectors.toSet());
+  }
+
+  /** Counts the revocations that {@code previous} listed and this omits, except a dropped CA's. */
+  long omittedSince(TrustedIssuers previous) {
+    List<PublicKey> trusted = authorities.stream().map(X509Certificate::getPublicKey).toList();
+    return kept.stream()
+        .filter(it ->
+            previous.listed.contains(it) && it.issuerKey().map(trusted::contains).orElse(true))
+        .count();
   }
 
   /** The JDK's checks for the handshake: signatures, validity and key usage. */
@@ -115,7 +150,8 @@ final class TrustedIssuers {
   }
 
   private boolean isRevoked(X509Certificate certificate) {
-    return revocationLists.stream().anyMatch(list -> list.isRevoked(certificate));
+    return revocationLists.stream().anyMatch(list -> list.isRevoked(certificate))
+        || kept.stream().anyMatch(it -> it.matches(certificate));
   }
 
   static void requireCurrent(X509Certificate certificate) throws CertificateException {

@@ -16,6 +16,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +95,52 @@ class CompanyCaTest {
   }
 
   @Test
+  void keepsTheRevocationsOfAnIntermediateThatOnlyItsClientsPresent() throws Exception {
+    issue("node", EC, "-CA root.crt -CAkey root.key -addext " + NODE);
+    issue("other", EC, "-CA team.crt -CAkey team.key -addext " + NODE);
+    revoke("team", "other", "");
+    TlsCredential first = load("node.key", "node.crt", "root.crt", "team.crl");
+
+    TrustedIssuers issuers = reload(first, "node.key", "node.crt", "root.crt").issuers();
+
+    assertThatThrownBy(() -> issuers.check(chain("other.crt", "team.crt")))
+        .hasMessageContaining("'other' is revoked");
+  }
+
+  @Test
+  void aNewCaMayReuseTheNameAndSerialNumbersOfADroppedOne() throws Exception {
+    String signed = "-CA root.crt -CAkey root.key -addext " + NODE;
+    issue("node", EC, signed);
+    issue("other", EC, "-set_serial 7 " + signed);
+    revoke("root", "other", "");
+    TlsCredential first = load("node.key", "node.crt", "root.crt", "root.crl");
+    issue("root", EC, "-addext " + CA);
+    issue("node", EC, signed);
+    issue("other", EC, "-set_serial 7 " + signed);
+
+    TrustedIssuers issuers = reload(first, "node.key", "node.crt", "root.crt").issuers();
+
+    assertThat(issuers.check(chain("other.crt"))).isInTheFuture();
+    assertThat(issuers.omittedSince(first.issuers())).isZero();
+  }
+
+  @Test
+  void onlyAListReleasesACertificateOnHold() throws Exception {
+    issue("node", EC, "-CA root.crt -CAkey root.key -addext " + NODE);
+    issue("other", EC, "-CA root.crt -CAkey root.key -addext " + NODE);
+    openssl("ca -config openssl.cnf -cert root.crt -keyfile root.key -gencrl -out empty.crl");
+    revoke("root", "other", " -crl_reason certificateHold");
+    TlsCredential first = load("node.key", "node.crt", "root.crt", "root.crl");
+
+    TlsCredential cutOff = reload(first, "node.key", "node.crt", "root.crt");
+    TlsCredential released = reload(cutOff, "node.key", "node.crt", "root.crt", "empty.crl");
+
+    assertThatThrownBy(() -> cutOff.issuers().check(chain("other.crt")))
+        .hasMessageContaining("'other' is revoked");
+    assertThat(released.issuers().check(chain("other.crt"))).isInTheFuture();
+  }
+
+  @Test
   void rejectsANodeCertificateThatIsOnlyForServers() throws Exception {
     issue(
         "node",
@@ -160,6 +207,16 @@ class CompanyCaTest {
   }
 
   private TlsCredential load(String... names) {
-    return new TlsCredential(files(names), files(names).read());
+    return new TlsCredential(files(names), files(names).read(), Optional.empty());
+  }
+
+  private TlsCredential reload(TlsCredential previous, String... names) {
+    return new TlsCredential(files(names), files(names).read(), Optional.of(previous));
+  }
+
+  private void revoke(String ca, String name, String options) throws Exception {
+    String signer = "ca -config openssl.cnf -cert %1$s.crt -keyfile %1$s.key ".formatted(ca);
+    openssl(signer + "-revoke " + name + ".crt" + options);
+    openssl(signer + "-gencrl -out " + ca + ".crl");
   }
 }

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,28 @@ class CredentialLoadingTest {
     credential.poll();
     assertThat(credential.current()).isNotSameAs(first);
     assertThat(credential.isStale()).isFalse();
+  }
+
+  @Test
+  void keepsARevocationThatACutOffOrOutdatedFileLacks() throws IOException {
+    List<X509Certificate> leaver =
+        List.of(credentials.authority.issue("leaver", "incumbent:admin").certificate());
+    credentials.revoke("leaver");
+    ReloadingCredential credential = reloading(credentials.node());
+    List<Long> omitted = new ArrayList<>();
+
+    for (String text : List.of(node.substring(0, node.indexOf("-----BEGIN X509 CRL")), node)) {
+      TrustedIssuers before = credential.current().issuers();
+      Files.writeString(credentials.node(), text);
+      credential.poll();
+      credential.poll();
+
+      TrustedIssuers after = credential.current().issuers();
+      assertThat(after).isNotSameAs(before);
+      assertThatThrownBy(() -> after.check(leaver)).hasMessageContaining("'leaver' is revoked");
+      omitted.add(after.omittedSince(before));
+    }
+    assertThat(omitted).as("it is reported once").containsExactly(1L, 0L);
   }
 
   @Test

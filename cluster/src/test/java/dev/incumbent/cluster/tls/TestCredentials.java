@@ -75,6 +75,6 @@ public final class TestCredentials {
   /** For a client that is not Incumbent's, and so resumes sessions and checks nothing itself. */
   public static SSLContext context(Path file) {
     CredentialFiles files = new CredentialFiles(List.of(file));
-    return new TlsCredential(files, files.read()).context();
+    return new TlsCredential(files, files.read(), Optional.empty()).context();
   }
 }
