@@ -233,6 +233,12 @@ final class Formation {
     if (!answer.peers().equals(self.peers())) {
       return "until all nodes have the same peer list: " + differ(text(self), text(answer), peer);
     }
+    if (!backup(answer).equals(backup(self))) {
+      return "until all nodes are restored from the same backup: "
+          + differ(backup(self), backup(answer), peer)
+          + ". Stop each node with the wrong one or none, empty its data directory, and run"
+          + " 'incumbent restore' with the right file";
+    }
     if (!answer.settings().withoutOffset().equals(self.settings().withoutOffset())) {
       return "until all nodes have the same settings: "
           + differ(self.settings(), answer.settings(), peer);
@@ -247,6 +253,10 @@ final class Formation {
             + answer.member()
             + ", which belongs to another node"
         : "";
+  }
+
+  private static String backup(NodeState state) {
+    return state.settings().copy().map(FormedCluster.Copy::toString).orElse("no backup");
   }
 
   private static String differ(Object here, Object there, Address peer) {

@@ -144,7 +144,16 @@ class FormationTest {
     decider.answered(front(1), with(empty(1, 3), restored));
     List<Action> without = decider.answered(front(2), empty(2, 3));
     assertThat(written(without)).isEmpty();
-    assertThat(said(without)).contains("same settings", copy.toString());
+    assertThat(said(without))
+        .contains("same backup: " + copy + " here, no backup at", "incumbent restore");
+
+    FormedCluster.Copy other = new FormedCluster.Copy(copy.cluster(), "cd".repeat(32));
+    decider.start();
+    decider.answered(front(1), with(empty(1, 3), restored));
+    List<Action> different =
+        decider.answered(front(2), with(empty(2, 3), restored.withCopy(Optional.of(other))));
+    assertThat(written(different)).isEmpty();
+    assertThat(said(different)).contains("same backup: " + copy + " here, " + other + " at");
 
     decider.start();
     decider.answered(front(1), with(empty(1, 3), restored));
