@@ -44,6 +44,10 @@ final class CallFuture<A, T> extends CompletableFuture<T> {
     know(() -> completeExceptionally(new CompletionException(failure.toException())));
   }
 
+  void failed(RuntimeException cause) {
+    know(() -> completeExceptionally(new CompletionException(cause)));
+  }
+
   private void completeWith(A answer) {
     try {
       complete(view.apply(answer));

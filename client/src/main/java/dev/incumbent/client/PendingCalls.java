@@ -1,7 +1,9 @@
 package dev.incumbent.client;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -17,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Tracks users' calls until their replies arrive.
@@ -32,6 +35,7 @@ final class PendingCalls {
   private final Map<Long, CallFuture<OperationResult, ?>> changes = new ConcurrentSkipListMap<>();
   private final Map<Long, CallFuture<ServerMessage.ReadAnswer, ?>> reads =
       new ConcurrentSkipListMap<>();
+  private final Map<Long, ObjLongConsumer<Bytes>> pieceSinks = new ConcurrentSkipListMap<>();
   private final AtomicLong lastCall = new AtomicLong();
   private final Executor callbacks;
   private final Consumer<ClientEvent> tell;
@@ -83,15 +87,35 @@ final class PendingCalls {
     return begin(reads, event, new CallFuture<>(answer -> answer, callbacks));
   }
 
+  /** Starts a read whose answer comes in pieces. It fails if {@code sink} throws. */
+  CompletableFuture<ServerMessage.ReadAnswer> read(
+      LongFunction<ClientEvent> event, ObjLongConsumer<Bytes> sink) {
+    return read(call -> {
+      pieceSinks.put(call, sink);
+      return event.apply(call);
+    });
+  }
+
+  void received(ClientAction.ReadPiece piece) {
+    try {
+      pieceSinks.getOrDefault(piece.call(), (_, _) -> {}).accept(piece.bytes(), piece.offset());
+    } catch (RuntimeException e) {
+      pieceSinks.remove(piece.call());
+      remove(reads, piece.call()).ifPresent(it -> it.failed(e));
+    }
+  }
+
   void answered(long call, OperationResult result) {
     remove(changes, call).ifPresent(it -> it.answered(result));
   }
 
   void answered(long call, ServerMessage.ReadAnswer answer) {
+    pieceSinks.remove(call);
     remove(reads, call).ifPresent(it -> it.answered(answer));
   }
 
   void failed(long call, Failure failure) {
+    pieceSinks.remove(call);
     remove(changes, call).ifPresent(it -> it.failed(failure));
     remove(reads, call).ifPresent(it -> it.failed(failure));
   }
@@ -109,6 +133,7 @@ final class PendingCalls {
 
   private void close(Failure failure, Failure ofChanges) {
     closed = Optional.of(failure);
+    pieceSinks.clear();
     failAll(changes, ofChanges);
     failAll(reads, failure);
   }

@@ -1,6 +1,5 @@
 package dev.incumbent.client;
 
-import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Answer;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
@@ -64,11 +63,10 @@ final class ReplyMapping {
         .map(s -> new FencedStore.Stored(s.value(), s.version(), s.election(), s.token()));
   }
 
-  static Bytes piece(Answer answer) {
-    if (!(answer instanceof Answer.Piece piece)) {
+  static void requirePiece(Answer answer) {
+    if (!(answer instanceof Answer.Piece)) {
       throw unexpected(answer);
     }
-    return piece.bytes();
   }
 
   static NodeView status(Answer answer) {

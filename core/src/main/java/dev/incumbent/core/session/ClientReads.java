@@ -10,7 +10,6 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -92,10 +91,9 @@ final class ClientReads {
     final ArrayDeque<ElectionName> otherForms = new ArrayDeque<>();
 
     /**
-     * The part of an answer in pieces that has arrived from {@link #askedOf}. An empty piece ends
-     * it.
+     * How much of an answer in pieces has arrived from {@link #askedOf}. An empty piece ends it.
      */
-    final ByteArrayOutputStream pieces = new ByteArrayOutputStream();
+    long receivedBytes;
 
     /**
      * What is sent: the caller's query, or the same for the form of the name that is being tried.
@@ -215,9 +213,9 @@ final class ClientReads {
     if (read == null) {
       return false;
     }
-    Optional<Bytes> piece = pieceOf(message.answer());
-    if (piece.isPresent() && piece.get().length() > 0) {
-      read.pieces.writeBytes(piece.get().toArray());
+    if (message.answer() instanceof Answer.Piece(Bytes piece) && piece.length() > 0) {
+      step.act(new ClientAction.ReadPiece(read.ask.call(), read.receivedBytes, piece));
+      read.receivedBytes += piece.length();
       startTimeout(read);
       return true;
     }
@@ -227,7 +225,7 @@ final class ClientReads {
       return true;
     }
     remove(read);
-    read.sink.answered(whole(read, message, piece));
+    read.sink.answered(message);
     return true;
   }
 
@@ -328,48 +326,10 @@ final class ClientReads {
         slow ? "an answer within the timeout" : "");
   }
 
-  private static ServerMessage.ReadAnswer whole(
-      Pending read, ServerMessage.ReadAnswer last, Optional<Bytes> piece) {
-    if (piece.isEmpty()) {
-      return last;
-    }
-    return new ServerMessage.ReadAnswer(
-        last.id(),
-        new Answer.Piece(Bytes.copyOf(read.pieces.toByteArray())),
-        last.index(),
-        last.linearizable(),
-        last.ageMillis());
-  }
-
-  private static Optional<Bytes> pieceOf(Answer answer) {
-    return answer.match(
-        new Answer.Cases<>() {
-          @Override
-          public Optional<Bytes> elections(Answer.Elections it) {
-            return Optional.empty();
-          }
-
-          @Override
-          public Optional<Bytes> value(Answer.Value it) {
-            return Optional.empty();
-          }
-
-          @Override
-          public Optional<Bytes> status(Answer.Status it) {
-            return Optional.empty();
-          }
-
-          @Override
-          public Optional<Bytes> piece(Answer.Piece it) {
-            return Optional.of(it.bytes());
-          }
-        });
-  }
-
   /** Resets the read's node and partial answer, so that it can be sent again. */
   private static void forget(Pending read) {
     read.askedOf = Optional.empty();
-    read.pieces.reset();
+    read.receivedBytes = 0;
   }
 
   private void fail(Pending read, Failure failure) {

@@ -144,18 +144,22 @@ class ClientReadsTest {
   }
 
   @Test
-  void putsThePiecesOfABackupTogether() {
+  void passesOnThePiecesOfABackupAsTheyArrive() {
     ClientRig rig = ClientRig.led();
     rig.tell(new ClientEvent.Ask(1, new Query.Backup(), false, Optional.empty()));
     rig.receive(A, answer(rig, new Answer.Piece(Bytes.utf8("ab"))));
     rig.advance(2_900);
     rig.receive(A, answer(rig, new Answer.Piece(Bytes.utf8("c"))));
     rig.advance(2_900);
+    assertThat(rig.acted(ClientAction.AnswerRead.class)).isEmpty();
+    assertThat(rig.acted(ClientAction.ReadPiece.class))
+        .containsExactly(
+            new ClientAction.ReadPiece(1, 0, Bytes.utf8("ab")),
+            new ClientAction.ReadPiece(1, 2, Bytes.utf8("c")));
 
     rig.receive(A, answer(rig, new Answer.Piece(Bytes.EMPTY)));
 
-    assertThat(rig.acted(ClientAction.AnswerRead.class).get(0).answer().answer())
-        .isEqualTo(new Answer.Piece(Bytes.utf8("abc")));
+    assertThat(rig.acted(ClientAction.AnswerRead.class)).hasSize(1);
   }
 
   @Test
@@ -169,8 +173,9 @@ class ClientReadsTest {
     rig.receive(B, answer(rig, new Answer.Piece(Bytes.utf8("x"))));
     rig.receive(B, answer(rig, new Answer.Piece(Bytes.EMPTY)));
 
-    assertThat(rig.acted(ClientAction.AnswerRead.class).get(0).answer().answer())
-        .isEqualTo(new Answer.Piece(Bytes.utf8("x")));
+    assertThat(rig.acted(ClientAction.ReadPiece.class))
+        .endsWith(new ClientAction.ReadPiece(1, 0, Bytes.utf8("x")));
+    assertThat(rig.acted(ClientAction.AnswerRead.class)).hasSize(1);
   }
 
   @Test

@@ -1,17 +1,21 @@
 package dev.incumbent.lab.simulation.client;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Answer;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimEnvironment;
 import dev.incumbent.lab.simulation.check.KeyValueCheck;
 import dev.incumbent.lab.simulation.cluster.SimBackups;
+import java.io.ByteArrayOutputStream;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -32,6 +36,7 @@ public final class SimCalls {
   private final TreeMap<Long, PendingWrite> writes = new TreeMap<>();
   private final TreeMap<Long, PendingRead> reads = new TreeMap<>();
   private final TreeMap<Long, Consumer<OperationResult>> changes = new TreeMap<>();
+  private final TreeMap<Long, ByteArrayOutputStream> backups = new TreeMap<>();
   private long lastCallId;
 
   SimCalls(SimEnvironment environment) {
@@ -105,13 +110,22 @@ public final class SimCalls {
     }
   }
 
+  void onPiece(ClientAction.ReadPiece piece) {
+    if (piece.offset() == 0) {
+      backups.put(piece.call(), new ByteArrayOutputStream());
+    }
+    Objects.requireNonNull(backups.get(piece.call())).writeBytes(piece.bytes().toArray());
+  }
+
   void onAnswer(long call, ServerMessage.ReadAnswer answer) {
+    ByteArrayOutputStream pieces = backups.remove(call);
     PendingRead read = reads.remove(call);
     if (read != null) {
       read.tracked.ifPresent(it -> environment.invariants.keyValues().onReply(it, answer));
-      if (answer.answer() instanceof Answer.Piece piece) {
+      if (answer.answer() instanceof Answer.Piece) {
+        Bytes backup = pieces == null ? Bytes.EMPTY : Bytes.copyOf(pieces.toByteArray());
         environment.tally.count(Exercised.BACKUP);
-        environment.invariants.keyValues().checkBackup(SimBackups.read(piece.bytes()), read.era);
+        environment.invariants.keyValues().checkBackup(SimBackups.read(backup), read.era);
       }
       read.callback.accept(Optional.of(answer));
     }
@@ -119,6 +133,7 @@ public final class SimCalls {
 
   void onFailure(long call, Failure failure) {
     onAnswer(call, new OperationResult.Failed(failure));
+    backups.remove(call);
     PendingRead read = reads.remove(call);
     if (read != null) {
       read.callback.accept(Optional.empty());
