@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.engine;
 
+import dev.incumbent.cluster.folder.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -62,9 +63,12 @@ final class CommitFile {
     return Progress.NONE;
   }
 
-  /** Overwrites the file. It uses no channel, because an interrupt would close one. */
+  /** Overwrites the file. It writes through no channel, because an interrupt would close one. */
   void write(Progress progress, boolean sync) throws IOException {
     byte[] bytes = line(progress).getBytes(StandardCharsets.US_ASCII);
+    if (!Files.exists(file)) {
+      PrivateFiles.open(file).close();
+    }
     try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
       out.write(bytes);
       if (out.length() > bytes.length) {

@@ -19,7 +19,8 @@ import org.jetbrains.annotations.ApiStatus;
  *
  * <p>Guarantees: every method that writes returns after the contents and the directory entries are
  * synced, and a file system that cannot sync directories is rejected (S-8). A directory is rejected
- * if it is damaged, has an unknown format, or was found to be a copy (S-11).
+ * if it is damaged, has an unknown format, was found to be a copy (S-11), or is from an unfinished
+ * restore. What it creates is closed to other users.
  *
  * <p>Not guaranteed: that a copy is detected. Only peers can detect one, by the start marker, which
  * the node increments while it runs.
@@ -40,7 +41,6 @@ public final class DataDirectory implements AutoCloseable {
   private static final String REFUSED = "refused";
   private static final String RAFT = "raft";
   private static final String VOTER = "voter";
-  private static final String COPY = "copy";
 
   private final Path path;
   private final DurableFiles files;
@@ -82,6 +82,7 @@ public final class DataDirectory implements AutoCloseable {
       return Optional.of(new IdentityFile(file).decode(Files.readAllBytes(file)));
     }
     SortedSet<String> others = entries(directory);
+    others.remove(CopyFile.UNFINISHED);
     if (!others.isEmpty()) {
       throw StartRefusals.directory(
           directory,
@@ -107,6 +108,7 @@ public final class DataDirectory implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.take(directory);
     boolean opened = false;
     try {
+      CopyFile.requireFinished(directory);
       DataDirectory data =
           new DataDirectory(directory, files, lock, identity(directory, files, random));
       requireNotRefused(directory);
@@ -125,7 +127,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static void requireUsable(Path directory, DurableFiles files) throws IOException {
+  static void requireUsable(Path directory, DurableFiles files) throws IOException {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw StartRefusals.directory(directory, "is not a directory", "specify a directory");
     }
@@ -140,7 +142,8 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static NodeIdentity identity(Path directory, DurableFiles files, RandomSource random)
+  /** Reads the identity, or creates one. The caller has the lock. */
+  static NodeIdentity identity(Path directory, DurableFiles files, RandomSource random)
       throws IOException {
     Optional<NodeIdentity> found = findIdentity(directory);
     if (found.isPresent()) {
@@ -355,24 +358,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Returns {@link #copy} for a data directory that is not open. */
   public static Path copyIn(Path directory) {
-    return directory.resolve(COPY);
-  }
-
-  /**
-   * Stores the backup that the node's cluster will be restored from when it is formed.
-   *
-   * @throws dev.incumbent.error.RejectedException if the node already has a cluster or a backup
-   */
-  public synchronized void keepCopy(byte[] backup) throws IOException {
-    if (identity.group().isPresent() || Files.exists(copy())) {
-      throw StartRefusals.directory(
-          path,
-          identity.group().isPresent()
-              ? "belongs to cluster " + identity.group().orElseThrow().cluster()
-              : "already contains a backup",
-          "restore into a new, empty directory; an existing cluster is never" + " overwritten");
-    }
-    files.replace(copy(), backup);
+    return directory.resolve(CopyFile.NAME);
   }
 
   /** Waits for a write in progress, then releases the directory's lock. Idempotent. */

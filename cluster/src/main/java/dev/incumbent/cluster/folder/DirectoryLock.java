@@ -77,8 +77,7 @@ public final class DirectoryLock implements AutoCloseable {
 
   private static FileChannel lock(Path directory) throws IOException {
     Path file = directory.resolve("lock");
-    FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileChannel channel = PrivateFiles.open(file);
     boolean locked = false;
     try {
       FileLock lock = channel.tryLock();

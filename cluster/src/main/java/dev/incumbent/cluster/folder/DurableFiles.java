@@ -36,7 +36,7 @@ public final class DurableFiles {
     }
     makeDirectories(parent);
     try {
-      Files.createDirectory(directory);
+      PrivateFiles.createDirectory(directory);
     } catch (FileAlreadyExistsException e) {
       // Another node with the same parent created it first, but may not have synced it yet.
       if (!Files.isDirectory(directory)) {
@@ -49,15 +49,15 @@ public final class DurableFiles {
   /** Replaces a file atomically: after a crash it has either the old or the new content. */
   void replace(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-    try (FileChannel channel =
-        FileChannel.open(
-            temporary,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
+    try (FileChannel channel = PrivateFiles.open(temporary, StandardOpenOption.TRUNCATE_EXISTING)) {
       writeFully(channel, content);
       channel.force(true);
     }
+    rename(temporary, file);
+  }
+
+  /** Gives a synced file its name in the same directory, atomically. */
+  void rename(Path temporary, Path file) throws IOException {
     Files.move(
         temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     directories.sync(directoryOf(file));

@@ -2,6 +2,7 @@ package dev.incumbent.cluster.node;
 
 import dev.incumbent.cluster.engine.StoredLog;
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.folder.CopyFile;
 import dev.incumbent.cluster.folder.DataDirectory;
 import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.NodeIdentity;
@@ -59,6 +60,7 @@ final class DirectoryCheck {
       throw unusable(config, existing + " is not a directory that this user can write to");
     }
     try {
+      CopyFile.requireFinished(config.data());
       Optional<NodeIdentity> identity = DataDirectory.findIdentity(config.data());
       if (identity.isEmpty() && !acceptsEmpty(config)) {
         throw emptyDirectory(config, "is empty");

@@ -1,5 +1,8 @@
 package dev.incumbent.cluster.node;
 
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +18,10 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -45,7 +51,7 @@ class OfflineBackupTest {
       }
       assertRejected(old.folder(survivor), "is in use");
       List.of(1, 2, 0).forEach(offset -> old.stop((survivor + offset) % 3));
-      Files.write(file, readOnceReleased(old.folder(survivor)).bytes().toArray());
+      Files.write(file, readOnceReleased(old.folder(survivor)).bytes().toByteArray());
     }
     try (TestCluster restored = TestCluster.steady(directory.resolve("new"), 1)) {
       assertThat(Restore.prepare(file, restored.folder(0)).lastToken()).isEqualTo(1);
@@ -59,7 +65,7 @@ class OfflineBackupTest {
       CoordinatorState again = state(readOnceReleased(restored.folder(0)));
       assertThat(again.lastToken()).isGreaterThan(1 + Backup.MIN_OFFSET);
       assertThat(again.index()).isGreaterThan(Backup.MIN_OFFSET);
-      assertThat(again.value("k")).isPresent();
+      assertThat(again.value("k").orElseThrow().value()).isEqualTo(Bytes.utf8("v"));
     }
   }
 
@@ -75,7 +81,7 @@ class OfflineBackupTest {
       }
       cluster.stop(0);
       Path data = cluster.folder(0);
-      OfflineBackup whole = readOnceReleased(data);
+      Taken whole = readOnceReleased(data);
       Path log = openLog(data);
       byte[] bytes = Files.readAllBytes(log);
       byte[] torn = Arrays.copyOf(bytes, bytes.length + 1);
@@ -83,12 +89,14 @@ class OfflineBackupTest {
       Files.write(log, torn);
       Map<Path, String> before = files(data);
 
-      OfflineBackup backup = OfflineBackup.read(data);
+      Taken backup = read(data);
 
       assertThat(files(data)).isEqualTo(before);
       assertThat(backup.index()).isEqualTo(whole.index());
-      assertThat(state(backup).value("first")).isPresent();
-      assertThat(state(backup).value("last")).isPresent();
+      assertThat(state(backup).value("first").orElseThrow().value().toUtf8())
+          .isEqualTo("in the snapshot");
+      assertThat(state(backup).value("last").orElseThrow().value().toUtf8())
+          .isEqualTo("in the log");
       Files.delete(log);
       assertRejected(data, "had committed entry");
     }
@@ -110,27 +118,40 @@ class OfflineBackupTest {
     assertThat(directory).isEmptyDirectory();
   }
 
+  private record Taken(ByteArrayOutputStream bytes, long index) {}
+
+  private static Taken read(Path data) {
+    try (FileChannel scratch =
+        FileChannel.open(Files.createTempFile("values", ""), READ, WRITE, DELETE_ON_CLOSE)) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      return new Taken(out, OfflineBackup.write(data, out, scratch).index());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Closing a node is bounded, so it can hold its directory a little longer. */
-  private static OfflineBackup readOnceReleased(Path data) {
+  private static Taken readOnceReleased(Path data) {
     Await.until(() -> {
       try {
-        return OfflineBackup.read(data).index() >= 0;
+        return read(data).index() >= 0;
       } catch (RejectedException e) {
         assertThat(e).hasMessageContaining("is in use");
         return false;
       }
     });
-    return OfflineBackup.read(data);
+    return read(data);
   }
 
   private static void assertRejected(Path data, String reason) {
-    assertThatThrownBy(() -> OfflineBackup.read(data))
+    assertThatThrownBy(() -> read(data))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining(reason);
   }
 
-  private static CoordinatorState state(OfflineBackup backup) throws IOException {
-    return Backup.read(new ByteArrayInputStream(backup.bytes().toArray()), StateConfig.defaults())
+  private static CoordinatorState state(Taken backup) throws IOException {
+    return Backup.read(
+            new ByteArrayInputStream(backup.bytes().toByteArray()), StateConfig.defaults())
         .state();
   }
 

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.cluster.folder.CopyFile;
 import dev.incumbent.cluster.folder.DataDirectory;
 import dev.incumbent.cluster.folder.NodeIdentity;
 import dev.incumbent.codec.Bytes;
@@ -23,6 +24,8 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +35,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -169,10 +173,96 @@ class RestoreTest {
     bytes[bytes.length / 2] ^= 1;
     Files.write(noBackup, bytes);
 
-    assertThatThrownBy(() -> Restore.prepare(noBackup, directory.resolve("new")))
-        .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("not a complete, unmodified backup");
+    Path empty = Files.createDirectory(directory.resolve("empty"));
+
+    for (Path data : List.of(directory.resolve("new/data"), empty)) {
+      assertThatThrownBy(() -> Restore.prepare(noBackup, data))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("not a complete, unmodified backup");
+      assertThatThrownBy(() -> Restore.prepare(directory, data))
+          .hasMessageContaining("is a directory");
+    }
     assertThat(directory.resolve("new")).doesNotExist();
+    assertThat(empty).isEmptyDirectory();
+  }
+
+  @Test
+  void refusesTheDirectoryOfAnInterruptedRestoreUntilItIsRepeated() throws Exception {
+    try (TestCluster restored = new TestCluster(directory.resolve("new"), 1)) {
+      Path data = restored.folder(0);
+      CopyFile.Content<Void> killed =
+          out -> {
+            out.write(new byte[100_000]);
+            throw new IllegalStateException("killed");
+          };
+      assertThatThrownBy(() -> CopyFile.write(data, () -> 1, killed)).hasMessage("killed");
+      assertUnfinished(restored);
+      Path damaged = Files.writeString(directory.resolve("damaged"), "INCS");
+      assertThatThrownBy(() -> Restore.prepare(damaged, data)).hasMessageContaining("truncated");
+      assertUnfinished(restored);
+
+      Restore.prepare(backup, data);
+
+      assertThat(start(restored, 0).awaitReady(TestCluster.BOUND)).isTrue();
+      assertThat(restored.node(0).cluster()).hasValue(cluster);
+    }
+  }
+
+  /** 0.12.0 wrote the node's identity first, and would form a cluster beside the partial file. */
+  @Test
+  void refusesAnInterruptedRestoreOfAnEarlierReleaseUnlessItHasAClusterByNow() throws Exception {
+    try (TestCluster nodes = new TestCluster(directory.resolve("new"), 1)) {
+      DataDirectory.open(nodes.folder(0), () -> 1).close();
+      Path partial = Files.createFile(nodes.folder(0).resolve("copy.tmp"));
+      assertUnfinished(nodes);
+      Restore.prepare(backup, nodes.folder(0));
+      assertThat(start(nodes, 0).awaitReady(TestCluster.BOUND)).isTrue();
+      nodes.stop(0);
+
+      Files.createFile(partial);
+
+      assertThat(start(nodes, 0).awaitReady(TestCluster.BOUND)).isTrue();
+    }
+  }
+
+  private static void assertUnfinished(TestCluster nodes) {
+    for (boolean bootstrap : List.of(true, false)) {
+      NodeConfig config = nodes.config(0).bootstrap(bootstrap).build();
+      assertThatThrownBy(() -> Node.check(config)).hasMessageContaining("did not finish");
+      assertThatThrownBy(() -> Node.start(config).close())
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("did not finish: repeat 'incumbent restore'");
+    }
+  }
+
+  @Test
+  void closesWhatItCreatesToOtherUsersAndLeavesTheGroupToTheUmask() throws Exception {
+    try (TestCluster restored = new TestCluster(directory.resolve("new"), 1)) {
+      Path data = restored.folder(0);
+      Restore.prepare(backup, data);
+      Path raft = Files.createDirectory(data.resolve("raft"));
+      Files.setAttribute(raft, "unix:mode", 02775);
+      assertThat(start(restored, 0).awaitReady(TestCluster.BOUND)).isTrue();
+      restored.stop(0);
+
+      assertThat(mode(raft)).as("as an earlier release left it").isEqualTo(02770);
+      int ofFiles = mode(Files.createFile(directory.resolve("file"))) & ~07;
+      int ofDirectories = mode(Files.createDirectory(directory.resolve("directory"))) & ~07;
+      assertThat(List.of(data, directory.resolve("new"))).allMatch(it -> mode(it) == ofDirectories);
+      try (Stream<Path> files = Files.list(data)) {
+        assertThat(files.filter(Files::isRegularFile))
+            .contains(data.resolve("copy"), data.resolve("raft.committed"))
+            .allMatch(it -> mode(it) == ofFiles);
+      }
+    }
+  }
+
+  private static int mode(Path path) {
+    try {
+      return (Integer) Files.getAttribute(path, "unix:mode") & 07777;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test

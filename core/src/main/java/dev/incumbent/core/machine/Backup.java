@@ -1,5 +1,6 @@
 package dev.incumbent.core.machine;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.codec.CodecException;
 import dev.incumbent.core.machine.Leaderships.LeadershipEnd;
 import dev.incumbent.core.machine.SnapshotCodec.SnapshotBuilder;
@@ -10,6 +11,7 @@ import dev.incumbent.fencing.FencingToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A copy of the entire replicated state, with its origin.
@@ -44,7 +46,17 @@ public record Backup(Origin origin, CoordinatorState state) {
    * @throws CodecException if the input is not a complete, unmodified backup
    */
   public static Backup read(InputStream stream, StateConfig config) throws IOException {
-    SnapshotBuilder builder = SnapshotCodec.readRecords(stream);
+    return read(stream, config, value -> value);
+  }
+
+  /**
+   * Reads a backup whose values need not fit into memory.
+   *
+   * @param values maps each value to what the state keeps instead
+   */
+  public static Backup read(InputStream stream, StateConfig config, UnaryOperator<Bytes> values)
+      throws IOException {
+    SnapshotBuilder builder = SnapshotCodec.readRecords(stream, values);
     Origin origin =
         builder
             .origin()

@@ -1,5 +1,6 @@
 package dev.incumbent.core.machine;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.machine.persistent.PersistentMap;
 import dev.incumbent.core.protocol.Answer;
 import dev.incumbent.core.protocol.Delay;
@@ -18,6 +19,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The replicated state at one log index. Successive states share unchanged structure, so keeping
@@ -178,7 +180,23 @@ public final class CoordinatorState implements StateView {
 
   @Override
   public void writeBackup(Backup.Origin origin, OutputStream out) throws IOException {
-    SnapshotCodec.writeBackup(this, origin, out);
+    writeBackup(origin, out, value -> value);
+  }
+
+  /** Writes a backup of a state with placeholders, which {@code values} maps to their values. */
+  public void writeBackup(Backup.Origin origin, OutputStream out, UnaryOperator<Bytes> values)
+      throws IOException {
+    SnapshotCodec.write(this, Optional.of(origin), out, values);
+  }
+
+  /**
+   * Swaps an existing key's value for a placeholder, or back, for a tool that keeps the values on
+   * disk. The total of stored bytes still counts the real value, which must be back before a
+   * command writes or deletes the key.
+   */
+  public CoordinatorState withValue(String key, Bytes value) {
+    StateTables swapped = tables.withKey(key, value(key).orElseThrow().withValue(value));
+    return new CoordinatorState(config, term, index, totals, swapped);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.incumbent.core.machine;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.codec.ByteReader;
 import dev.incumbent.core.codec.ByteWriter;
 import dev.incumbent.core.codec.CodecException;
@@ -20,6 +21,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Encodes the entire replicated state. A snapshot does not name its cluster; a backup records its
@@ -48,17 +50,19 @@ public final class SnapshotCodec {
 
   /** Writes {@code state} in one pass; the stream is neither flushed nor closed. */
   public static void write(CoordinatorState state, OutputStream stream) throws IOException {
-    write(state, Optional.empty(), stream);
+    write(state, Optional.empty(), stream, value -> value);
   }
 
-  /** Writes {@code state} in the format that {@link Backup#read} reads. */
-  static void writeBackup(CoordinatorState state, Backup.Origin origin, OutputStream stream)
-      throws IOException {
-    write(state, Optional.of(origin), stream);
-  }
-
-  private static void write(
-      CoordinatorState state, Optional<Backup.Origin> origin, OutputStream stream)
+  /**
+   * Writes a snapshot or, with an origin, the format that {@link Backup#read} reads.
+   *
+   * @param values maps each value in the state to the one that is written
+   */
+  static void write(
+      CoordinatorState state,
+      Optional<Backup.Origin> origin,
+      OutputStream stream,
+      UnaryOperator<Bytes> values)
       throws IOException {
     SnapshotOutput out = new SnapshotOutput(stream, VERSION);
     ByteWriter head = writeHead(state).optional(origin, SnapshotCodec::writeOrigin);
@@ -73,7 +77,8 @@ public final class SnapshotCodec {
     }
     for (var entry : state.tables().keys()) {
       ByteWriter key = new ByteWriter().u8(KEY).string(entry.key());
-      out.record(ValueCodec.writeStored(key, entry.value()));
+      Answer.Stored stored = entry.value();
+      out.record(ValueCodec.writeStored(key, stored.withValue(values.apply(stored.value()))));
     }
     out.end();
   }
@@ -84,12 +89,24 @@ public final class SnapshotCodec {
    * @param config the configuration of the cluster that continues from it
    */
   public static CoordinatorState read(InputStream stream, StateConfig config) throws IOException {
-    return readRecords(stream).toState(config);
+    return read(stream, config, value -> value);
   }
 
-  static SnapshotBuilder readRecords(InputStream stream) throws IOException {
+  /**
+   * Reads a snapshot whose values need not fit into memory.
+   *
+   * @param values maps each value to what the state keeps instead, as in {@link
+   *     CoordinatorState#withValue}
+   */
+  public static CoordinatorState read(
+      InputStream stream, StateConfig config, UnaryOperator<Bytes> values) throws IOException {
+    return readRecords(stream, values).toState(config);
+  }
+
+  static SnapshotBuilder readRecords(InputStream stream, UnaryOperator<Bytes> values)
+      throws IOException {
     SnapshotInput in = new SnapshotInput(stream, VERSION);
-    SnapshotBuilder builder = new SnapshotBuilder();
+    SnapshotBuilder builder = new SnapshotBuilder(values);
     Optional<ByteReader> next = in.next();
     while (next.isPresent()) {
       ByteReader record = next.get();
@@ -184,6 +201,7 @@ public final class SnapshotCodec {
    * election, a duplicate candidate, or a token above the counter.
    */
   static final class SnapshotBuilder {
+    private final UnaryOperator<Bytes> values;
 
     /** Empty until the first record is read, which is how a missing or second header is noticed. */
     private Optional<Head> head = Optional.empty();
@@ -215,6 +233,10 @@ public final class SnapshotCodec {
         boolean heldOff,
         Optional<Backup.Origin> origin,
         long removedVersion) {}
+
+    SnapshotBuilder(UnaryOperator<Bytes> values) {
+      this.values = values;
+    }
 
     void add(ByteReader in) {
       long at = in.position();
@@ -296,7 +318,7 @@ public final class SnapshotCodec {
       String key = in.string();
       Answer.Stored stored = ValueCodec.readStored(in);
       storedBytes += stored.value().length();
-      tables = tables.withKey(key, stored);
+      tables = tables.withKey(key, stored.withValue(values.apply(stored.value())));
     }
 
     private void closeElection() {

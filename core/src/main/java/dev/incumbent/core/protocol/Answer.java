@@ -78,7 +78,11 @@ public sealed interface Answer {
   /**
    * A stored value, with the election that owns it and the token of the leadership that wrote it.
    */
-  record Stored(Bytes value, long version, ElectionName election, FencingToken token) {}
+  record Stored(Bytes value, long version, ElectionName election, FencingToken token) {
+    public Stored withValue(Bytes other) {
+      return new Stored(other, version, election, token);
+    }
+  }
 
   /** A node's status. */
   record Status(NodeView node) implements Answer {
