@@ -397,6 +397,14 @@ class LauncherTest {
   }
 
   @Test
+  void givesBackupAndRestoreTheHeapOfTheShippedPodsNode() throws Exception {
+    String heap = "[-XX:MaxRAMPercentage=60]";
+    assertThat(checkout.run("backup", "file").out()).contains(heap);
+    assertThat(checkout.run("restore", "file").out()).contains(heap);
+    assertThat(checkout.run("run", "backup").out()).doesNotContain(heap);
+  }
+
+  @Test
   void leavesTheServerTheCollectorThatTheJvmChooses() throws Exception {
     checkout.processors(2);
     assertThat(checkout.run("server").out()).doesNotContain("SerialGC");
