@@ -1,11 +1,14 @@
 package dev.incumbent.jobs;
 
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -38,6 +41,9 @@ final class JobCodec {
    * state.
    */
   private static final String CANCELLED = "Cancelled by an operator.";
+
+  private static final Pattern MISSED_SERIES =
+      Pattern.compile("Missed every instant from \\S+ to (\\S+Z)");
 
   private JobCodec() {}
 
@@ -105,6 +111,23 @@ final class JobCodec {
 
   static List<String> changes(String detail) {
     return Arrays.stream(detail.split(";")).filter(it -> it.split(":", 3).length == 3).toList();
+  }
+
+  /** Starts the {@code detail} of missed instants. No column has the last one. */
+  static String missed(Instant first, Instant last) {
+    return "Missed " + (first.equals(last) ? first : "every instant from " + first + " to " + last);
+  }
+
+  /** The last instant of a missed series; for any other entry, its only one. */
+  static Instant lastInstant(RunRecord run) {
+    Matcher series = MISSED_SERIES.matcher(run.detail());
+    try {
+      return run.state() == RunState.MISSED && series.lookingAt()
+          ? Instant.parse(series.group(1))
+          : run.scheduledFor();
+    } catch (DateTimeException _) {
+      return run.scheduledFor();
+    }
   }
 
   /** Keeps the start of the run's last error, and leaves room in a column that counts bytes. */

@@ -21,8 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +39,6 @@ final class JobTable {
 
   /** Bounds the work of one run after the history size was lowered. */
   private static final int PRUNED_PER_RUN = 100;
-
-  private static final int MAX_LOOKUPS = 100;
 
   /** MySQL reports it without a specific SQL state. */
   private static final int INCORRECT_STRING_VALUE = 1366;
@@ -78,7 +74,7 @@ final class JobTable {
       )\
       """;
 
-  private static final String RUN_COLUMNS =
+  static final String RUN_COLUMNS =
       "r.job, r.run, r.scheduled_for, r.requested_at, r.state, r.attempts, r.failures,"
           + " r.started_at, r.finished_at, r.retry_at, r.runner, r.token, r.detail";
 
@@ -204,6 +200,10 @@ final class JobTable {
     };
   }
 
+  SqlDialect dialect() {
+    return dialect;
+  }
+
   private boolean isMysql() {
     return dialect == SqlDialect.MYSQL || dialect == SqlDialect.MARIADB;
   }
@@ -320,25 +320,9 @@ final class JobTable {
         limit);
   }
 
-  /**
-   * The newest runs of all jobs, newest first. No index orders a job's runs, so a range can read
-   * the whole table. Up to {@link #MAX_LOOKUPS} runs are therefore looked up by key, at a cost that
-   * does not depend on the history's size. PostgreSQL would still scan, but for the subquery.
-   */
-  List<RunRecord> recentRuns(Connection connection, int limit) throws SQLException {
-    String join = "JOIN {table} r ON r.job = j.job AND r.run > j.last_run - " + limit;
-    if (limit <= MAX_LOOKUPS) {
-      String key = "r.run = j.last_run - n.back AND r.job = j.job";
-      join =
-          IntStream.range(0, limit)
-                  .mapToObj(it -> "SELECT " + it + " AS back")
-                  .collect(Collectors.joining(" UNION ALL ", "CROSS JOIN (", ") n "))
-              + (dialect == SqlDialect.POSTGRESQL
-                  ? "CROSS JOIN LATERAL (SELECT * FROM {table} r WHERE " + key + " LIMIT 1) r"
-                  : "JOIN {table} r ON " + key);
-    }
-    String query = "SELECT %s FROM {table} j %s WHERE j.run = 0 AND r.run > 0 ORDER BY r.run DESC";
-    return query(connection, query.formatted(RUN_COLUMNS, join), JobTable::run);
+  /** The result of a query for {@link #RUN_COLUMNS}. */
+  List<RunRecord> runs(Connection connection, String query, Object... values) throws SQLException {
+    return query(connection, query, JobTable::run, values);
   }
 
   List<RunRecord> longestSuccesses(Connection connection, String job, long afterRun)

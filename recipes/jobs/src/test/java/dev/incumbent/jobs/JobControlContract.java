@@ -7,6 +7,10 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -56,6 +60,56 @@ abstract class JobControlContract extends JobsContract {
           .isEqualTo(
               Map.of("long", store.history("long", limit), "short", store.history("short", limit)));
     }
+    RunQueries queries = new RunQueries(store);
+    assertThat(queries.recent(List.of("long", "new"), 20)).isEqualTo(store.history("long", 20));
+    assertThat(queries.since("long", 91, 1_000)).isEqualTo(store.history("long", 30));
+  }
+
+  /** Its run starts at the second that is its number. */
+  private void insertRun(String job, int run, int second, String state, String detail)
+      throws SQLException {
+    String sql =
+        "INSERT INTO incumbent_job (job, run, scheduled_for, started_at, state, detail, runner)"
+            + " VALUES (?, %s, %s, %s, ?, ?, 'Anna')".formatted(run, second * 1_000, run * 1_000);
+    try (Connection connection = DriverManager.getConnection(url);
+        PreparedStatement insert = connection.prepareStatement(sql)) {
+      insert.setString(1, job);
+      insert.setString(2, state);
+      insert.setString(3, detail);
+      insert.executeUpdate();
+    }
+  }
+
+  private static List<Long> numbers(List<RunRecord> runs) {
+    return runs.stream().map(RunRecord::number).toList();
+  }
+
+  @Test
+  void theDatabaseFiltersAndLimitsFailuresAndASearchIsText() throws Exception {
+    replica("a").schedule(JobDefinition.onRequest("new"), run -> {});
+    String missed = JobCodec.missed(Instant.ofEpochSecond(20), Instant.ofEpochSecond(25)) + ".";
+    insertRun("a_b", 1, 1, "failed", "Disk 'x' is 100% full! \\ {table} ?");
+    insertRun("a_b", 2, 2, "unknown", "Disk is 1000 full");
+    insertRun("a_b", 3, 1, "running", "Disk");
+    insertRun("axb", 4, 1, "succeeded", "Disk");
+    insertRun("axb", 5, 20, "missed", missed);
+    insertRun("axb", 6, 25, "succeeded", "");
+    insertRun("axb", 7, 26, "succeeded", "");
+    RunQueries queries = new RunQueries(JobStore.of(pool(url)));
+
+    List<RunRecord> failures = queries.failures("", "", 10);
+    assertThat(numbers(failures)).containsExactly(5L, 2L, 1L);
+    assertThat(numbers(queries.failures("", "ANNA", 2))).containsExactly(5L, 2L);
+    assertThat(numbers(queries.failures("a_", "", 10))).containsExactly(2L, 1L);
+    assertThat(numbers(queries.failures("", "AXB", 10))).containsExactly(5L);
+    for (String text : List.of("disk 'X'", "100%", "!", "\\", "{table} ?")) {
+      assertThat(numbers(queries.failures("", text, 10))).as(text).containsExactly(1L);
+    }
+    assertThat(queries.failures("", "' OR ''='\0", 10)).isEmpty();
+    assertThat(numbers(queries.repeats(failures))).containsExactlyInAnyOrder(3L, 6L);
+    assertThat(numbers(queries.oldest())).containsExactly(4L);
+    assertThat(numbers(queries.failuresBefore("axb", 7, 10))).containsExactly(5L, 4L);
+    assertThat(numbers(queries.failuresBefore("axb", 7, 1))).containsExactly(5L);
   }
 
   @Test

@@ -1,0 +1,141 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.fence.jdbc.SqlDialect;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.jetbrains.annotations.ApiStatus;
+
+/**
+ * Searches the jobs' histories for the dashboard and the command line. The database filters and
+ * limits each result. Errors and threads are as for {@link JobStore}.
+ */
+@ApiStatus.Internal
+public record RunQueries(JobStore store) {
+  private static final String SELECT = "SELECT " + JobTable.RUN_COLUMNS + " FROM ";
+  private static final String FAILURE = "r.state IN ('failed', 'unknown', 'missed')";
+
+  /** A backslash would depend on MySQL's {@code sql_mode}. */
+  private static final String LIKE = " LIKE LOWER(?) ESCAPE '!'";
+
+  private static final int MAX_LOOKUPS = 100;
+  private static final int CONDITIONS_PER_QUERY = 50;
+
+  /** The job's runs back to the one with this number, from 1; newest first. */
+  public List<RunRecord> since(String job, long number, int limit) {
+    var _ = store.get(job);
+    String runs = "{table} r WHERE job = ? AND run >= ? ORDER BY run DESC LIMIT ?";
+    return select(runs, job, number, limit);
+  }
+
+  /** The newest runs of each of these jobs, or of all if none is named; newest first. */
+  public List<RunRecord> recent(List<String> jobs, int limit) {
+    String only = jobs.isEmpty() ? "" : " AND j.job IN (" + repeat(jobs.size(), ", ", "?") + ")";
+    String query = SELECT + "{table} j %s WHERE j.run = 0%s AND r.run > 0 ORDER BY r.run DESC";
+    return store.read((table, connection) ->
+        table.runs(
+            connection, query.formatted(joinRecent(table.dialect(), limit), only), jobs.toArray()));
+  }
+
+  /**
+   * No index orders a job's runs, so a range can read the whole table. Up to {@link #MAX_LOOKUPS}
+   * runs are therefore looked up by key, at a cost that does not depend on the history's size.
+   * PostgreSQL would still scan, but for the subquery.
+   */
+  private static String joinRecent(SqlDialect dialect, int limit) {
+    if (limit > MAX_LOOKUPS) {
+      return "JOIN {table} r ON r.job = j.job AND r.run > j.last_run - " + limit;
+    }
+    String key = "r.run = j.last_run - n.back AND r.job = j.job";
+    return IntStream.range(0, limit)
+            .mapToObj(it -> "SELECT " + it + " AS back")
+            .collect(Collectors.joining(" UNION ALL ", "CROSS JOIN (", ") n "))
+        + (dialect == SqlDialect.POSTGRESQL
+            ? "CROSS JOIN LATERAL (SELECT * FROM {table} r WHERE " + key + " LIMIT 1) r"
+            : "JOIN {table} r ON " + key);
+  }
+
+  /**
+   * The job's failed, unknown and missed runs before the one with this number, and its oldest run;
+   * newest first.
+   */
+  public List<RunRecord> failuresBefore(String job, long number, int limit) {
+    String runs =
+        "{table} r WHERE job = ? AND run < ?"
+            + " AND (%s OR run = (SELECT MIN(run) FROM {table} WHERE job = ? AND run > 0))"
+            + " ORDER BY run DESC LIMIT ?";
+    return select(runs.formatted(FAILURE), job, number, job, limit);
+  }
+
+  /**
+   * The newest failed, unknown and missed runs of all jobs, in one scan of the table. SQLite
+   * ignores the case of ASCII letters only.
+   *
+   * @param prefix of the job's name, in any case
+   * @param text is in the job's name, the replica's name or the stored error, in any case
+   */
+  public List<RunRecord> failures(String prefix, String text, int limit) {
+    String runs =
+        "{table} r WHERE %1$s AND LOWER(job)%2$s"
+            + " AND (LOWER(job)%2$s OR LOWER(runner)%2$s OR LOWER(detail)%2$s)"
+            + " ORDER BY started_at DESC, job, run DESC LIMIT ?";
+    String part = "%" + escape(text) + "%";
+    return select(runs.formatted(FAILURE, LIKE), escape(prefix) + "%", part, part, part, limit);
+  }
+
+  /** PostgreSQL rejects NUL. No stored text has a control character. */
+  private static String escape(String text) {
+    return text.replaceAll("[!%_]", "!$0").replace('\0', ' ');
+  }
+
+  /**
+   * The active and successful runs for the instants of these failures. Compares whole seconds, as
+   * {@code jobs history} prints them.
+   */
+  public List<RunRecord> repeats(List<RunRecord> failures) {
+    List<RunRecord> byJob = failures.stream().sorted(Comparator.comparing(RunRecord::job)).toList();
+    return store.read((table, connection) -> {
+      List<RunRecord> repeats = new ArrayList<>();
+      for (var part : byJob.stream().gather(Gatherers.windowFixed(CONDITIONS_PER_QUERY)).toList()) {
+        List<Object> values = new ArrayList<>(part.stream().map(RunRecord::job).toList());
+        for (RunRecord it : part) {
+          values.add(it.job());
+          values.add(it.scheduledFor().getEpochSecond() * 1_000);
+          values.add(lastInstant(it).getEpochSecond() * 1_000 + 999);
+        }
+        String instants = "(job = ? AND scheduled_for BETWEEN ? AND ?)";
+        String query =
+            (SELECT + "{table} r WHERE job IN (%s) AND run > 0 AND NOT (%s) AND (%s)")
+                .formatted(
+                    repeat(part.size(), ", ", "?"), FAILURE, repeat(part.size(), " OR ", instants));
+        repeats.addAll(table.runs(connection, query, values.toArray()));
+      }
+      return repeats;
+    });
+  }
+
+  /** The last instant of a missed series; for any other entry, its only one. */
+  public static Instant lastInstant(RunRecord run) {
+    return JobCodec.lastInstant(run);
+  }
+
+  /** The oldest run of each job that has lost earlier ones. */
+  public List<RunRecord> oldest() {
+    return select(
+        "(SELECT job, MIN(run) AS run FROM {table} WHERE run > 0 GROUP BY job HAVING MIN(run) > 1) o"
+            + " JOIN {table} r ON r.run = o.run AND r.job = o.job");
+  }
+
+  private static String repeat(int times, String separator, String sql) {
+    return String.join(separator, Collections.nCopies(times, sql));
+  }
+
+  private List<RunRecord> select(String from, Object... values) {
+    return store.read((table, connection) -> table.runs(connection, SELECT + from, values));
+  }
+}
