@@ -11,6 +11,7 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobStore;
+import dev.incumbent.jobs.RunQueries;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.monitor.format.JobTableOutput;
@@ -21,6 +22,7 @@ import dev.incumbent.periodic.JobStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -131,8 +133,17 @@ public final class JobsCommand {
   public static final class ShowHistory extends JobsSubcommand implements Runnable {
     private static final int MAX_LIMIT = 100_000;
 
-    @Option(names = "--limit", paramLabel = "N", description = "List at most N runs. Default: 20.")
-    private int limit = 20;
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "List at most N runs. Default: 20, or all with --since.")
+    private @Nullable Integer givenLimit;
+
+    @Option(
+        names = "--since",
+        paramLabel = "RUN",
+        description = "List the runs back to the one with this number.")
+    private @Nullable Long since;
 
     public ShowHistory(GlobalOptions options) {
       super(options);
@@ -140,16 +151,26 @@ public final class JobsCommand {
 
     @Override
     public void run() {
+      int limit = Objects.requireNonNullElse(givenLimit, since == null ? 20 : MAX_LIMIT);
+      long oldest = Objects.requireNonNullElse(since, 1L);
+      if (oldest < 1) {
+        throw new IllegalArgumentException(
+            "--since '" + oldest + "' is out of range: allowed 1 or more");
+      }
       if (limit < 1 || limit > MAX_LIMIT) {
         throw new IllegalArgumentException(
             "--limit '" + limit + "' is out of range: allowed 1 to " + MAX_LIMIT);
       }
       Output output = options.output();
-      List<RunRecord> runs = database.read(store -> store.history(job, limit));
+      List<RunRecord> runs =
+          database.read(store -> new RunQueries(store).since(job, oldest, limit));
       runs.forEach(
           run -> output.answer(() -> JobTableOutput.line(run), () -> JobTableOutput.json(run)));
       if (runs.isEmpty()) {
-        output.aside("job '" + job + "' has not run yet");
+        output.aside(
+            "job '" + job + "' has " + (oldest == 1 ? "not run" : "no run " + oldest) + " yet");
+      } else if (since != null && runs.size() < limit && runs.getLast().number() > oldest) {
+        output.aside("the runs before " + runs.getLast().number() + " are no longer recorded");
       }
     }
   }

@@ -316,6 +316,8 @@ class JobsCommandTest {
     assertFails(jobs("pause invoice"), ExitCode.NO, "[invoices]");
     assertFails(jobs("run a'b"), ExitCode.BAD_INPUT, "not valid");
     assertFails(jobs("history invoices --limit 0"), ExitCode.BAD_INPUT, "--limit");
+    assertFails(jobs("history invoices --since 0"), ExitCode.BAD_INPUT, "--since");
+    assertThat(jobs("history invoices --since 5").err()).contains("has no run 5 yet");
     assertFails(jobs("list --schema a;b"), ExitCode.BAD_INPUT, "schema");
     assertFails(CommandLineRun.of("jobs", "history", "a"), ExitCode.BAD_INPUT, "--url is missing");
   }
