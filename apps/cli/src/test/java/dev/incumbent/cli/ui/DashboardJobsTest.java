@@ -71,7 +71,8 @@ class DashboardJobsTest {
         assertThat(attention + ui.awaitData("election?name=job/export", "\"runs\":[{"))
             .contains("no luck", "\"runner\":\"replica\"")
             .doesNotContain("Sesame");
-        ui.awaitData("election?name=job/invoices", "\"runs\":[]");
+        assertThat(ui.awaitData("election?name=job/invoices", "\"reading\":false"))
+            .contains("\"runs\":[]");
         assertThat(ui.awaitData("jobs", "\"runs\":[{\"result\":\"failed\""))
             .contains("no luck")
             .doesNotContain("Sesame");

@@ -136,7 +136,7 @@ class DashboardOnCallTest {
     assertThat(page.locator("code:has-text('jobs run')"))
         .hasText("incumbent jobs run invoices --for " + NIGHT);
     assertThat(page.locator(".reach"))
-        .containsText(Pattern.compile("since Feb 2[89].* of invoices"));
+        .containsText(Pattern.compile("since Feb 2[89].* of job/invoices"));
     assertThat(page.locator("main")).not().containsText("Sesame");
     assertThat(page.locator("main img")).hasCount(0);
     Assertions.assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(360);

@@ -29,7 +29,7 @@ import java.util.function.BiFunction;
 
 /**
  * The dashboard's files and data. Requests are answered from the last complete read and never call
- * the coordinator or the job database, so their load does not depend on the number of open pages.
+ * the coordinator or the job database, so their load has a bound, however many pages are open.
  *
  * <p>Thread-safe.
  *
@@ -39,9 +39,9 @@ import java.util.function.BiFunction;
  * stay live.
  *
  * <p>The page shows the 50 most urgent causes, the node warnings of {@code incumbent status}, and
- * each job's newest 20 runs, and searches its newest 100 for failures. An election without a leader
- * and without a problem counts as idle. Commands quote names for a POSIX shell, and have a
- * placeholder for a URL with credentials or settings.
+ * each job's newest 20 runs, and the table's newest 1,000 failures that match a search. An election
+ * without a leader and without a problem counts as idle. Commands quote names for a POSIX shell,
+ * and have a placeholder for a URL with credentials or settings.
  */
 public final class Dashboard implements AutoCloseable {
   private static final Map<String, String> TYPES =
@@ -95,6 +95,7 @@ public final class Dashboard implements AutoCloseable {
   private final JobViews jobViews;
   private volatile Optional<TimedRead<ElectionHealth>> elections = Optional.empty();
   private volatile Map<String, String> unreadable = Map.of();
+  private volatile LeaseWaits waits = LeaseWaits.NONE;
   private volatile Optional<TimedRead<NodeReport>> nodes = Optional.empty();
 
   /** A dashboard without a job database. */
@@ -134,6 +135,7 @@ public final class Dashboard implements AutoCloseable {
     if (read.problem().isEmpty()) {
       elections = read.report().map(it -> new TimedRead<>(it.elections(), it.at(), startNanos));
       unreadable = read.unreadable();
+      read.report().ifPresent(it -> waits = waits.next(it.elections(), it.at()));
       return Optional.empty();
     }
     return monitor.overview().problem().map(this::redact);
@@ -159,10 +161,13 @@ public final class Dashboard implements AutoCloseable {
     pages.put("/data/elections", data(DashboardViews::elections));
     pages.put(
         "/data/election",
-        data((views, query) -> views.election(query.getOrDefault("name", ""), jobViews::history)));
+        data((views, query) ->
+            views.election(query.getOrDefault("name", ""), jobViews::addHistory)));
     pages.put("/data/jobs", data((views, query) -> views.jobs(query, jobViews::addRuns)));
     pages.put(
-        "/data/failures", data((views, query) -> jobViews.failures(views.tableJobs(query), query)));
+        "/data/failures",
+        data((views, query) ->
+            new FailureViews(jobViews, views.all(), query).page(settings.prefix())));
     pages.put("/data/group", data((views, query) -> views.group(query.getOrDefault("name", ""))));
     pages.put("/data/nodes", data((views, query) -> views.nodes(this::redact)));
     return pages;
@@ -191,7 +196,7 @@ public final class Dashboard implements AutoCloseable {
           new DashboardViews(
               new HealthReport(read.map(TimedRead::values).orElse(List.of()), at)
                   .withTable(overview.read(), settings.prefix()),
-              it -> new ElectionConcerns(it, source, at).concerns(),
+              it -> new ElectionConcerns(it, source, waits, at).concerns(),
               reports.map(TimedRead::values).orElse(List.of()),
               at);
       unreadable.forEach((name, cause) -> views.addUnreadable(name, redact(cause)));

@@ -1,6 +1,8 @@
 package dev.incumbent.monitor.dashboard;
 
+import dev.incumbent.jobs.RunQueries;
 import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.monitor.dashboard.DemandCache.Answer;
 import dev.incumbent.monitor.read.JobMonitor;
 import dev.incumbent.monitor.read.JobMonitor.JobOverview;
 import dev.incumbent.monitor.read.JobMonitor.Visibility;
@@ -8,31 +10,38 @@ import dev.incumbent.monitor.read.JobSource;
 import dev.incumbent.monitor.read.OutageLog;
 import dev.incumbent.output.Output;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reads the job table while a page is open, and the jobs' runs while a page shows them.
+ * Reads the job table while a page is open, and those runs that a page shows.
  *
  * <p>Thread-safe. No method waits for the database.
  */
 final class DashboardJobs implements AutoCloseable {
   static final int MAX_RUNS = 20;
+  static final int MAX_FAILURES = 1_000;
 
-  /** How many runs of each job are searched for failures: the default size of its history. */
-  static final int SEARCHED_RUNS = 100;
+  /** The runs that a view needs. */
+  sealed interface Selection {}
 
-  /** The newest runs by job, or why they cannot be read. */
-  record RunLists(Map<String, List<RunRecord>> byJob, Optional<String> problem) {}
+  /** The newest runs of these jobs, newest first. */
+  record Recent(List<String> jobs) implements Selection {}
+
+  /** The job's newest runs, and then its older failures and its oldest run. */
+  record History(String job) implements Selection {}
+
+  /** The newest failures that match, and then the runs that repeat their instants. */
+  record Failures(String prefix, String text) implements Selection {}
+
+  /** The oldest run of each job that has lost earlier ones. */
+  record Oldest() implements Selection {}
 
   private final JobSource source;
   private final JobMonitor monitor;
   private final DemandPoller jobPoller;
-  private final DemandPoller runPoller;
-  private final DemandPoller searchPoller;
-  private final Map<Integer, RunLists> runsByLimit = new ConcurrentHashMap<>();
+  private final DemandCache<Selection, RunRecord> runs;
 
   DashboardJobs(JobSource source, Duration interval, Output output) {
     this.source = source;
@@ -44,11 +53,7 @@ final class DashboardJobs implements AutoCloseable {
                 ? problem -> {}
                 : new OutageLog(output, "the jobs", "the job database"));
     this.jobPoller = new DemandPoller("incumbent-ui-jobs", interval, this::readJobs, it -> {});
-    this.runPoller =
-        new DemandPoller("incumbent-ui-runs", interval, () -> read(MAX_RUNS), it -> {});
-    this.searchPoller =
-        new DemandPoller(
-            "incumbent-ui-failures", interval.multipliedBy(2), () -> read(SEARCHED_RUNS), it -> {});
+    this.runs = new DemandCache<>("incumbent-ui-runs", interval, this::read);
   }
 
   private Optional<String> readJobs() {
@@ -56,14 +61,24 @@ final class DashboardJobs implements AutoCloseable {
     return Optional.empty();
   }
 
-  private Optional<String> read(int limit) {
-    try {
-      runsByLimit.put(
-          limit, new RunLists(source.store().get().recentRuns(limit), Optional.empty()));
-    } catch (RuntimeException e) {
-      runsByLimit.put(limit, new RunLists(Map.of(), Optional.of(String.valueOf(e.getMessage()))));
-    }
-    return Optional.empty();
+  private List<RunRecord> read(Selection selection) {
+    RunQueries queries = new RunQueries(source.store().get());
+    return switch (selection) {
+      case Recent(List<String> jobs) -> queries.recent(jobs, MAX_RUNS);
+      case Oldest() -> queries.oldest();
+      case History(String job) -> {
+        List<RunRecord> all = new ArrayList<>(queries.recent(List.of(job), MAX_RUNS));
+        if (all.size() == MAX_RUNS) {
+          all.addAll(queries.failuresBefore(job, all.getLast().number(), MAX_FAILURES));
+        }
+        yield all;
+      }
+      case Failures(String prefix, String text) -> {
+        List<RunRecord> all = new ArrayList<>(queries.failures(prefix, text, MAX_FAILURES));
+        all.addAll(queries.repeats(all));
+        yield all;
+      }
+    };
   }
 
   /** Also asks for another read. */
@@ -76,17 +91,8 @@ final class DashboardJobs implements AutoCloseable {
   }
 
   /** Also asks for another read. Empty until there is a current one. */
-  Optional<RunLists> runs() {
-    return runPoller.demand().current()
-        ? Optional.ofNullable(runsByLimit.get(MAX_RUNS))
-        : Optional.empty();
-  }
-
-  /** Like {@link #runs}, with the newest {@link #SEARCHED_RUNS} of each job. */
-  Optional<RunLists> searchedRuns() {
-    return searchPoller.demand().current()
-        ? Optional.ofNullable(runsByLimit.get(SEARCHED_RUNS))
-        : Optional.empty();
+  Optional<Answer<RunRecord>> runs(Selection selection) {
+    return runs.get(selection);
   }
 
   JobSource source() {
@@ -96,7 +102,6 @@ final class DashboardJobs implements AutoCloseable {
   @Override
   public void close() {
     jobPoller.close();
-    runPoller.close();
-    searchPoller.close();
+    runs.close();
   }
 }

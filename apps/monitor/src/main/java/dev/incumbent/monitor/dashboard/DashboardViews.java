@@ -15,7 +15,9 @@ import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionHealth.Kind;
 import dev.incumbent.monitor.health.ElectionHealth.Problem;
 import dev.incumbent.monitor.health.LockEntry;
+import dev.incumbent.monitor.health.RecentError;
 import dev.incumbent.output.Output;
+import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -166,20 +168,21 @@ final class DashboardViews {
   }
 
   /**
-   * @param addRuns adds a job's runs to its row
+   * @param addRuns adds the runs of the page's jobs to the view
    */
-  JsonObject jobs(Map<String, String> query, BiConsumer<JsonObject, ElectionHealth> addRuns) {
+  JsonObject jobs(Map<String, String> query, BiConsumer<JsonObject, List<ElectionHealth>> addRuns) {
     List<DashboardRow> jobs = search(query).filter(it -> it.kind() == Kind.JOB).toList();
     Predicate<ElectionHealth> state = filter(JOB_STATES, query);
+    List<ElectionHealth> shown = new ArrayList<>();
     JsonObject view =
         page(
             query,
             jobs.stream().filter(it -> state.test(it.elections().get(0))).toList(),
             it -> {
-              JsonObject row = row(it);
-              addRuns.accept(row, it.elections().get(0));
-              return row;
+              shown.add(it.elections().get(0));
+              return row(it);
             });
+    addRuns.accept(view, shown);
     JsonObject counts = new JsonObject();
     JOB_STATES.forEach((name, test) ->
         counts.addProperty(
@@ -188,18 +191,22 @@ final class DashboardViews {
     return view;
   }
 
-  /** The jobs of the table that match the search. */
-  List<ElectionHealth> tableJobs(Map<String, String> query) {
-    return search(query)
-        .map(it -> it.elections().get(0))
-        .filter(it -> it.row().isPresent())
-        .toList();
+  List<ElectionHealth> all() {
+    return elections;
   }
 
-  /** The rows in which a name or a leader contains the parameter {@code q}. */
+  /** The rows in which a name, a leader or a current error contains the search. */
   private Stream<DashboardRow> search(Map<String, String> query) {
-    String text = query.getOrDefault("q", "").strip().toLowerCase(Locale.ROOT);
+    String text = searchText(query);
     return rows.stream().filter(it -> contains(it, text));
+  }
+
+  static String typedText(Map<String, String> query) {
+    return query.getOrDefault("q", "").strip();
+  }
+
+  static String searchText(Map<String, String> query) {
+    return typedText(query).toLowerCase(Locale.ROOT);
   }
 
   private static <T> T filter(Map<String, T> filters, Map<String, String> query) {
@@ -230,10 +237,24 @@ final class DashboardViews {
     return view;
   }
 
-  private static boolean contains(DashboardRow row, String text) {
-    return row.elections().stream()
-        .flatMap(it -> Stream.concat(Stream.of(row.name(), it.name()), leader(it).stream()))
-        .anyMatch(it -> it.toLowerCase(Locale.ROOT).contains(text));
+  private boolean contains(DashboardRow row, String text) {
+    return contains(row.name(), text)
+        || row.elections().stream()
+            .anyMatch(it ->
+                contains(it.name(), text)
+                    || leader(it).filter(name -> contains(name, text)).isPresent()
+                    || errors(it).anyMatch(error -> contains(error, text)));
+  }
+
+  static boolean contains(String value, String searchText) {
+    return value.toLowerCase(Locale.ROOT).contains(searchText);
+  }
+
+  private Stream<String> errors(ElectionHealth election) {
+    return Stream.of(
+            election.job().flatMap(JobSummary::lastResult).map(it -> Secrets.mask(it.error())),
+            RecentError.of(election, at).map(RecentError::text))
+        .flatMap(Optional::stream);
   }
 
   private static Optional<String> leader(ElectionHealth election) {
@@ -274,14 +295,14 @@ final class DashboardViews {
   }
 
   /** An empty object if there is no such election. */
-  JsonObject election(String name, Function<ElectionHealth, JsonObject> history) {
+  JsonObject election(String name, BiConsumer<JsonObject, ElectionHealth> addHistory) {
     JsonObject view = new JsonObject();
     for (ElectionHealth it : elections) {
       if (it.name().equals(name)) {
         view.add("row", row(new DashboardRow(name, false, List.of(it), explain.apply(it))));
         view.add("detail", detail(it));
         it.shard().ifPresent(shard -> view.add("group", group(shard.group())));
-        it.row().ifPresent(job -> view.add("job", history.apply(it)));
+        it.job().ifPresent(_ -> addHistory.accept(view, it));
       }
     }
     return view;

@@ -14,6 +14,9 @@ import java.util.function.Consumer;
  * <p>Thread-safe.
  */
 final class DemandPoller implements AutoCloseable {
+  /** A page asks every second, so it does not count as idle between two requests. */
+  static final Duration IDLE = Duration.ofSeconds(3);
+
   interface Task {
     /** Returns why the read failed, if it did. */
     Optional<String> run() throws InterruptedException;
@@ -52,8 +55,7 @@ final class DemandPoller implements AutoCloseable {
   private void poll(Duration interval, Task read, Consumer<Optional<String>> log) {
     try {
       while (true) {
-        // A page asks every second, so it does not count as idle between two requests.
-        if (!demand.tryAcquire(3, TimeUnit.SECONDS)) {
+        if (!demand.tryAcquire(IDLE.toNanos(), TimeUnit.NANOSECONDS)) {
           outcome = Outcome.OUTDATED;
           demand.acquire();
         }

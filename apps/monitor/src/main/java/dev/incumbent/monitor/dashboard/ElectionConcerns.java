@@ -4,8 +4,10 @@ import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.jobs.RunQueries;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.JobArguments;
@@ -23,9 +25,11 @@ import dev.incumbent.periodic.PeriodicRun;
 import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +40,8 @@ import java.util.stream.Stream;
  *
  * @param source where the job table is, if one is read
  */
-record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Instant now) {
+record ElectionConcerns(
+    ElectionHealth election, Optional<JobSource> source, LeaseWaits waits, Instant now) {
   private static final int MAX_ERROR_LENGTH = 300;
   private static final String RUN_INSTANT = "Fix the cause, then run that instant";
   private static final String TYPE = "\\w+\\.[\\w.$]+(?:Exception|Error)\\b";
@@ -44,6 +49,10 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
   /** A job appends the root cause to its error, unless the wrapper's message quotes it. */
   private static final Pattern WRAPPED =
       Pattern.compile("(?s)^(\\w+\\..*); caused by (.+)|^(" + TYPE + ".*): (" + TYPE + ".*)");
+
+  ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Instant now) {
+    this(election, source, LeaseWaits.NONE, now);
+  }
 
   /** The most urgent first. */
   List<Concern> concerns() {
@@ -65,16 +74,9 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
   private Concern explain(Problem problem) {
     return switch (problem) {
       case BLOCKED -> blocked(election.view().conditions());
-      case NO_LEADER -> noLeader();
+      case NO_LEADER -> awaitingLease(problem).orElseGet(this::noLeader);
       case UNREADABLE -> unreadable();
-      case NO_OWNER ->
-          concern(
-              problem,
-              "No member of the group is serving these shards.",
-              new Remedy(
-                  "Start a member of the group, then check",
-                  "incumbent list --prefix="
-                      + ShellWords.quote(election.shard().orElseThrow().group() + "/")));
+      case NO_OWNER -> awaitingLease(problem).orElseGet(this::noOwner);
       case OVERDUE -> overdue(election.job().orElseThrow());
       case FAILED -> concern(problem, failure(election.job().orElseThrow()), runAgain());
       case FAILING ->
@@ -131,6 +133,31 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
                 command("", "fence retire", "").command() + " <fence>"));
   }
 
+  private Optional<Concern> awaitingLease(Problem problem) {
+    return election
+        .view()
+        .holder()
+        .filter(_ -> waits.isWaiting(election, now))
+        .map(holder ->
+            concern(
+                problem,
+                "The last leader has stopped renewing. %s is waiting for the old lease of %s to end."
+                    .formatted(
+                        election.view().queue().getLast().candidate(),
+                        JobSchedule.text(Duration.ofMillis(holder.ttlMillis()))),
+                show("If that replica is alive, it takes over by itself. To check")));
+  }
+
+  private Concern noOwner() {
+    return concern(
+        Problem.NO_OWNER,
+        "No member of the group is serving these shards.",
+        new Remedy(
+            "Start a member of the group, then check",
+            "incumbent list --prefix="
+                + ShellWords.quote(election.shard().orElseThrow().group() + "/")));
+  }
+
   /**
    * A leader that is cut off may still write, and a deletion would let the next one lead without
    * fencing it. None is offered for work that has just failed either, because it is still in use.
@@ -174,7 +201,10 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
 
   private Concern overdue(JobSummary job) {
     Concern concern;
-    if (election.row().isEmpty()) {
+    Optional<Concern> waiting = awaitingLease(Problem.OVERDUE);
+    if (waiting.isPresent()) {
+      concern = waiting.get();
+    } else if (election.row().isEmpty()) {
       concern = concern(Problem.OVERDUE, "No run has succeeded in time.", runAgain());
     } else if (job.runningOn().isEmpty() && recentError().isPresent()) {
       concern =
@@ -328,23 +358,50 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
   /**
    * What to do about an unsuccessful run in the job's history.
    *
-   * @param runs the job's runs, newest first. They are read separately from its row, so they may
-   *     lack a run that has just repeated this one
+   * @param repeats the active and successful runs for the instants of failures. They are read
+   *     separately from the job's row, which may have a newer one
    */
-  Remedy remedy(RunRecord run, List<RunRecord> runs) {
+  Remedy remedy(RunRecord run, List<RunRecord> repeats) {
     JobInfo job = election.row().orElseThrow();
+    List<RunRecord> runs =
+        Stream.concat(job.lastRun().stream(), repeats.stream())
+            .filter(it -> it.job().equals(run.job()))
+            .toList();
     Optional<RunRecord> other = JobArguments.findDuplicate(runs, run.scheduledFor());
-    Optional<String> pending = JobArguments.pendingRun(job);
-    if (other.filter(it -> it.state() == RunState.SUCCEEDED).isPresent()) {
-      return jobs("This instant succeeded in run " + other.get().number(), "history");
+    String advice = "See this run and the later ones";
+    if (RunQueries.lastInstant(run).isAfter(run.scheduledFor())) {
+      advice = describeRepeats(run, runs).orElse(advice);
+    } else if (other.filter(it -> it.state() == RunState.SUCCEEDED).isPresent()) {
+      advice = "This instant succeeded in run " + other.get().number();
+    } else if (other.isPresent() || job.runRequested()) {
+      advice = "A run of this job is " + (other.isPresent() ? "active" : "requested");
+    } else if (run.state() == RunState.FAILED && !run.isManual() && !run.isCancelled()) {
+      return jobs(RUN_INSTANT, "run", "--for", run.scheduledFor().toString());
     }
-    if (pending.isPresent()) {
-      return jobs("A run of this job is " + pending.get(), "history");
+    return jobs(advice, "history", "--since", Long.toString(run.number()));
+  }
+
+  /** How much of a missed series has been made up for. The series does not store its length. */
+  private Optional<String> describeRepeats(RunRecord series, List<RunRecord> runs) {
+    Instant last = RunQueries.lastInstant(series);
+    Optional<CronSchedule> cron = election.row().flatMap(JobInfo::schedule);
+    Set<Instant> succeeded =
+        runs.stream()
+            .filter(it -> it.state() == RunState.SUCCEEDED)
+            .map(it -> it.scheduledFor().truncatedTo(ChronoUnit.SECONDS))
+            .filter(it -> !it.isBefore(series.scheduledFor()) && !it.isAfter(last))
+            .collect(Collectors.toSet());
+    Optional<Instant> next = Optional.of(series.scheduledFor());
+    while (next.filter(succeeded::contains).isPresent()) {
+      Instant done = next.get();
+      if (done.equals(last)) {
+        return Optional.of("All " + succeeded.size() + " of these instants have succeeded since");
+      }
+      next = cron.flatMap(it -> it.next(done));
     }
-    boolean isCurrent = job.lastRun().equals(Optional.of(runs.get(0)));
-    return isCurrent && run.state() == RunState.FAILED && !run.isManual() && !run.isCancelled()
-        ? jobs(RUN_INSTANT, "run", "--for", run.scheduledFor().toString())
-        : jobs("See the job's history", "history");
+    return Optional.of(succeeded.size())
+        .filter(it -> it > 0)
+        .map("Only %s of these instants succeeded later. The others are still missed"::formatted);
   }
 
   /** The command {@code incumbent jobs VERB NAME}, with the options that find the table. */

@@ -1,10 +1,10 @@
 package dev.incumbent.monitor.dashboard;
 
 import com.google.gson.JsonObject;
+import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary.Outcome;
 import dev.incumbent.jobs.RunRecord;
-import dev.incumbent.jobs.internal.JobArguments;
-import dev.incumbent.monitor.dashboard.DashboardJobs.RunLists;
+import dev.incumbent.monitor.dashboard.DemandCache.Answer;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.format.JobTableOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
@@ -14,11 +14,10 @@ import dev.incumbent.monitor.read.JobMonitor.JobOverview;
 import dev.incumbent.monitor.read.JobSource;
 import dev.incumbent.output.Output;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The data of the jobs, as JSON for the dashboard's scripts.
@@ -36,87 +35,82 @@ record JobViews(Optional<DashboardJobs> table, UnaryOperator<String> redactor) {
     return status;
   }
 
-  /** Adds the recent runs, newest first; null while they are being read. */
-  void addRuns(JsonObject row, ElectionHealth job) {
-    Optional<List<Outcome>> runs =
-        job.row().isEmpty()
-            ? Optional.of(ElectionJobs.runs(job))
-            : table
-                .flatMap(DashboardJobs::runs)
-                .map(it -> of(it, job).stream().map(Outcome::of).toList());
-    row.add("runs", runs.map(it -> DashboardViews.array(it.stream().map(this::run))).orElse(null));
+  /** Adds the recent runs, newest first, to the rows of a page of these jobs. */
+  void addRuns(JsonObject view, List<ElectionHealth> jobs) {
+    List<String> names = jobs.stream().flatMap(it -> it.row().stream()).map(JobInfo::name).toList();
+    List<Optional<Answer<RunRecord>>> reads =
+        names.isEmpty() ? List.of() : List.of(read(new DashboardJobs.Recent(names)));
+    addState(view, reads);
+    List<RunRecord> stored = reads.stream().flatMap(it -> runs(it).stream()).toList();
+    for (int i = 0; i < jobs.size(); i++) {
+      ElectionHealth job = jobs.get(i);
+      Stream<Outcome> runs =
+          job.row()
+              .map(
+                  row -> stored.stream().filter(it -> it.job().equals(row.name())).map(Outcome::of))
+              .orElseGet(() -> ElectionJobs.runs(job).stream());
+      JsonObject row = view.getAsJsonArray("rows").get(i).getAsJsonObject();
+      row.add("runs", DashboardViews.array(runs.map(this::run)));
+    }
   }
 
-  private JsonObject run(Outcome run) {
+  /** Also asks for another read. Empty until there is a current one. */
+  Optional<Answer<RunRecord>> read(DashboardJobs.Selection selection) {
+    return table.flatMap(it -> it.runs(selection));
+  }
+
+  static List<RunRecord> runs(Optional<Answer<RunRecord>> read) {
+    return read.map(it -> it.read().values()).orElse(List.of());
+  }
+
+  /** Adds whether the view's runs are still being read, why they cannot be, and their age. */
+  void addState(JsonObject view, List<Optional<Answer<RunRecord>>> reads) {
+    List<Answer<RunRecord>> answers = reads.stream().flatMap(Optional::stream).toList();
+    Optional<String> problem = answers.stream().flatMap(it -> it.problem().stream()).findFirst();
+    view.addProperty("reading", answers.size() < reads.size());
+    view.addProperty("problem", problem.map(redactor).orElse(null));
+    view.addProperty(
+        "runsAgeMillis", answers.stream().mapToLong(it -> it.read().ageMillis()).max().orElse(0));
+  }
+
+  JsonObject run(Outcome run) {
     JsonObject object = HealthOutput.json(run);
     object.addProperty("error", ElectionConcerns.shorten(redactor.apply(run.error())));
     return object;
   }
 
-  /** The runs of a job in the table. Also asks for another read. */
-  JsonObject history(ElectionHealth job) {
-    Optional<RunLists> read = table.flatMap(DashboardJobs::runs);
-    Optional<List<RunRecord>> runs = read.map(it -> of(it, job));
+  /** Adds the runs to the page of a job. */
+  void addHistory(JsonObject view, ElectionHealth job) {
     JsonObject history = new JsonObject();
-    history.addProperty("runRequested", job.row().orElseThrow().runRequested());
-    history.addProperty("problem", read.flatMap(RunLists::problem).map(redactor).orElse(null));
-    history.add(
-        "runs", runs.map(it -> DashboardViews.array(it.stream().map(this::entry))).orElse(null));
-    if (runs.filter(it -> it.size() == DashboardJobs.MAX_RUNS).isPresent()) {
-      history.addProperty("olderCommand", commands(job).jobs("", "history --limit 100").command());
+    view.add("job", history);
+    if (job.row().isEmpty()) {
+      history.add("runs", DashboardViews.array(ElectionJobs.runs(job).stream().map(this::run)));
+      history.addProperty(
+          "completeSinceMillis",
+          ElectionJobs.completeSince(job).map(Instant::toEpochMilli).orElse(null));
+      return;
     }
-    return history;
+    String name = job.row().get().name();
+    Optional<Answer<RunRecord>> read = read(new DashboardJobs.History(name));
+    addState(view, List.of(read));
+    history.addProperty("runRequested", job.row().get().runRequested());
+    history.add("runs", DashboardViews.array(runs(read).stream().map(this::entry)));
+    history.addProperty(
+        "isLimited", runs(read).size() == DashboardJobs.MAX_RUNS + DashboardJobs.MAX_FAILURES);
+    if (runs(read).size() >= DashboardJobs.MAX_RUNS) {
+      history.addProperty(
+          "olderCommand", commands(job).jobs("", "history", "--since", "1").command());
+    }
   }
 
-  /**
-   * One page of the jobs' failed, unknown and missed runs, newest first, and the oldest searched
-   * run of the job whose history reaches back least. Also asks for another read.
-   */
-  JsonObject failures(List<ElectionHealth> jobs, Map<String, String> query) {
-    Optional<RunLists> read = table.flatMap(DashboardJobs::searchedRuns);
-    RunLists lists = read.orElse(new RunLists(Map.of(), Optional.empty()));
-    List<FailedRun> failures =
-        jobs.stream()
-            .flatMap(job -> of(lists, job).stream().map(it -> new FailedRun(job, it)))
-            .filter(it -> JobArguments.isUnsuccessful(it.run()))
-            .sorted(Comparator.comparing((FailedRun it) -> it.run().startedAt()).reversed())
-            .toList();
-    JsonObject view =
-        DashboardViews.page(
-            query, failures, it -> failure(it.job(), it.run(), of(lists, it.job())));
-    jobs.stream()
-        .flatMap(
-            it -> of(lists, it).stream().min(Comparator.comparingLong(RunRecord::number)).stream())
-        .filter(it -> it.number() > 1)
-        .max(Comparator.comparing(RunRecord::startedAt))
-        .ifPresent(it -> view.add("horizon", entry(it)));
-    view.addProperty("searchedRuns", DashboardJobs.SEARCHED_RUNS);
-    view.addProperty("reading", read.isEmpty() && table.isPresent());
-    view.addProperty("problem", lists.problem().map(redactor).orElse(null));
-    return view;
-  }
-
-  private record FailedRun(ElectionHealth job, RunRecord run) {}
-
-  private JsonObject failure(ElectionHealth job, RunRecord run, List<RunRecord> runs) {
-    JsonObject object = entry(run);
-    object.addProperty("election", job.name());
-    object.add("remedy", DashboardViews.remedy(commands(job).remedy(run, runs)));
-    return object;
-  }
-
-  private ElectionConcerns commands(ElectionHealth job) {
+  ElectionConcerns commands(ElectionHealth job) {
     return new ElectionConcerns(job, table.map(DashboardJobs::source), Instant.now());
   }
 
-  private JsonObject entry(RunRecord run) {
+  JsonObject entry(RunRecord run) {
     JsonObject object = JobTableOutput.json(run);
     object.addProperty("state", Outcome.of(run).result());
     object.addProperty("detail", ElectionConcerns.rootCauseFirst(redactor.apply(run.detail())));
     return object;
-  }
-
-  private static List<RunRecord> of(RunLists lists, ElectionHealth job) {
-    return lists.byJob().getOrDefault(job.row().orElseThrow().name(), List.of());
   }
 }

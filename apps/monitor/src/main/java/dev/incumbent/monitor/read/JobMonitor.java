@@ -59,11 +59,12 @@ public final class JobMonitor {
 
   /** Reads all jobs; blocks until that has succeeded or failed. */
   public void refresh() {
-    startNanos = OptionalLong.of(System.nanoTime());
+    long start = System.nanoTime();
+    startNanos = OptionalLong.of(start);
     try {
       List<JobInfo> jobs = source.store().get().list();
       // The database read its clock after the time spent connecting.
-      TimedRead<JobInfo> read = new TimedRead<>(jobs, Instant.now(), System.nanoTime());
+      TimedRead<JobInfo> read = new TimedRead<>(jobs, Instant.now(), start);
       latest = new JobOverview(Visibility.LIVE, Optional.empty(), Optional.of(read));
     } catch (IncumbentException e) {
       // The table is optional only in the coordinator's database, and only until it has been seen.

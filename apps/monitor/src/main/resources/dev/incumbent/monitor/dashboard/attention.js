@@ -23,7 +23,7 @@ export function attention({status, concerns, nodeConcerns}) {
         h('a', {href: link('elections', {show: 'attention'})}, 'List all affected elections')),
       h('p.note', 'Run the commands with INCUMBENT_COORDINATOR set to this coordinator.'),
     ],
-    status.jobs.state === 'live' && h('p.note', 'A job is not listed once it has succeeded again. ',
+    counts.jobs > 0 && h('p.note', 'A job is not listed once it has succeeded again. ',
       h('a', {href: link('failures')}, 'See the recent failures of all jobs')),
     uncheckedJobs(status),
   ];

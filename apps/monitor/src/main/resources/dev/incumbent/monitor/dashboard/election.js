@@ -2,13 +2,14 @@ import {h} from './dom.js';
 import {runHistory, unknownRuns} from './jobs.js';
 import {lockTiles} from './locks.js';
 import {
-  ago, badge, card, concernItem, count, duration, empty, kindOf, link, none, result, stateBadges, table, tile, time, words,
+  ago, backLink, badge, card, concernItem, count, duration, empty, kindOf, link, none, result, stateBadges, table, tile, time,
+  timeText, words,
 } from './parts.js';
 import {shardMap} from './shards.js';
 
-export function election({status, row, detail, group, job}, {name}) {
-  const parent = row?.kind === 'job' ? 'jobs' : 'elections';
-  const back = h('a.note', {href: link(parent)}, `← ${words(parent)}`);
+export function election(data, {name}, list) {
+  const {status, row, detail, group, job} = data;
+  const back = backLink(list ?? link(row?.kind === 'job' ? 'jobs' : 'elections'));
   if (!row && /\/lock\/0\d{5}$/.test(name)) {
     return [back, h('h1', name), empty('Not held', 'The idle elections of a wide lock group are not read. For its history, use ',
       h('code', 'incumbent show'), '.')];
@@ -31,8 +32,7 @@ export function election({status, row, detail, group, job}, {name}) {
     row.locks && lockTiles(row, now),
     h('ul.concerns', row.concerns.map(concernItem(() => null))),
     group && shardMap(group.shards, row.name),
-    row.job && !row.inTable && jobHistory(row, detail, now),
-    job && runHistory(row, job),
+    job && (row.inTable ? runHistory(data) : jobHistory(row, job, detail, now)),
     row.unknownRuns && unknownRuns(status),
     timeline(detail, now),
     h('div.columns', candidates(detail, row.kind), fences(detail, status)),
@@ -97,19 +97,18 @@ const noteItem = it =>
   h('li.warn', {'data-key': `at ${it.atMillis}`}, time(it.atMillis),
     h('div.headline', badge('warn', 'Operator'), h('bdi', it.what), h('span.note', `by ${it.by}`)));
 
-function jobHistory(row, {history, lastSuccess, lastFailure, dueAtMillis}, now) {
-  // The last success and failure outlive the history of leaderships.
-  const known = [lastSuccess, lastFailure, ...history.map(it => it.run)].filter(Boolean);
-  const runs = [...new Map(known.map(it => [it.startedAtMillis, it])).values()]
-    .sort((a, b) => b.startedAtMillis - a.startedAtMillis);
+function jobHistory(row, {runs, completeSinceMillis: since}, {dueAtMillis}, now) {
+  const rows = runs.map(it => [time(it.startedAtMillis), result(it.result), it.host ?? none(),
+    it.durationMillis === null ? none() : duration(it.durationMillis), it.error ? h('bdi', it.error) : none()]);
+  if (since !== null) {
+    rows.splice(runs.filter(it => it.startedAtMillis >= since).length, 0,
+      `Some runs before ${timeText(since)} are no longer recorded.`);
+  }
   const due = dueAtMillis > now ? 'Next due: ' : 'Due since ';
   return card('Job history',
     ['Schedule: ', h('code', row.job.schedule), '. ', dueAtMillis !== null && [due, time(dueAtMillis), '. '],
-      'These are the runs that the election’s history still records.'],
-    runs.length === 0 ? h('p.muted', 'No run has ended yet.') : table(
-      ['Started', 'Result', 'Host', 'Duration', 'Exit code'],
-      runs.map(it => [time(it.startedAtMillis), result(it.result), it.host ?? none(),
-        it.durationMillis === null ? none() : duration(it.durationMillis), it.exitCode ?? none()])));
+      'The election records the last success and failure of each recent leadership.'],
+    runs.length === 0 ? h('p.muted', 'No run has ended yet.') : table(['Started', 'Result', 'Host', 'Duration', 'Detail'], rows));
 }
 
 const NO_CANDIDATE = {

@@ -11,7 +11,7 @@ const STATES = {
 };
 const ISO_TIME = /(\d{4}-\d\d-\d\dT[\d:.]+Z)/;
 const URL_COMMAND = 'incumbent ui --url <jdbc-url>';
-export const WHY_UNKNOWN = {
+const WHY_UNKNOWN = {
   'no-database': 'This dashboard has no job database.',
   'no-table': 'The coordinator’s database has no table incumbent_job.',
   reading: 'The job database is being read.',
@@ -67,7 +67,7 @@ function jobCells(row, status) {
   const now = status.readAtMillis;
   const last = job.lastResult;
   // The error of a job that is running again is that of an earlier run.
-  const error = (job.failed || last?.error) && runs?.find(it => it.error)?.error;
+  const error = (job.failed || last?.error) && runs.find(it => it.error)?.error;
   return [
     name,
     [stateBadges(row, status), job.runningOn && h('div.note', row.concerns.length > 0 ? 'running on ' : 'on ', h('bdi', job.runningOn))],
@@ -75,7 +75,7 @@ function jobCells(row, status) {
     !last ? h('span.muted', 'No run yet') : [
       result(last.result), h('span.note', ago(now - last.startedAtMillis)), error ? h('div.note.error', h('bdi', error)) : null],
     last?.durationMillis == null ? none() : duration(last.durationMillis),
-    runs?.length ? strip(runs) : none(),
+    runs.length > 0 ? strip(runs) : none(),
   ];
 }
 
@@ -94,7 +94,7 @@ function strip(runs) {
     [...runs].reverse().map(it => h(`i.${resultTone(it.result)}`, {title: label(it)})));
 }
 
-export function runHistory(row, {runs, problem, runRequested, olderCommand}) {
+export function runHistory({row, problem, reading, job: {runs, isLimited, runRequested, olderCommand}}) {
   const {schedule, nextRunAtMillis, lastSuccessAtMillis} = row.job;
   return card('Job history',
     ['Schedule: ', h('code', schedule), '. ',
@@ -102,10 +102,20 @@ export function runHistory(row, {runs, problem, runRequested, olderCommand}) {
       lastSuccessAtMillis === null ? 'No success yet. ' : ['Last success: ', time(lastSuccessAtMillis), '. '],
       runRequested && 'A requested run is waiting.'],
     problem !== null ? h('p.muted', `The runs cannot be read. ${problem}`)
-      : runs === null ? h('p.muted', 'Reading the runs…')
+      : reading ? h('p.muted', 'Reading the runs…')
       : runs.length === 0 ? h('p.muted', 'This job has not run yet.')
-      : h('div.runs', table(['Scheduled for', 'Result', 'Replica', 'Token', 'Attempts', 'Duration', 'Detail'], runs.map(cells))),
-    olderCommand && [h('div.note', 'For older runs:'), command(olderCommand)]);
+      : h('div.runs', table(['Scheduled for', 'Result', 'Replica', 'Token', 'Attempts', 'Duration', 'Detail'], withGaps(runs, isLimited))),
+    olderCommand && [h('div.note', 'For all recorded runs:'), command(olderCommand)]);
+}
+
+/** Beyond the newest runs, the list has only the failures and the oldest run. */
+function withGaps(runs, isLimited) {
+  const range = (first, last) => first === last ? `Run ${first} is` : `Runs ${first} to ${last} are`;
+  return runs.flatMap((run, i) => {
+    const first = (runs[i + 1]?.number ?? 0) + 1;
+    const why = runs[i + 1] ? 'not shown. None failed' : isLimited ? 'not shown' : 'no longer recorded';
+    return first < run.number ? [cells(run), `${range(first, run.number - 1)} ${why}.`] : [cells(run)];
+  });
 }
 
 function cells(run) {

@@ -11,6 +11,7 @@ import {capture, keepPlace, restore, unpin} from './place.js';
 import {group} from './shards.js';
 
 const VIEWS = {attention, elections, election, failures, group, jobs, nodes};
+const LISTS = ['elections', 'jobs', 'failures'];
 const POLL_MILLIS = 1000;
 const HIDDEN_POLL_MILLIS = 30_000;
 const TIMEOUT_MILLIS = 5000;
@@ -29,6 +30,11 @@ let timer;
 let shownAddress = null;
 let shownEntry = null;
 let shownKind;
+let shownPage;
+/** When the oldest data of the shown view was read. */
+let shownReadAt = null;
+/** The address of the list from which the reader opened an election, with its search, filter and page. */
+let list = null;
 /** Whether the view is left from an earlier reply, because the server is reading its runs again. */
 let isViewOld = false;
 let searchNext = false;
@@ -70,7 +76,7 @@ async function refresh() {
   const current = route();
   const {data = null, failed = null} = await load(current);
   if (request !== latestRequest) return;
-  const awaitsRuns = data?.reading || [data?.job, ...data?.rows ?? []].some(it => it?.runs === null);
+  const awaitsRuns = data?.reading;
   const reading = awaitsRuns || [data?.status?.state, data?.status?.jobs.state].includes('reading');
   // A hidden tab shows only its title, so it asks rarely, and the server stops reading in between.
   if (reading || !paused) {
@@ -86,22 +92,25 @@ async function refresh() {
 }
 
 function render(current, data, awaitsRuns) {
-  const address = ['election', 'group'].includes(current.view) ? location.hash : current.view;
+  const isDetail = ['election', 'group'].includes(current.view);
+  const address = isDetail ? location.hash : current.view;
   const isNew = address !== shownAddress;
   const isSameEntry = entry() === shownEntry;
   const place = places.get(entry());
+  const isTurned = !isSameEntry && current.parameters.page !== shownPage;
+  if (!isDetail) list = LISTS.includes(current.view) ? location.hash : null;
   // Without its runs, a view is shorter and lacks items, so the reader would lose their place.
   isViewOld = Boolean(awaitsRuns) && status.jobs.state !== 'lost' && (isSameEntry ? !isNew : place !== undefined);
   const update = () => {
-    renderFrame();
     if (!isViewOld && (data !== null || isNew)) renderView(current, data);
+    renderFrame();
   };
   if (isViewOld || (isSameEntry && !isNew)) return keepPlace(update);
   const main = byId('main');
   if (isNew) main.replaceChildren();
   unpin();
   update();
-  if (isNew && shownAddress !== null) {
+  if ((isNew || isTurned) && shownAddress !== null) {
     (searchNext && byId('search') || main).focus({preventScroll: true});
     searchNext = false;
     scrollTo(0, 0);
@@ -114,6 +123,11 @@ function render(current, data, awaitsRuns) {
 
 function renderView({view, parameters}, data) {
   const main = byId('main');
+  shownPage = parameters.page;
+  if (data?.status) {
+    const ages = view === 'nodes' ? [status.nodesAgeMillis] : [status.jobs.ageMillis, data.runsAgeMillis];
+    shownReadAt = status.ageMillis === null ? null : receivedAt - Math.max(status.ageMillis, ...ages.filter(Boolean));
+  }
   if (data === null) patch(main, empty('No data', 'This view appears when the dashboard answers again.'));
   else if (data.rejected) patch(main, empty('Invalid address', data.rejected));
   else if (status.readAtMillis === null && view !== 'nodes') {
@@ -121,7 +135,7 @@ function renderView({view, parameters}, data) {
     patch(main,
       h('ul.concerns', data.nodeConcerns?.map(nodeConcern), data.concerns?.map(causeItem)),
       empty(status.state === 'lost' ? 'No data yet' : 'Reading the elections…'));
-  } else patch(main, VIEWS[view](data, parameters));
+  } else patch(main, VIEWS[view](data, parameters, list));
 }
 
 function renderFrame() {
@@ -130,7 +144,7 @@ function renderFrame() {
   const lost = serverLost || status?.state === 'lost';
   // The last reply is old when a hidden tab is shown again, or a computer wakes up.
   const isRecent = Date.now() - receivedAt < POLL_MILLIS + TIMEOUT_MILLIS;
-  const age = status?.ageMillis == null ? null : status.ageMillis + Date.now() - receivedAt;
+  const age = shownReadAt === null ? null : Date.now() - shownReadAt;
   const concerns = status?.counts.concerns ?? 0;
   const currentTab = view === 'election' && shownKind === 'job' ? 'jobs'
     : ['election', 'group'].includes(view) ? 'elections' : view;
@@ -145,7 +159,7 @@ function renderFrame() {
         concerns > 0 && h(`span.badge.${status.counts.critical > 0 ? 'bad' : 'warn'}`, number(concerns))),
       tab('elections', 'Elections'),
       tab('jobs', 'Jobs'),
-      status?.jobs.ageMillis != null && tab('failures', 'Failures'),
+      tab('failures', 'Failures'),
       status?.hasNodes && tab('nodes', 'Nodes')),
     h(`div.connection.${tone}`, h('i'), state, age !== null && h('span.muted', age < 120_000 ? `${Math.floor(age / 1000)} s ago` : ago(age))),
     h('button.chip', {id: 'pause', type: 'button', title: 'Pauses or resumes only the refresh of this page'},

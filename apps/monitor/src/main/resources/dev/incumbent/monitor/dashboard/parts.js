@@ -19,6 +19,7 @@ export const badge = (tone, text) => h(`span.badge.${tone}`, text);
 export const link = (view, parameters = {}) => `#${view}?${new URLSearchParams(parameters)}`.replace(/\?$/, '');
 export const electionLink = name => h('a.name', {href: link('election', {name})}, name);
 export const groupLink = name => h('a.name', {href: link('group', {name})}, name);
+export const backLink = href => h('a.note', {href}, `← ${words(href.match(/\w+/)[0])}`);
 export const timeText = millis => TIME.format(millis);
 export const time = millis => h('time', {title: new Date(millis).toISOString()}, timeText(millis));
 
@@ -49,7 +50,7 @@ export const result = value => badge(resultTone(value), words(value));
 
 export const search = value => h('input', {
   id: 'search', type: 'search', value, autocomplete: 'off', spellcheck: 'false',
-  placeholder: 'Search by name or leader ( / )', 'aria-label': 'Search by name or leader',
+  placeholder: 'Search by name, replica or error ( / )', 'aria-label': 'Search by name, replica or error',
 });
 
 /** @param address gives the link to a page */
@@ -70,13 +71,16 @@ export const card = (title, note, ...content) =>
 
 export const empty = (title, ...text) => h('section.card.empty', {'data-key': 'empty'}, h('h2', title), h('p.muted', text));
 
-/** Each word is a box, so that a line does not break after the dashes of an option. */
+/**
+ * Each word is a box, so that a line does not break after the dashes of an option. If the text changes, its selection
+ * ends, but the button keeps the focus.
+ */
 export const command = text =>
-  h('div.command', {'data-key': text},
-    h('code', text.split(/( )/).map(word => word === ' ' ? word : h('span', word))),
+  h('div.command',
+    h('code', {'data-key': text}, text.split(/( )/).map(word => word === ' ' ? word : h('span', word))),
     h('button', {type: 'button', 'data-copy': text, 'aria-label': `Copy ${text}`}, 'Copy'));
 
-export const remedy = it => h('div', {'data-key': it.command}, h('div.note', `${it.advice}:`), command(it.command));
+export const remedy = it => h('div.remedy', h('div.note', `${it.advice}:`), command(it.command));
 
 /** @param subject renders the concern's subject */
 export const concernItem = subject => concern =>
@@ -105,9 +109,13 @@ export const filters = (labels, counts, shown, address) =>
 
 const textOf = cell => [cell].flat().map(it => it?.textContent ?? it).join(' ');
 
-/** A row's first cell identifies it. On a narrow screen, each row becomes a block with the headings as labels. */
+/**
+ * A row's first cell identifies it, and a text instead of cells marks a gap. On a narrow screen, each row becomes a
+ * block with the headings as labels.
+ */
 export const table = (headings, rows) =>
   h('table',
     h('thead', h('tr', headings.map(heading => h('th', {scope: 'col'}, heading)))),
-    h('tbody', rows.map(cells => h('tr', {'data-key': textOf(cells[0])},
-      cells.map((cell, i) => h('td', {'data-label': headings[i]}, cell))))));
+    h('tbody', rows.map(cells => typeof cells === 'string'
+      ? h('tr.omitted', h('td.note', {colspan: headings.length}, cells))
+      : h('tr', {'data-key': textOf(cells[0])}, cells.map((cell, i) => h('td', {'data-label': headings[i]}, cell))))));

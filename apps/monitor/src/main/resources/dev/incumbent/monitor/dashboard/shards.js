@@ -1,7 +1,7 @@
 // Shard groups: their row in the list, their page and their map.
 import {h} from './dom.js';
 import {lockGroup} from './locks.js';
-import {badge, card, concernItem, count, empty, link, none, stateBadges} from './parts.js';
+import {backLink, badge, card, concernItem, count, empty, link, none, stateBadges} from './parts.js';
 
 const COLORS = 6;
 const MAX_OWNERS = 4;
@@ -18,9 +18,9 @@ export function ownerList({owners}) {
   ];
 }
 
-export function group(data, {name}) {
+export function group(data, {name}, list) {
   const {status, row, shards} = data;
-  const back = h('a.note', {href: link('elections')}, '← Elections');
+  const back = backLink(list ?? link('elections'));
   if (!row) return [back, h('h1', name), empty('No such group', 'It was deleted, or has never been used.')];
   if (row.locks) return [back, lockGroup(data)];
   return [

@@ -76,6 +76,29 @@ class AttentionRulesTest {
   }
 
   @Test
+  void aReplicaThatWaitsForTheOldLeaseIsNotToldToStart() {
+    for (String name : List.of("orders", "mail/shard/0")) {
+      Concern concern = new Listing(name).led(5_001).standby().concerns().get(0);
+
+      assertThat(concern.detail()).endsWith("bert is waiting for the old lease of 5s to end.");
+      assertThat(concern.remedies().toString()).doesNotContain("Start");
+    }
+  }
+
+  @Test
+  void aQueuedReplicaThatDoesNotTakeOverCountsAsDeadUntilAnotherJoins() {
+    Listing listing = new Listing("orders").led(5_001).standby();
+    List<ElectionHealth> read = List.of(listing.health());
+    Instant later = Listing.NOW.plusSeconds(15);
+    LeaseWaits waits = LeaseWaits.NONE.next(read, Listing.NOW).next(read, later);
+
+    assertThat(
+            new ElectionConcerns(read.get(0), Optional.empty(), waits, later).concerns().toString())
+        .contains("Start or reconnect a replica");
+    assertThat(waits.isWaiting(listing.standby("carl").health(), later)).isTrue();
+  }
+
+  @Test
   void offersNoDeletionWhileAHolderMayOnlyBeCutOff() {
     Concern concern = new Listing("orders").led(5_001).concerns().get(0);
 

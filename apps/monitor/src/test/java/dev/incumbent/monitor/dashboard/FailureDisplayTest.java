@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Read;
+import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.monitor.exporter.ElectionMetrics;
 import dev.incumbent.monitor.format.HealthOutput;
+import dev.incumbent.monitor.health.ElectionJobs;
 import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.monitor.read.JobMonitor;
@@ -59,6 +61,32 @@ class FailureDisplayTest {
         failed(JobStatus.NONE.scheduled(JobSchedule.every(Duration.ofDays(1)), Listing.NOW));
 
     assertThat(HealthOutput.full(job.health())).contains("last failure  2026-03-01T09:00:00Z");
+  }
+
+  @Test
+  void aCrashThatNoRecordRepeatsLeavesTheHistoryIncomplete() {
+    JobStatus scheduled =
+        JobStatus.NONE.scheduled(JobSchedule.every(Duration.ofDays(1)), Listing.NOW);
+    Duration ago = Duration.ofHours(5);
+
+    assertThat(ElectionJobs.completeSince(failed(scheduled).health())).isEmpty();
+    assertThat(
+            ElectionJobs.completeSince(
+                failed(scheduled).ended(EndReason.EXPIRED, ago, "").health()))
+        .contains(Listing.NOW.minus(ago));
+  }
+
+  @Test
+  void aServicesFailureIsListedWithItsError() {
+    String detail = "error: no broker [job bad=1,1,,FAILED, tries=1,1]";
+    Listing service =
+        new Listing("outbox")
+            .ended(EndReason.RESIGNED, Duration.ZERO, "[job bad=2,1,,CUT_SHORT, tries=1,2]")
+            .ended(EndReason.RESIGNED, Duration.ZERO, detail);
+
+    assertThat(ElectionJobs.failures(service.health()))
+        .extracting(JobSummary.Outcome::error)
+        .containsExactly("no broker");
   }
 
   @ParameterizedTest

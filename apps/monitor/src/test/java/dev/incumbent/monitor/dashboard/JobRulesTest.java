@@ -225,7 +225,9 @@ class JobRulesTest {
   void aHistoryThatIsOlderThanTheJobsRowLeadsToNoRun() {
     RunRecord failed = run(RunState.FAILED, ofMinutes(9), 1);
     assertThat(remedy(failed, failed)).startsWith("incumbent jobs run invoices");
-    assertThat(remedy(failed, run(RunState.SUCCEEDED, ZERO, 0)))
+    assertThat(remedy(failed, run(RunState.SUCCEEDED, ofMinutes(9), 0)))
+        .startsWith("incumbent jobs history");
+    assertThat(remedy(failed, run(RunState.RUNNING, ofMinutes(9), 0)))
         .startsWith("incumbent jobs history");
   }
 
@@ -233,7 +235,7 @@ class JobRulesTest {
     List<JobInfo> table = List.of(job(HOURLY, ZERO, false, latest));
     var job = HealthReport.EMPTY.withJobs(table, Listing.NOW, name -> true).get(0);
     return new ElectionConcerns(job, Optional.of(SOURCE), Listing.NOW)
-        .remedy(listed, List.of(listed))
+        .remedy(listed, List.of())
         .command();
   }
 
