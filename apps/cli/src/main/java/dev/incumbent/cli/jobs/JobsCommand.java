@@ -32,8 +32,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code jobs}: groups the commands for the jobs in an application's database. */
 @Command(
@@ -137,7 +139,7 @@ public final class JobsCommand {
         names = "--limit",
         paramLabel = "N",
         description = "List at most N runs. Default: 20, or all with --since.")
-    private @Nullable Integer givenLimit;
+    private int limit = 20;
 
     @Option(
         names = "--since",
@@ -145,13 +147,17 @@ public final class JobsCommand {
         description = "List the runs back to the one with this number.")
     private @Nullable Long since;
 
+    @Spec private CommandSpec spec = CommandSpec.create();
+
     public ShowHistory(GlobalOptions options) {
       super(options);
     }
 
     @Override
     public void run() {
-      int limit = Objects.requireNonNullElse(givenLimit, since == null ? 20 : MAX_LIMIT);
+      if (since != null && !spec.commandLine().getParseResult().hasMatchedOption("--limit")) {
+        limit = MAX_LIMIT;
+      }
       long oldest = Objects.requireNonNullElse(since, 1L);
       if (oldest < 1) {
         throw new IllegalArgumentException(
