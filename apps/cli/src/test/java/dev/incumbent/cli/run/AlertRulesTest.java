@@ -473,8 +473,20 @@ class AlertRulesTest {
     fires(exporter::close, "ExporterMissing");
   }
 
+  /** Only a store can have a damaged entry, so another exporter takes the first one's address. */
   @Test
   @Order(11)
+  void anEntryOfAStoreIsDamaged() throws Exception {
+    assertThat(start(database, "run", "broken", "--", "true").exitCode()).isZero();
+    execute("UPDATE incumbent_election SET body = x'01' WHERE election = 'broken'");
+
+    fires(
+        () -> start(database, "exporter", "--interval=500ms", "--http", addresses.get(3)),
+        "ElectionUnreadable election='broken'");
+  }
+
+  @Test
+  @Order(12)
   void everyShippedAlertHasFired() {
     assertThat(fired).isEqualTo(prometheus.alerts);
   }
