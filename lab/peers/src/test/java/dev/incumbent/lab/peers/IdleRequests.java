@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Counts the requests, writes and log bytes that three idle replicas cause in 1 and 100
- * elections: with the server's usual recipe, an earlier release, no shared renewals and the default
- * settings. All systems run at the same time, each on its own server, whose counters it reads. Only
- * those that are busy with 100 elections take turns, for a quarter of the time, because together
- * they would overload a small machine.
+ * Counts the requests, writes and log bytes that three idle replicas cause in 1 and 100 elections:
+ * with the server's usual recipe, an earlier release, no shared renewals and the default settings.
+ * All systems run at the same time, each on its own server, whose counters it reads. Only those
+ * that are busy with 100 elections take turns, for a quarter of the time, because together they
+ * would overload a small machine.
  *
  * <p>An API server is too heavy for that, so Kubernetes gets one server, and one pair of candidates
  * at a time.

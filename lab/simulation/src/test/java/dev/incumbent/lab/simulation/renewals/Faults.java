@@ -322,7 +322,8 @@ final class Faults {
           case 1 -> world.store.at(name, current.sentNanos - fault.millis() * Scheduler.MILLI);
           default -> new Version(name, Optional.of(garbage), "", 0);
         };
-    // Garbage in an election's record would be a fault that never ends: only an operator removes it.
+    // Garbage in an election's record would be a fault that never ends: only an operator removes
+    // it.
     if (variant < 2 || (current.heartbeat().isPresent() && !world.store.hasStoredElection(name))) {
       world.store.replace(List.of(replacement), Rollback.ONE_RECORD);
     }

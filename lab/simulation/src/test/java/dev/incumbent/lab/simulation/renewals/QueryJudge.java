@@ -78,7 +78,8 @@ final class QueryJudge {
    */
   private boolean lacksHeartbeat(Version record) {
     return record.slot().filter(it -> environment.store.get(it).heartbeat().isEmpty()).isPresent()
-        && processes.values().stream().noneMatch(it -> it.isUp() && it.name.equals(record.holder()));
+        && processes.values().stream()
+            .noneMatch(it -> it.isUp() && it.name.equals(record.holder()));
   }
 
   private void check(Asked asked, Optional<String> election, Result result) {
@@ -173,7 +174,10 @@ final class QueryJudge {
 
   private boolean wasValidThroughout(Asked asked, ClientProcess holder, Shown shown) {
     String election = shown.election();
+    // A stalled query reads the heartbeat that the record named then, even if it names none now.
+    Optional<String> slot = environment.store.at(election, asked.atNanos()).slot();
     return !rollbacks.isRecent(election)
+        && slot.filter(it -> rollbacks.happenedSince(it, asked.atNanos())).isEmpty()
         && !rollbacks.lostRenewalSince(election, asked.atNanos() - holder.ttlNanos)
         && !environment
             .plan

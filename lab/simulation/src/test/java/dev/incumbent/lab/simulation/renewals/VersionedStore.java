@@ -70,7 +70,8 @@ final class VersionedStore {
 
   /** Whether that record has ever stored an election, even if a rollback has undone that. */
   boolean hasStoredElection(String name) {
-    return changes.stream().anyMatch(it -> it.after().name.equals(name) && it.after().hasElection());
+    return changes.stream()
+        .anyMatch(it -> it.after().name.equals(name) && it.after().hasElection());
   }
 
   /** The version that was current at that time. */
