@@ -21,6 +21,7 @@ public final class RecordStep {
 
   private final RandomSource random;
   private final FutureTimestamps futureTimestamps = new FutureTimestamps();
+  private final UnreadGrants unreadGrants = new UnreadGrants();
   private final StoreCapabilities capabilities;
 
   private final long startNanos;
@@ -88,6 +89,10 @@ public final class RecordStep {
 
   public StoreCapabilities capabilities() {
     return capabilities;
+  }
+
+  public UnreadGrants unreadGrants() {
+    return unreadGrants;
   }
 
   public long pollNanos() {

@@ -116,6 +116,19 @@ public final class Participation {
     return !requests.pending().isEmpty();
   }
 
+  /** Whether a single campaign is all that the session has in this election. */
+  boolean onlyCampaigns() {
+    return requests.pending().size() == 1
+        && requests.pending().getFirst().is(Operation.Campaign.class)
+        && !reported.hasPart()
+        && unconfirmed.isEmpty();
+  }
+
+  /** See {@link UnconfirmedWrites#hasUnread}. */
+  boolean hasUnreadAttempt() {
+    return unconfirmed.hasUnread();
+  }
+
   /** Requests a write for the renewal that arrived at this event number. */
   public void renew(long renewal) {
     requestedEvent = Math.max(requestedEvent, renewal);
@@ -241,7 +254,7 @@ public final class Participation {
         !before.turns().isEmpty()
             || before.withdrawn().isPresent()
             || requests.yields.mayHaveRequested();
-    return new WriteHints(after.isLock() && isShort && !isAwaited, grant);
+    return new WriteHints(after.isLock() && isShort && !isAwaited, grant, write.unread());
   }
 
   void sent(PendingWrite write) {

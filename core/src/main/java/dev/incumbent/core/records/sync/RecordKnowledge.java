@@ -178,6 +178,11 @@ final class RecordKnowledge {
     return rollbacks.floor();
   }
 
+  /** Makes every further write store at least this token. */
+  void raiseFloor(long token) {
+    rollbacks.saw(token);
+  }
+
   Optional<QueriedRecord> queried() {
     return queried;
   }
@@ -284,6 +289,7 @@ final class RecordKnowledge {
 
   void wasRead(KnownRecord read) {
     rollbacks.saw(read.state().lastToken());
+    step.unreadGrants().wasRead(read.state());
     if (!step.capabilities().staleReads()) {
       guardQueriedLease(read.state(), read.eventNumber());
     }
@@ -385,6 +391,7 @@ final class RecordKnowledge {
     }
     newestBeforeDoubt = Optional.empty();
     known.ifPresent(base -> guardQueriedLease(base.state(), write.eventNumber()));
+    step.unreadGrants().wasWritten(write.write().after());
     participation.confirmed(write);
     accept(
         new KnownRecord(write.next().version(), write.write().after(), write.eventNumber()), true);

@@ -4,6 +4,7 @@ import static dev.incumbent.core.protocol.Invariant.check;
 
 import dev.incumbent.core.codec.CodecException;
 import dev.incumbent.core.machine.Heartbeat;
+import dev.incumbent.core.machine.PlainRecords;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.records.call.CallWindow;
 import dev.incumbent.core.records.call.KnownRecord;
@@ -34,6 +35,7 @@ import java.util.function.BooleanSupplier;
  * <pre>
  * state         event                                        next          action
  * isReady       never read, notified, poll due, or in doubt  isBusy        read
+ * isReady       the same, for a wide key's campaign          isBusy        grant (UnreadGrants)
  * isReady       notified with a record that replaces a read  isReady       accept it (CarriedRecords)
  * isReady       a write is due                               isBusy        compare-and-set
  * isReady       the same, but another's heartbeats renew it  isReady       end them (HeartbeatGate)
@@ -397,7 +399,10 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       knowledge
           .gate()
           .admit(due, known.get().state(), knowledge.deadlines())
-          .ifPresent(this::write);
+          .ifPresent(it -> write(it, state().orElseThrow()));
+    }
+    if (admitted && !isBusy && mustRead() && mayGrantUnread()) {
+      step.unreadGrants().guess(name, knowledge.floor()).ifPresent(this::grantUnread);
     }
     if (admitted && !isBusy && mustRead()) {
       isBusy = true;
@@ -413,6 +418,39 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     if (!knowledge.gate().isWaiting()) {
       unfollowHeartbeats();
     }
+  }
+
+  /**
+   * Whether a read could only show that the record is no longer plain, or that the server has
+   * changed. The store checks both. A miss or a failure asks for a read, and so ends this.
+   */
+  private boolean mayGrantUnread() {
+    Optional<KnownRecord> known = knowledge.known();
+    return step.unreadGrants().appliesTo(name)
+        && part.filter(Participation::onlyCampaigns).isPresent()
+        && !observed
+        && !knowledge.mustHeal()
+        && calls.servers().steadyServer().isPresent()
+        && polls.wantedEvent() <= known.map(KnownRecord::eventNumber).orElse(0L)
+        && known.map(this::isMarkedAndUnwanted).orElse(true);
+  }
+
+  /** A guessed state would hide another client's request to yield (K-4). */
+  private boolean isMarkedAndUnwanted(KnownRecord known) {
+    return known.version() == PlainRecords.marker(known.state().lastToken())
+        && part.orElseThrow().requests().yieldsUntil(known.state()).isEmpty();
+  }
+
+  /**
+   * Plans as if the current server had just returned that state, so the waits after a failover or a
+   * rollback apply (S-2). Only a grant is sent: any other answer needs a real read.
+   */
+  private void grantUnread(RecordState guessed) {
+    answeredBy(calls.servers().steadyServer());
+    planner(new KnownRecord(0, guessed, 0))
+        .next(writeContext())
+        .filter(it -> it.write().after().lease().isPresent())
+        .ifPresent(it -> write(it.asUnread(), guessed));
   }
 
   private void followHeartbeats(KnownRecord known) {
@@ -578,7 +616,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     }
   }
 
-  private void write(PendingWrite write) {
+  private void write(PendingWrite write, RecordState before) {
     isBusy = true;
     Participation participation = part.orElseThrow();
     boolean renews = binds(); // Once it is sent, a campaign binds too.
@@ -586,7 +624,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     WriteHints hints =
         knowledge.mustHeal() || !step.usesHints
             ? WriteHints.NONE
-            : participation.hintsFor(state().orElseThrow(), write);
+            : participation.hintsFor(before, write);
     if (!hints.quiet()) {
       polls.writing();
     }
@@ -616,6 +654,9 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     public void wasSet(boolean done) {
       answered(true);
       polls.wrote(done);
+      if (write.unread()) {
+        wasSetUnread(done);
+      }
       if (done) {
         conflicts.writeWorks();
         if (step.capabilities().staleReads()) {
@@ -635,6 +676,17 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       }
     }
 
+    /** A success stands for the read that was due. */
+    private void wasSetUnread(boolean done) {
+      if (done) {
+        step.unreadGrants().succeeded();
+        confirmed = ConfirmedState.of(sentNanos, write.write().after());
+        polls.wasRead(write.write().after(), false);
+      } else {
+        step.unreadGrants().missed();
+      }
+    }
+
     /** A renewal is conditional on the version and the server, so its success confirms both. */
     private boolean replacesRead() {
       return step.capabilities().pushes()
@@ -651,6 +703,9 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       polls.wrote(false);
       if (failure.code().surelyNotApplied()) {
         participation.notApplied(write);
+      } else if (write.unread()) {
+        // It could otherwise arrive after the next release, and grant its campaign again (S-9).
+        knowledge.raiseFloor(write.next().token());
       }
       knowledge.wasNotWritten();
       loseIfGone(failure);

@@ -14,7 +14,9 @@ import java.util.TreeMap;
 
 /**
  * The writes whose outcome is not known yet. They all replace the same version, so the store
- * accepts at most one of them.
+ * accepts at most one of them. The exception is an unread grant, which can replace any plain record
+ * with a smaller token. The writes that follow it store at least its token, so it excludes them
+ * too.
  *
  * <p>A write is recognized by its random number, which appears in the record that it produced and
  * in the markers of at least the next {@value #MAX} records. Once the record has advanced without
@@ -56,6 +58,11 @@ final class UnconfirmedWrites {
     return !isEmpty() && attempts.stream().anyMatch(it -> it.write().after().isHeldBy(session));
   }
 
+  /** Whether one is an unread grant, which only a further write can keep from taking effect. */
+  boolean hasUnread() {
+    return attempts.stream().anyMatch(PendingWrite::unread);
+  }
+
   boolean contain(Asked asked) {
     return attempts.stream().anyMatch(it -> it.asked().contains(asked));
   }
@@ -74,7 +81,7 @@ final class UnconfirmedWrites {
   List<Asked> dropOutdated(KnownRecord read, SessionId session, boolean mayBeStale) {
     TreeMap<Long, Asked> settled = new TreeMap<>();
     for (PendingWrite write : List.copyOf(attempts)) {
-      if (write.baseVersion() != read.version()) {
+      if (!write.canFollow(read)) {
         attempts.remove(write);
         boolean unknown = mayBeStale || read.state().has(write.write().mark()).isEmpty();
         write.asked().stream()
@@ -82,13 +89,18 @@ final class UnconfirmedWrites {
             .forEach(it -> settled.put(it.sequence(), it));
       }
     }
-    return List.copyOf(settled.values());
+    // If the unread grant can still take effect, no later attempt has.
+    return settled.values().stream().filter(it -> !contain(it)).toList();
   }
 
   void checkInvariants() {
     for (PendingWrite write : attempts) {
+      PendingWrite last = attempts.getLast();
       check(
-          write.baseVersion() == attempts.get(0).baseVersion(), "at most one attempt can succeed");
+          write.unread()
+              ? write.next().token() <= last.next().token()
+              : write.baseVersion() == last.baseVersion(),
+          "at most one attempt can succeed");
     }
   }
 }

@@ -90,7 +90,8 @@ final class WritePlanner {
         return joint;
       }
       RecordWrite write = known.state().apply(entry);
-      boolean isDueAnyway = !due.decided().isEmpty() || now.mustHeal();
+      // A request is not rejected without a write while its unread grant can still take effect.
+      boolean isDueAnyway = !due.decided().isEmpty() || now.mustHeal() || part.hasUnreadAttempt();
       RecordState.Fitted fitted = space.fit(write);
       boolean large = fitted.mayNeedMoreThan(step.capabilities().largestBodyBytes());
       Optional<Failure> tooLong =

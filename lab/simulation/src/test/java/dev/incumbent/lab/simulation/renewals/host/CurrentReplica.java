@@ -1,5 +1,6 @@
 package dev.incumbent.lab.simulation.renewals.host;
 
+import dev.incumbent.core.records.step.StoreAction;
 import dev.incumbent.lab.simulation.renewals.port.Surroundings;
 
 /** Adds the settings that the last release lacks. */
@@ -12,5 +13,13 @@ public final class CurrentReplica extends HostedReplica {
     if (settings.polls()) {
       node.pollQuiescentRecords();
     }
+    if (settings.usesHints()) {
+      node.grantUnread();
+    }
+  }
+
+  @Override
+  boolean isUnread(StoreAction.CompareAndSet write) {
+    return write.hints().unread();
   }
 }

@@ -1,0 +1,17 @@
+package dev.incumbent.lab.simulation.locks;
+
+/** What the seeds must reach, or they would prove nothing about unread grants. */
+enum Situation {
+  MISSING_RECORD_CREATED,
+  OWN_RECORD_REPLACED,
+  OTHERS_RECORD_REPLACED,
+  REPLACED_AFTER_A_ROLLBACK,
+  REPLACED_AFTER_THE_TIMEOUT,
+  REPLACED_FAR_ABOVE_THE_OTHER_KEYS,
+  MISSED_A_HOLDER,
+  MISSED_AN_UNMARKED_VACANCY,
+  MISSED_A_LARGER_TOKEN,
+  MISSED_THE_SERVER,
+  LEASE_LOST_IN_A_ROLLBACK,
+  LAST_RELEASE_REMOVED_A_MARKER
+}
