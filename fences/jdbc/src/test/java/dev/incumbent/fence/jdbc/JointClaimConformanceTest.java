@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("postgresql")
 final class JointClaimConformanceTest extends FenceKit {
-  private final JointGrants grants = new JointGrants();
+  private final JointGrants grants = new JointGrants(false);
 
   @Override
   protected FenceUnderTest fence() throws Exception {

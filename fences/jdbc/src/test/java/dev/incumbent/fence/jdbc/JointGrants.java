@@ -10,6 +10,8 @@ import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.TokenSpace;
@@ -31,25 +33,53 @@ final class JointGrants {
   private TokenSpace space;
   boolean isFaulty;
 
+  /** Whether the group is wide, and each grant is made without a read. */
+  private final boolean isUnread;
+
+  private String group = "";
+
+  JointGrants(boolean isUnread) {
+    this.isUnread = isUnread;
+  }
+
+  private ElectionName key(int number) {
+    return new LockNames.Stripe(group, number, isUnread).election();
+  }
+
   FenceUnderTest fence() throws Exception {
     Database database = PostgresDatabase.require();
+    group = UUID.randomUUID().toString();
     source = DataSourceAround.unknown(database.dataSource());
     FencedScene scene = FencedScene.created(database, FencedDataSource.builder(source));
     coordinator = JdbcProvider.connect(source, ClientConfig.of("kit"), "joint_claims");
-    String group = UUID.randomUUID() + "/lock/";
-    Claim first = grant(new ElectionName(group + 0), () -> Scene.PLENTY);
+    Claim first = grant(key(0), () -> Scene.PLENTY);
     scene.dataSource().fence().claim(first);
-    space = new TokenSpace(first.space().cluster(), new ElectionName(group + 1));
+    space = new TokenSpace(first.space().cluster(), key(1));
     assertThat(offer().table()).isNotEmpty();
     return FenceUnderTest.of(space, scene.dataSource()::fence, scene::write, scene::entries)
-        .grantedBy(remaining -> grant(space.election(), remaining))
+        .grantedBy(this::grantAgain)
         .halfWrites(PassedWrites.ENDED, scene::beginWrite)
         .ofEveryElection()
-        .closedBy(coordinator::close);
+        .closedBy(() -> coordinator.close());
   }
 
   private Offer offer() {
     return JointClaims.of(source).findOffer(space, List.of("database")).orElseThrow();
+  }
+
+  /** A new client has not cached the key, and learns a large enough token from another. */
+  private Claim grantAgain(Supplier<Duration> remaining) throws Exception {
+    if (isUnread) {
+      coordinator.close();
+      coordinator = JdbcProvider.connect(source, ClientConfig.of("kit"), "joint_claims");
+      grant(key(0), remaining);
+    }
+    Claim claim = grant(space.election(), remaining);
+    if (isUnread) {
+      var read = coordinator.elections().find(space.election(), Freshness.LINEARIZABLE);
+      assertThat(Await.answer(read).value().orElseThrow().view().history()).hasSize(1);
+    }
+    return claim;
   }
 
   /** Acquires and releases the lock, and leaves the call of the real fence to the kit. */
@@ -70,10 +100,8 @@ final class JointGrants {
                 .build(),
             it -> {
               granted.complete(new Claim(it.space(), it.token(), it.grant(), remaining));
-              it.stopSignal().await();
             });
     Claim claim = Await.answer(granted);
-    candidacy.close();
     Await.answer(candidacy.finished());
     return claim;
   }

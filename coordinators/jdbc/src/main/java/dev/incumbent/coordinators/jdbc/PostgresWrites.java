@@ -1,0 +1,140 @@
+package dev.incumbent.coordinators.jdbc;
+
+import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
+import dev.incumbent.core.machine.PlainRecords;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The statements with which {@link PostgresBatches} writes, for one row or for several. Both forms
+ * have the same conditions, parameters and results. They differ only in how they unpack the arrays,
+ * because {@code unnest} sets up a tuple store for each, which a single row does not need.
+ *
+ * <p>Source: PostgreSQL's "Data-Modifying Statements in WITH", "The Locking Clause" and "INSERT"
+ * (ON CONFLICT).
+ */
+record PostgresWrites(WriteSql update, WriteSql insert) {
+  /** A statement, in the parts between which a fence's claim goes. */
+  record WriteSql(String write, String grants, String results) {
+    String withoutClaim() {
+      return write + " SELECT '{}'::text," + results;
+    }
+
+    String withClaim(String claim) {
+      return write + grants + " claimed AS (" + claim + ")" + CLAIMED + results;
+    }
+  }
+
+  private static final String COLUMNS =
+      "w(name, expected, version, token, holder, body, server, quiet, grant_id, n)";
+
+  private static final List<String> ARRAYS =
+      List.of("text", "int8", "int8", "int8", "text", "bytea", "text", "int4", "text");
+
+  /** The {@code expected} version of an insert that may also replace a marked row. */
+  private static final long MISSING_OR_MARKED = -1;
+
+  /** Keeps the writes whose server and cluster id match. The last parameter is the lock timeout. */
+  private static final String WRITES =
+      "WITH w AS MATERIALIZED (SELECT * FROM %s AS "
+          + COLUMNS
+          + (" WHERE server IN ('', " + PostgresStoreDialect.SERVER + ")")
+          // With stringtype=unspecified, a plain string makes the driver commit between two parts.
+          + (" AND (?::text[])[1] = (" + StoreStatements.FIND_CLUSTER + ")")
+          + " AND set_config('lock_timeout', ?::text, true) <> ''),";
+
+  /** The writes that have succeeded and have a grant id. */
+  private static final String GRANTS =
+      (", grants AS (SELECT *, (" + StoreStatements.FIND_CLUSTER + ") AS cluster FROM w")
+          + " WHERE grant_id <> '' AND name = ANY (ARRAY(SELECT election FROM done))),";
+
+  private static final String CLAIMED =
+      " SELECT ARRAY(SELECT n FROM w WHERE name = ANY (ARRAY(SELECT scope FROM claimed)))::text,";
+
+  private static final String TOLD_UNLESS =
+      PostgresStoreDialect.DURABLY
+          + (", CASE WHEN NOT (%s) THEN pg_notify('" + PostgresStoreDialect.CHANNEL + "',")
+          + " election) END";
+
+  /** It goes by {@code ctid}, because each lookup by name walks the row's dead versions. */
+  private static final String UPDATE =
+      " free AS MATERIALIZED (SELECT w.*, l.place FROM w,"
+          + " LATERAL (SELECT ctid AS place FROM incumbent_election e"
+          + " WHERE e.election = w.name AND e.version = w.expected"
+          + " FOR NO KEY UPDATE SKIP LOCKED) l),"
+          + " done AS (UPDATE incumbent_election e SET version = f.version, token = f.token,"
+          + " holder = f.holder, body = f.body FROM free f"
+          + " WHERE e.ctid = f.place AND e.version = f.expected"
+          // A ctid is unique only within a partition. This form of the test uses no index.
+          + " AND e.election IS NOT DISTINCT FROM f.name"
+          + (TOLD_UNLESS.formatted("f.quiet > 0") + ", f.n, election)");
+
+  /** A row that has the expected version in the snapshot, and was not changed, was locked. */
+  private static final String UPDATED =
+      " ARRAY(SELECT n FROM done)::text, ARRAY(SELECT n FROM w"
+          + " WHERE n NOT IN (SELECT n FROM done) AND expected ="
+          + " (SELECT version FROM incumbent_election e WHERE e.election = w.name))::text,"
+          + (" (" + StoreStatements.FIND_CLUSTER + ")");
+
+  /** Whether the row {@code e} has the {@link PlainRecords#marker}, and a token below this one. */
+  private static final String MARKED_BELOW =
+      ("e.version = " + PlainRecords.MARKER_BASE)
+          + (" - mod(e.token::numeric * " + PlainRecords.MARKER_FACTOR)
+          + (", " + PlainRecords.MARKER_MODULUS + ")::int8 AND e.token < %s.token");
+
+  /**
+   * The condition of {@code DO UPDATE} decides, because it sees the row's latest version (S-1,
+   * S-2). The same test on the snapshot only keeps a miss from locking the row, which costs a
+   * commit.
+   */
+  private static final String INSERT =
+      " done AS (INSERT INTO incumbent_election AS e (election, version, token, holder, body)"
+          + " SELECT name, version, token, holder, body FROM w"
+          + (" WHERE (SELECT expected = "
+              + MISSING_OR_MARKED
+              + " AND "
+              + MARKED_BELOW.formatted("w"))
+          + " FROM incumbent_election e WHERE e.election = w.name) IS NOT FALSE"
+          + " ORDER BY n ON CONFLICT (election) DO UPDATE SET version = EXCLUDED.version,"
+          + " token = EXCLUDED.token, holder = EXCLUDED.holder, body = EXCLUDED.body"
+          + (" WHERE " + MARKED_BELOW.formatted("EXCLUDED"))
+          + (" AND e.election = ANY (ARRAY(SELECT name FROM w WHERE expected = "
+              + MISSING_OR_MARKED
+              + "))")
+          + TOLD_UNLESS.formatted("election = ANY (ARRAY(SELECT name FROM w WHERE quiet > 0))")
+          + ", election)";
+
+  /**
+   * An insert cannot skip another's uncommitted row, so it waits only briefly. The commit then gets
+   * the usual lock timeout, because it queues for the lock of {@code NOTIFY}.
+   */
+  private static final String INSERTED =
+      " ARRAY(SELECT n FROM w WHERE name = ANY (ARRAY(SELECT election FROM done)))::text,"
+          + (" '{}'::text, (" + StoreStatements.FIND_CLUSTER + "),")
+          + " (SELECT set_config('lock_timeout', ?::text, true) || count(*) FROM done)";
+
+  static PostgresWrites ofOneRow(PostgresSchema schema) {
+    return of(schema, "(SELECT " + parameters("(?::%s[])[1]") + ", 1)");
+  }
+
+  static PostgresWrites ofSeveralRows(PostgresSchema schema) {
+    return of(schema, "unnest(" + parameters("?::%s[]") + ") WITH ORDINALITY");
+  }
+
+  private static String parameters(String format) {
+    return ARRAYS.stream().map(format::formatted).collect(Collectors.joining(", "));
+  }
+
+  private static PostgresWrites of(PostgresSchema schema, String rows) {
+    String writes = WRITES.formatted(rows);
+    String grants = schema.qualify(GRANTS);
+    return new PostgresWrites(
+        new WriteSql(schema.qualify(writes + UPDATE), grants, schema.qualify(UPDATED)),
+        new WriteSql(schema.qualify(writes + INSERT), grants, schema.qualify(INSERTED)));
+  }
+
+  /** The write's element of the array {@code expected}. */
+  static long expected(RowWrite write) {
+    return write.hints().unread() ? MISSING_OR_MARKED : write.ifVersion();
+  }
+}
