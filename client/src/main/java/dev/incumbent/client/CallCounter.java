@@ -30,6 +30,11 @@ final class CallCounter {
     closed = true;
   }
 
+  /** Whether no call is in progress. */
+  synchronized boolean isIdle() {
+    return count == 0;
+  }
+
   /** Waits until all calls have returned. An interrupt does not end the wait, and is preserved. */
   void awaitNone() {
     boolean interrupted = false;

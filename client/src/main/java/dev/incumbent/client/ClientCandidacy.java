@@ -9,6 +9,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.AsyncCloseable;
+import dev.incumbent.election.internal.InlineTask;
 import dev.incumbent.election.internal.MetadataLimit;
 import dev.incumbent.election.internal.Successors;
 import dev.incumbent.error.Failure;
@@ -30,7 +31,7 @@ import java.util.concurrent.CountDownLatch;
  * <p>Threading: any thread may call the user-facing methods. Only the protocol thread calls the
  * others.
  */
-final class ClientCandidacy implements Candidacy, AsyncCloseable {
+final class ClientCandidacy implements Candidacy, AsyncCloseable, InlineTask.InlineCandidacy {
   private static final Duration MAX_DELAY = Duration.ofDays(365);
   private static final Failure NOT_LEADING =
       Failure.of(FailureCode.LEADERSHIP_LOST, "this candidate is not the leader, or is stopping");
@@ -49,6 +50,9 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
   private final CountDownLatch left = new CountDownLatch(1);
   private volatile Optional<LeadershipRun> newestRun = Optional.empty();
   private volatile boolean closed;
+
+  /** Whether {@link #finished} may have been handed out, and so needs a thread to complete it. */
+  private volatile boolean isFinishedAwaited;
 
   /**
    * @param place a key that is unique among the client's candidacies
@@ -106,7 +110,9 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
       result.complete(end.last());
     }
     // whenCompleteAsync would swallow an OutOfMemoryError, or run users' callbacks on this thread.
-    calls.callbacks().execute(this::publish);
+    if (isFinishedAwaited) {
+      calls.callbacks().execute(this::publish);
+    }
   }
 
   private void publish() {
@@ -202,8 +208,14 @@ final class ClientCandidacy implements Candidacy, AsyncCloseable {
 
   @Override
   public CompletionStage<Optional<EndReason>> finished() {
+    isFinishedAwaited = true; // First, so that either finish sees this, or this sees the result.
     // A successor can lead before the callback thread has run (S-5).
     return (result.isDone() ? result : finished).minimalCompletionStage();
+  }
+
+  @Override
+  public CompletionStage<?> finishedInline() {
+    return resources.mayRunInline() ? result.minimalCompletionStage() : finished();
   }
 
   /** Does not wait if the work itself calls it, because that would deadlock. */

@@ -4,7 +4,9 @@ import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.PromotionProtocol;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.spi.internal.LinkageErrors;
 import java.lang.System.Logger;
@@ -45,10 +47,21 @@ final class Promotion implements PromotionProtocol.Cases<Boolean> {
             leadership::nanosUntilStop);
   }
 
-  /** Whether the candidate can lead without a claim or a fencing action. */
+  /** Whether the candidate can lead without a claim or a fencing action. Does not block. */
   boolean isCompleteByGrant() {
     return protocol.isCompleteByGrant(
-        name -> CoordinatorStoreFence.isClaimed(fence(name), leadership));
+        name -> CoordinatorStoreFence.isClaimed(fence(name), leadership) || adoptClaim(name));
+  }
+
+  /** Only for a single fence: if another needed its claim, this one would be claimed again. */
+  private boolean adoptClaim(String name) {
+    return candidacy.isLockOrRun()
+        && candidacy.fences().size() == 1
+        && fence(name) instanceof SqlFence it
+        && it.adoptClaim(
+            new Claim(
+                leadership.space(), leadership.token(), leadership.grant(), leadership::remaining),
+            callback -> candidacy.threads().execute("incumbent-callback", callback));
   }
 
   /** Runs all steps, and returns the failure, if any. */

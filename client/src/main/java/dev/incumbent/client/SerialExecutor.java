@@ -37,6 +37,16 @@ final class SerialExecutor implements Executor {
    */
   @Override
   public void execute(Runnable work) {
+    execute(work, false);
+  }
+
+  /**
+   * Queues a task.
+   *
+   * @param inline whether the calling thread runs it, if it can start now. That thread runs no
+   *     other
+   */
+  void execute(Runnable work, boolean inline) {
     synchronized (this) {
       waiting.add(work);
       if (running || kept) {
@@ -44,7 +54,7 @@ final class SerialExecutor implements Executor {
       }
       running = true;
     }
-    executor.execute(name, this::run);
+    start(inline);
   }
 
   /**
@@ -58,8 +68,9 @@ final class SerialExecutor implements Executor {
    * Resumes the task that kept its turn.
    *
    * @param rest must not throw
+   * @param inline as for {@link #execute(Runnable, boolean)}
    */
-  void resume(Runnable rest) {
+  void resume(Runnable rest, boolean inline) {
     synchronized (this) {
       waiting.addFirst(rest);
       kept = false;
@@ -68,7 +79,17 @@ final class SerialExecutor implements Executor {
       }
       running = true;
     }
-    executor.execute(name, this::run);
+    start(inline);
+  }
+
+  /** Called by the thread that has set {@link #running}, whose task is the first that waits. */
+  private void start(boolean inline) {
+    if (inline) {
+      next().ifPresent(this::perform);
+    }
+    if (!inline || hasNext()) {
+      executor.execute(name, this::run);
+    }
   }
 
   /** Whether a task is running, is queued, or keeps its turn. */
@@ -82,26 +103,31 @@ final class SerialExecutor implements Executor {
   }
 
   private void run() {
-    current = Optional.of(Thread.currentThread());
-    Optional<Runnable> work = next();
-    while (work.isPresent()) {
-      try {
-        work.get().run();
-      } catch (OutOfMemoryError e) {
-        executor.reportOutOfMemory(e);
-      } catch (RuntimeException | Error e) { // Otherwise, the queued tasks would never run.
-        Daemon.report(LOG, "a task of " + name + " failed; continuing with the next one", e);
-      }
-      work = next();
+    for (Optional<Runnable> work = next(); work.isPresent(); work = next()) {
+      perform(work.get());
+    }
+  }
+
+  private void perform(Runnable work) {
+    try {
+      current = Optional.of(Thread.currentThread());
+      work.run();
+    } catch (OutOfMemoryError e) {
+      executor.reportOutOfMemory(e);
+    } catch (RuntimeException | Error e) { // Otherwise, the queued tasks would never run.
+      Daemon.report(LOG, "a task of " + name + " failed; continuing with the next one", e);
+    } finally {
+      current = Optional.empty();
     }
   }
 
   private synchronized Optional<Runnable> next() {
-    Optional<Runnable> next = kept ? Optional.empty() : Optional.ofNullable(waiting.poll());
-    if (next.isEmpty()) {
-      running = false;
-      current = Optional.empty();
-    }
-    return next;
+    return hasNext() ? Optional.of(waiting.remove()) : Optional.empty();
+  }
+
+  /** Whether a task can start. If none can, the next submitter has to start one. */
+  private synchronized boolean hasNext() {
+    running = !kept && !waiting.isEmpty();
+    return running;
   }
 }

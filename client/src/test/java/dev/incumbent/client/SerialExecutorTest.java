@@ -63,7 +63,7 @@ class SerialExecutorTest {
     Await.until("its thread is free", () -> !isRunning(keeper));
     assertThat(executor.isBusy()).isTrue();
 
-    executor.resume(() -> ran.add("rest"));
+    executor.resume(() -> ran.add("rest"), false);
 
     Await.until("both have run", () -> !executor.isBusy());
     assertThat(ran).containsExactly("rest", "next");
@@ -74,12 +74,28 @@ class SerialExecutorTest {
     List<String> ran = new CopyOnWriteArrayList<>();
     executor.execute(() -> {
       executor.keep();
-      executor.resume(() -> ran.add("rest on " + Thread.currentThread().getName()));
+      executor.resume(() -> ran.add("rest on " + Thread.currentThread().getName()), false);
       ran.add("first");
     });
 
     Await.until("both have run", () -> !executor.isBusy() && ran.size() == 2);
     assertThat(ran).containsExactly("first", "rest on test");
+  }
+
+  @Test
+  void c2_theSubmitterOfAnInlineTaskRunsNoOtherTask() throws Exception {
+    List<Thread> threads = new CopyOnWriteArrayList<>();
+
+    executor.execute(
+        () -> {
+          threads.add(Thread.currentThread());
+          executor.execute(() -> threads.add(Thread.currentThread()), true);
+        },
+        true);
+
+    Await.until("both have run", () -> threads.size() == 2 && !executor.isBusy());
+    assertThat(threads).startsWith(Thread.currentThread()).doesNotHaveDuplicates();
+    assertThat(executor.isOwnThread()).isFalse();
   }
 
   /** Of one thread only: the tests that run beside this one have executors of their own. */

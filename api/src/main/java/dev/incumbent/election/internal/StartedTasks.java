@@ -115,6 +115,11 @@ public final class StartedTasks {
     return onRejected.get();
   }
 
+  /** Whether {@link #isBusy} is false permanently. Unlike that, it runs no framework's code. */
+  public synchronized boolean isSettled() {
+    return isDetached && commits.isEmpty();
+  }
+
   /** Whether {@link #await} has anything to wait for. */
   public boolean isBusy() {
     return hasTasks() || hasCommits();

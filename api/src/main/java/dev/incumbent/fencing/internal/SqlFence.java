@@ -1,9 +1,11 @@
 package dev.incumbent.fencing.internal;
 
 import dev.incumbent.election.Leadership;
+import dev.incumbent.fencing.Claim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** A fence whose check another process can run on its own database connection. */
 public interface SqlFence {
@@ -36,6 +38,16 @@ public interface SqlFence {
    * and is empty if that fails.
    */
   Optional<String> findIdleLimitCause();
+
+  /**
+   * Completes the claim if the grant's own statement has made it (S-4), and returns whether it did.
+   * A protocol thread calls this, so it does not block.
+   *
+   * @param callbacks runs whatever is user code, such as a counter (C-2)
+   */
+  default boolean adoptClaim(Claim claim, Executor callbacks) {
+    return false;
+  }
 
   /** Whether this fence is known to use the pool of that {@code DataSource}. Does not block. */
   default boolean uses(Object dataSource) {

@@ -55,6 +55,7 @@ final class LockQueue {
   static Hold acquire(
       LockConfig config, LockTarget target, boolean once, boolean holdsKey, long deadlineNanos)
       throws InterruptedException {
+    LockAttempt.noteCaller();
     LockQueue queue = use(new Id(config.coordinator(), target.election()));
     Optional<LockTarget> ahead = Optional.ofNullable(queue.latest).flatMap(LockAttempt::caller);
     try {

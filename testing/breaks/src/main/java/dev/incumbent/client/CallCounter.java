@@ -16,5 +16,9 @@ final class CallCounter {
     closed = true;
   }
 
+  boolean isIdle() {
+    return true;
+  }
+
   void awaitNone() {}
 }

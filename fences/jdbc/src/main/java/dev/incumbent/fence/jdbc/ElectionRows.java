@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,6 +67,19 @@ final class ElectionRows {
         table.claimScope(scope, claim);
       }
     }
+    remember(claim);
+  }
+
+  /** Like {@link #claim}, if the grant has left a receipt. Only PostgreSQL does, with one row. */
+  boolean adoptClaim(Claim claim, Executor callbacks) {
+    boolean isClaimed = table.adoptClaim(claim, callbacks);
+    if (isClaimed) {
+      remember(claim);
+    }
+    return isClaimed;
+  }
+
+  private void remember(Claim claim) {
     claimed.merge(claim.space(), claim.token().value(), Math::max);
   }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.coordinators.jdbc.JdbcProvider;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.TableProtection;
@@ -12,6 +15,8 @@ import dev.incumbent.locks.LockExpiredException;
 import dev.incumbent.locks.LockTimeoutException;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Counters;
+import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -22,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,6 +147,85 @@ final class PostgresWideLocksTest {
     execute(server.url(), TableProtection.of("payment").locks("new").sql());
     before.assertCannotWrite();
     after.lock(WAIT, after::write);
+  }
+
+  /** Neither replica has the other's last write in its cache, so only a read would show it. */
+  @Test
+  @Tag("ci")
+  void s1_aKeyThatChangesHandsIsGrantedUnreadUnlessItHasANotableEnd() throws Exception {
+    Incumbent incumbent = connect(server.url(), 30);
+    Locks one = Locks.builder(incumbent, "new").wide().build();
+    Locks other = Locks.builder(connect(server.url(), 30), "new").wide().build();
+    int[] key = {0};
+
+    // A busy machine can make a wait or a hold too long to be discarded.
+    Await.until(() -> {
+      long first = callAndRelease(incumbent, one, ++key[0], "");
+      callAndRelease(incumbent, other, -key[0], "");
+      long second = callAndRelease(incumbent, other, key[0], "");
+      assertThat(second).isGreaterThan(first);
+      return view(incumbent, one, key[0]).history().size() == 1;
+    });
+
+    callAndRelease(incumbent, one, 0, "worth keeping");
+    callAndRelease(incumbent, other, 0, "");
+    assertThat(view(incumbent, one, 0).history()).hasSize(2);
+  }
+
+  private static long callAndRelease(Incumbent reader, Locks locks, int key, String note)
+      throws Exception {
+    long token =
+        locks.call(
+            key,
+            WAIT,
+            lock -> {
+              if (!note.isEmpty()) {
+                lock.annotateEnd(note);
+              }
+              return lock.token().value();
+            });
+    Await.until(() -> view(reader, locks, key).holder().isEmpty());
+    return token;
+  }
+
+  private static ElectionView view(Incumbent reader, Locks locks, int key) throws Exception {
+    var read = reader.coordinator().elections().find(locks.electionOf(key), Freshness.LINEARIZABLE);
+    return read.get().value().orElseThrow().view();
+  }
+
+  /** The grant's statement makes the claim, and a turn of the protocol takes its receipt. */
+  @Test
+  void c2_aClaimThatTheGrantMadeIsCountedOutsideTheProtocol() throws Exception {
+    List<String> counting = new CopyOnWriteArrayList<>();
+    Counters counters =
+        new Counters() {
+          @Override
+          public void add(String name, long amount) {
+            if (name.equals("claims.made")) {
+              counting.add(Thread.currentThread().getName());
+            }
+          }
+
+          @Override
+          public void set(String name, long value) {}
+        };
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(server.url());
+    FencedDataSource database = FencedDataSource.builder(source).counters(counters).build();
+    database.create();
+    resources.addFirst(database.reserveClaimConnections());
+    Incumbent incumbent = Incumbent.with(JdbcProvider.connect(source, ClientConfig.of("a")));
+    resources.addFirst(incumbent);
+    Locks locks = Locks.builder(incumbent, "new").wide().fencedBy(database.fence()).build();
+    int[] calls = {0};
+
+    Await.until(() -> {
+      locks.call(++calls[0], WAIT, Leadership::token);
+      return counting.contains("incumbent-callback");
+    });
+
+    Await.until(() -> counting.size() == calls[0]);
+    assertThat(counting).allMatch(it -> it.equals("incumbent-callback") || it.endsWith("#lock"));
   }
 
   /** The holder cannot reach the promoted standby, which lacks its grant. */
