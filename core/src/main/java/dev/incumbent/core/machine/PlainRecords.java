@@ -38,7 +38,7 @@ public final class PlainRecords {
   private static final long WRITES_A_TOKEN = 512;
 
   /** A hold from this length on stays in the history, where monitoring finds the longest. */
-  private static final long LONG_HOLD_MILLIS = 1_000;
+  private static final long LONG_HOLD_MILLIS = 100;
 
   private PlainRecords() {}
 

@@ -15,11 +15,11 @@ import java.util.Optional;
  * record is read as usual.
  */
 public final class UnreadGrants {
-  /** How far the guess passes a token that was read. It would otherwise trail a busier client. */
-  private static final long LEAD = 64;
-
-  /** Only an operator raises a token this far, and that must not spread to other keys. */
-  private static final long MAX_FOLLOWED_TOKEN = 1L << 40;
+  /**
+   * A larger token does not spread to other keys. If the store loses a key's jump to the guess, its
+   * fence is ahead by that much, and a holder can raise the floor by only 2^32 (S-1).
+   */
+  private static final long MAX_FOLLOWED_TOKEN = 1L << 31;
 
   /** While every attempt misses, one in 2 to this power is still made. */
   private static final int MAX_MISSES = 6;
@@ -27,7 +27,7 @@ public final class UnreadGrants {
   /** Whether the store follows {@link WriteHints#unread}. Set before the first event. */
   private boolean isEnabled;
 
-  /** At least the largest token that was read or written in any wide group, up to the maximum. */
+  /** The largest token that was followed in any wide group. */
   private long lastToken;
 
   /** By how many the recent misses outnumber the successes, from 0 to {@link #MAX_MISSES}. */
@@ -76,18 +76,14 @@ public final class UnreadGrants {
     misses = Math.min(misses + 1, MAX_MISSES);
   }
 
-  public void wasRead(RecordState state) {
-    follow(state, LEAD);
-  }
-
-  public void wasWritten(RecordState state) {
-    follow(state, 0);
-  }
-
-  private void follow(RecordState state, long lead) {
+  /**
+   * Follows a record that was read, or leaves the cache. Until then a key has its own floor, so the
+   * guess grows much more slowly than the number of calls.
+   */
+  public void follow(RecordState state) {
     long token = state.lastToken();
     if (token > lastToken && token <= MAX_FOLLOWED_TOKEN && appliesTo(state.name())) {
-      lastToken = token + lead;
+      lastToken = token;
     }
   }
 }

@@ -116,12 +116,16 @@ public final class Participation {
     return !requests.pending().isEmpty();
   }
 
-  /** Whether a single campaign is all that the session has in this election. */
-  boolean onlyCampaigns() {
+  /**
+   * Whether a single campaign is all that the session has in this election, and it does not yield
+   * to another client, whose request a guessed state would hide (K-4).
+   */
+  boolean mayGrantUnread(Optional<KnownRecord> known) {
     return requests.pending().size() == 1
         && requests.pending().getFirst().is(Operation.Campaign.class)
         && !reported.hasPart()
-        && unconfirmed.isEmpty();
+        && unconfirmed.isEmpty()
+        && known.stream().allMatch(it -> requests.yieldsUntil(it.state()).isEmpty());
   }
 
   /** See {@link UnconfirmedWrites#hasUnread}. */
@@ -267,6 +271,10 @@ public final class Participation {
     unconfirmed.remove(write);
   }
 
+  void conflicted(PendingWrite write) {
+    unconfirmed.conflicted(write);
+  }
+
   /** Handles a write that is known to have taken effect. */
   void confirmed(PendingWrite write) {
     writtenEvent = Math.max(writtenEvent, write.eventNumber());
@@ -292,8 +300,12 @@ public final class Participation {
   void resolve(KnownRecord read) {
     unconfirmed.confirmedBy(read.state()).ifPresent(this::confirmed);
     boolean mayBeStale = step.capabilities().staleReads();
+    boolean wasUnread = unconfirmed.hasUnread();
     for (Asked lost : unconfirmed.dropOutdated(read, session.id(), mayBeStale)) {
-      conclude(lost, read.state().answerTo(session.id(), lost.sequence()), false);
+      OperationResult answer = read.state().answerTo(session.id(), lost.sequence());
+      // A record rarely shows that an unread grant has missed, and the key may well be free.
+      boolean isRepeated = wasUnread && !read.state().hasAnswer(session.id(), lost.sequence());
+      conclude(lost, isRepeated ? OperationResult.Failed.CONTENDED : answer, false);
     }
   }
 

@@ -280,6 +280,7 @@ final class RecordKnowledge {
     if (servers.changedAfter(answeredEvent)) {
       rollbacks.serverChanged(servers.sinceNanos());
       state().ifPresent(this::guard);
+      state().filter(this::awaitsResumption).ifPresent(this::keepActs);
     }
     answeredEvent = step.eventNumber();
     if (!continuity.seen(server, step.nanos(), failedCalls, patienceNanos)) {
@@ -289,7 +290,7 @@ final class RecordKnowledge {
 
   void wasRead(KnownRecord read) {
     rollbacks.saw(read.state().lastToken());
-    step.unreadGrants().wasRead(read.state());
+    step.unreadGrants().follow(read.state());
     if (!step.capabilities().staleReads()) {
       guardQueriedLease(read.state(), read.eventNumber());
     }
@@ -306,7 +307,7 @@ final class RecordKnowledge {
     } else if (part.get().stream().noneMatch(Participation::isActive)) {
       newestBeforeDoubt = Optional.empty();
       guard(best.get());
-      lostActs = lostActs.map(it -> healed(best.get(), it)).or(() -> best);
+      keepActs(best.get());
       accept(read, false);
     } else {
       doubt(read, best.get());
@@ -353,6 +354,20 @@ final class RecordKnowledge {
     restartTimers();
   }
 
+  /**
+   * An unread grant can hide that a failover has lost a pause, so a waiter keeps it (S-1). An idle
+   * client does not, because it may have missed a resumption and a removal, which look the same.
+   */
+  private boolean awaitsResumption(RecordState best) {
+    return best.isPaused()
+        && step.unreadGrants().appliesTo(name)
+        && part.get().filter(it -> it.reported().hasPart()).isPresent();
+  }
+
+  private void keepActs(RecordState best) {
+    lostActs = Optional.of(lostActs.map(it -> healed(best, it)).orElse(best));
+  }
+
   private void reviewLostActs(RecordState now) {
     undone = lostActs.filter(it -> needsRepair(now, it));
     lostActs =
@@ -391,7 +406,6 @@ final class RecordKnowledge {
     }
     newestBeforeDoubt = Optional.empty();
     known.ifPresent(base -> guardQueriedLease(base.state(), write.eventNumber()));
-    step.unreadGrants().wasWritten(write.write().after());
     participation.confirmed(write);
     accept(
         new KnownRecord(write.next().version(), write.write().after(), write.eventNumber()), true);

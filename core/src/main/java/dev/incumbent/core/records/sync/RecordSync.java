@@ -4,14 +4,12 @@ import static dev.incumbent.core.protocol.Invariant.check;
 
 import dev.incumbent.core.codec.CodecException;
 import dev.incumbent.core.machine.Heartbeat;
-import dev.incumbent.core.machine.PlainRecords;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.records.call.CallWindow;
 import dev.incumbent.core.records.call.KnownRecord;
 import dev.incumbent.core.records.call.PendingWrite;
 import dev.incumbent.core.records.call.StoreCallTable;
 import dev.incumbent.core.records.call.StoreDenials;
-import dev.incumbent.core.records.call.StoreRetryTimer;
 import dev.incumbent.core.records.heartbeat.HeartbeatWatch;
 import dev.incumbent.core.records.heartbeat.Heartbeats;
 import dev.incumbent.core.records.step.MonotonicTimes;
@@ -66,8 +64,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** A call that takes longer than the TTL divided by this counts as failed. */
   private static final int CALLS_A_LEASE = 4;
 
-  private static final int RENEWALS_A_LEASE = 5;
-
   private static final long LEAST_TTL_MILLIS = LeaseTimings.MIN_TTL.toMillis();
 
   private final RecordStep step;
@@ -77,8 +73,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private final Listener listener;
   private final ElectionName name;
   private final PollSchedule polls;
-  private final StoreRetryTimer readRetries;
-  private final StoreRetryTimer writeRetries;
+  private final RecordRetries retries;
   private final WriteConflicts conflicts;
   private final StaleReadGuard staleReads;
   private final RecordKnowledge knowledge;
@@ -118,9 +113,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** The room in the window that the call in flight occupies. Present exactly while busy. */
   private Optional<CallWindow.Slot> slot = Optional.empty();
 
-  /** The event number of the last read that failed or returned an unreadable record. */
-  private long failedReadEvent;
-
   /** The last read, or the renewal that replaced it. If reads can be stale, the last write. */
   private Optional<ConfirmedState> confirmed = Optional.empty();
 
@@ -138,14 +130,13 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     this.listener = listener;
     this.name = name;
     this.polls = new PollSchedule(step);
-    this.readRetries = new StoreRetryTimer(step);
-    this.writeRetries = new StoreRetryTimer(step);
-    this.conflicts = new WriteConflicts(step, calls.denials(), name, writeRetries);
+    this.retries = new RecordRetries(step, calls, this);
+    this.conflicts = new WriteConflicts(step, calls.denials(), name, retries.writes);
     this.staleReads = new StaleReadGuard(step);
     this.knowledge =
         new RecordKnowledge(
             step, name, this::part, staleReads, heartbeats, this, () -> listener.accepted(this));
-    this.cover = new HeartbeatCover(step, this, knowledge, polls, readRetries);
+    this.cover = new HeartbeatCover(step, this, knowledge, polls, retries.reads);
   }
 
   public ElectionName name() {
@@ -222,6 +213,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   public void forget() {
     knowledge.gate().stop();
     stopCarrying();
+    state().ifPresent(step.unreadGrants()::follow);
   }
 
   /** See {@link Participation#binds}. */
@@ -246,7 +238,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** Returns a test of whether the changes notified so far have been read, or are unreadable. */
   public BooleanSupplier catchUp() {
     long wanted = polls.wantedEvent();
-    return () -> !isActive() || failedReadEvent >= wanted || knowledge.isKnownSince(wanted);
+    return () ->
+        !isActive() || retries.hasReadFailedSince(wanted) || knowledge.isKnownSince(wanted);
   }
 
   /** See {@link ObservedDeadlines#suspect}. */
@@ -290,11 +283,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   }
 
   private boolean isReady() {
-    return !isBusy && !isBackingOff();
-  }
-
-  private boolean isBackingOff() {
-    return readRetries.isWaiting() || writeRetries.isWaiting();
+    return !isBusy && !retries.isBackingOff();
   }
 
   /** The watch of a heartbeat record belongs to its {@link HeartbeatWatch}. */
@@ -352,11 +341,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     if (isBusy) {
       return OptionalLong.empty();
     }
-    if (readRetries.isWaiting()) {
-      return OptionalLong.of(readRetries.atNanos());
-    }
-    if (writeRetries.isWaiting()) {
-      return OptionalLong.of(writeRetries.atNanos());
+    if (retries.isBackingOff()) {
+      return OptionalLong.of(retries.atNanos());
     }
     if (staleReads.isWaiting()) {
       return OptionalLong.of(staleReads.atNanos());
@@ -383,7 +369,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       stopCarrying();
     }
     knowledge.known().ifPresent(this::followHeartbeats);
-    hasPass = calls.window().updatePass(name, !isBackingOff() && awaitsTimer());
+    hasPass = calls.window().updatePass(name, !retries.isBackingOff() && awaitsTimer());
     if (!isReady() || staleReads.isWaiting() || awaitsRenewal()) {
       return;
     }
@@ -427,18 +413,12 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private boolean mayGrantUnread() {
     Optional<KnownRecord> known = knowledge.known();
     return step.unreadGrants().appliesTo(name)
-        && part.filter(Participation::onlyCampaigns).isPresent()
+        && part.filter(it -> it.mayGrantUnread(known)).isPresent()
         && !observed
         && !knowledge.mustHeal()
         && calls.servers().steadyServer().isPresent()
         && polls.wantedEvent() <= known.map(KnownRecord::eventNumber).orElse(0L)
-        && known.map(this::isMarkedAndUnwanted).orElse(true);
-  }
-
-  /** A guessed state would hide another client's request to yield (K-4). */
-  private boolean isMarkedAndUnwanted(KnownRecord known) {
-    return known.version() == PlainRecords.marker(known.state().lastToken())
-        && part.orElseThrow().requests().yieldsUntil(known.state()).isEmpty();
+        && known.stream().allMatch(KnownRecord::isMarked);
   }
 
   /**
@@ -552,7 +532,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       answered(false);
       knowledge.readFailed();
       loseIfGone(failure);
-      readFailed(failure, "record '" + name + "' cannot be read: " + failure.message());
+      retries.readFailed(failure, "record '" + name + "' cannot be read: " + failure.message());
     }
   }
 
@@ -561,23 +541,11 @@ public final class RecordSync implements HeartbeatWatch.Follower {
         server, calls.servers(), calls.failures(), polls.intervalNanos() + longestCallNanos());
   }
 
-  /** Counts the failure if the store has answered since the last one, and so is not down. */
-  private void readFailed(Failure failure, String cause) {
-    String call = StoreDenials.recordOf(name);
-    if (calls.answeredEvent() > failedReadEvent && !calls.isPaused()) {
-      calls.denials().failed(call, true, false, Failure.of(failure.code(), cause));
-    }
-    failedReadEvent = step.eventNumber();
-    cover.readFailed();
-    backOff(
-        failure, readRetries, calls.denials().isDenied(call) ? call : StoreDenials.readOf(name));
-  }
-
-  private long longestCallNanos() {
+  long longestCallNanos() {
     return ttlNanos() / CALLS_A_LEASE;
   }
 
-  private long ttlNanos() {
+  long ttlNanos() {
     long ttlMillis =
         part.map(it -> it.session().ttlMillis())
             .or(() -> state().flatMap(RecordState::lease).map(RecordState.Lease::ttlMillis))
@@ -590,7 +558,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     try {
       RecordState state =
           knowledge.stateAt(version).orElseGet(() -> KnownRecord.decode(name, stored));
-      readRetries.succeeded();
+      retries.reads.succeeded();
       calls.denials().succeeded(StoreDenials.recordOf(name));
       polls.wasRead(state, part.isPresent() && part.get().session().isSweep());
       boolean changed = knowledge.stateAt(version).isEmpty();
@@ -607,12 +575,10 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       if (staleReads.mustReadAgain()) {
         polls.want();
       }
-      conflicts
-          .wasRead(version)
-          .ifPresent(it -> backOff(it, writeRetries, StoreDenials.writeOf(name)));
+      conflicts.wasRead(version).ifPresent(retries::writeFailed);
     } catch (CodecException e) {
       String cause = "record '" + name + "' is unreadable: " + e.getMessage();
-      readFailed(Failure.of(FailureCode.UNAVAILABLE, cause), cause);
+      retries.readFailed(Failure.of(FailureCode.UNAVAILABLE, cause), cause);
     }
   }
 
@@ -669,7 +635,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
         knowledge.wasWritten(participation, write);
       } else {
         conflicts.conflicted(write.baseVersion());
-        participation.notApplied(write);
+        participation.conflicted(write);
         knowledge.wasNotWritten();
         boolean leads = participation.binds(knowledge.known());
         staleReads.refuted(leads ? participation.session().ttlMillis() : Long.MAX_VALUE);
@@ -709,7 +675,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       }
       knowledge.wasNotWritten();
       loseIfGone(failure);
-      backOff(failure, writeRetries, StoreDenials.writeOf(name));
+      retries.writeFailed(failure);
     }
   }
 
@@ -722,28 +688,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       step.warn("the leadership of '" + name + "' is lost: " + failure.message());
       part.orElseThrow().reported().sync(RecordState.none(name), false);
       touched();
-    }
-  }
-
-  /**
-   * Reads and writes back off separately, because a successful read does not show that writes work.
-   */
-  private void backOff(Failure failure, StoreRetryTimer retries, String call) {
-    boolean denied = calls.denials().isDenied(call);
-    // NO_QUORUM fails a user's call immediately, whereas UNAVAILABLE is retried until its timeout.
-    Failure rejection =
-        denied ? Failure.of(FailureCode.NO_QUORUM, failure.message()) : step.unavailable(failure);
-    // Whatever this call's outcome, requests outside the unconfirmed writes were not applied.
-    part.ifPresent(it -> it.requests().unavailable(rejection));
-    // An unconfirmed grant blocks the renewals of all elections, as a leadership does.
-    if (denied && !binds()) {
-      retries.denied();
-    } else if (calls.isPaused() && binds()) {
-      retries.retryIn(Math.min(calls.pauseLeftNanos(), ttlNanos() / RENEWALS_A_LEASE));
-    } else if (part.isPresent()) {
-      retries.failed(longestCallNanos());
-    } else {
-      retries.failed();
     }
   }
 

@@ -34,11 +34,19 @@ final class UnconfirmedWrites {
    */
   private final List<PendingWrite> attempts = new ArrayList<>();
 
+  /**
+   * Whether the write that would have excluded the unread grant has lost a race. That grant is then
+   * forgotten at the next read: on a busy key, it would block the session's renewals indefinitely.
+   * If it still arrives, it ends as an orphan or with its lease.
+   */
+  private boolean isUnreadOvertaken;
+
   boolean isEmpty() {
     return attempts.isEmpty();
   }
 
   void add(PendingWrite write) {
+    isUnreadOvertaken &= !write.unread();
     attempts.add(write);
     if (attempts.size() > MAX) {
       attempts.remove(0);
@@ -47,6 +55,11 @@ final class UnconfirmedWrites {
 
   void remove(PendingWrite write) {
     attempts.remove(write);
+  }
+
+  void conflicted(PendingWrite write) {
+    remove(write);
+    isUnreadOvertaken = hasUnread();
   }
 
   void clear() {
@@ -79,6 +92,7 @@ final class UnconfirmedWrites {
    * their outcome is unknown, or an attempt beyond the last {@value #MAX} has applied them.
    */
   List<Asked> dropOutdated(KnownRecord read, SessionId session, boolean mayBeStale) {
+    attempts.removeIf(it -> isUnreadOvertaken && it.unread() && it.canFollow(read));
     TreeMap<Long, Asked> settled = new TreeMap<>();
     for (PendingWrite write : List.copyOf(attempts)) {
       if (!write.canFollow(read)) {

@@ -28,6 +28,9 @@ import java.util.function.Supplier;
  * </ul>
  */
 final class LockJudge {
+  /** For how many writes a record shows whether it descends from an earlier one. */
+  private static final int KEPT_WRITES = 16;
+
   /** The latest entries of a key's history come last. */
   private sealed interface Entry {}
 
@@ -92,7 +95,7 @@ final class LockJudge {
         && view.history().stream()
             .allMatch(it ->
                 it.reason() == EndReason.RESIGNED
-                    && it.endedAtMillis() - it.grantedAtMillis() < 1_000
+                    && it.endedAtMillis() - it.grantedAtMillis() < 100
                     && !WideLockSimulation.NOTABLE_NOTES.contains(it.detail()));
   }
 
@@ -209,7 +212,7 @@ final class LockJudge {
 
   /**
    * A process must wait after a failover if it knew an earlier server. After a restore, it must if
-   * it had seen the lease, and no write that was ignorant of the restore has hidden that.
+   * it had seen the lease, and no other process's unread grant has hidden that.
    */
   private static boolean mustWait(
       LockProcess process, Holder first, Rollback rollback, List<Entry> since) {
@@ -218,10 +221,12 @@ final class LockJudge {
     }
     return rollback.witnesses().contains(process)
         && rollback.lost().filter(it -> it.row().holder().equals(first.process().name)).isPresent()
+        && since.size() < KEPT_WRITES
         && since.stream()
-            .allMatch(it ->
-                it instanceof Written(Write write)
-                    && write.writer() == process
-                    && write.sentNanos() > rollback.atNanos());
+            .allMatch(it -> it instanceof Written(Write write) && !hides(write, process, rollback));
+  }
+
+  private static boolean hides(Write write, LockProcess witness, Rollback rollback) {
+    return write.writer() == witness ? write.sentNanos() <= rollback.atNanos() : write.isUnread();
   }
 }

@@ -90,6 +90,7 @@ final class LockProcess implements Surroundings {
     send(
         call,
         CallFailure.NO_EFFECT,
+        world.losesMessage(),
         () -> {
           Optional<Write> found = world.store.find(key);
           int server = world.store.server();
@@ -127,6 +128,7 @@ final class LockProcess implements Surroundings {
     send(
         call,
         CallFailure.OUTCOME_UNKNOWN,
+        write.isUnread() ? world.breaksUnreadGrant() : world.losesMessage(),
         () -> {
           boolean isDone = world.store.compareAndSet(write);
           if (isDone && !quiet) {
@@ -148,6 +150,7 @@ final class LockProcess implements Surroundings {
     send(
         call,
         CallFailure.NO_EFFECT,
+        world.losesMessage(),
         () -> {
           List<String> held = world.store.heldAfter(after).stream().limit(limit).toList();
           reply(call, () -> replica.onListed(call, held));
@@ -155,13 +158,13 @@ final class LockProcess implements Surroundings {
   }
 
   /** A call that times out, or whose process has crashed, can still arrive. */
-  private void send(long call, CallFailure onTimeout, Runnable atStore) {
+  private void send(long call, CallFailure onTimeout, boolean breaks, Runnable atStore) {
     openCalls.add(call);
     if (world.losesMessage()) {
       answer(call, latencyNanos(), () -> fail(call, CallFailure.NO_EFFECT));
       return;
     }
-    if (world.losesMessage()) {
+    if (breaks) {
       // The connection breaks, but the statement is still under way.
       answer(call, latencyNanos(), () -> fail(call, onTimeout));
       world.scheduler.after(random.nextLong(2 * TIMEOUT_NANOS), atStore);

@@ -94,11 +94,16 @@ class WideLockMutationsTest {
 
   @Test
   void s2_detectsAnUnreadGrantOverALeaseThatWasSeenAndRolledBack() throws Exception {
-    assertDetected(1, "S-2", SYNC, "known.map(this::isMarkedAndUnwanted).orElse(true)", "true");
+    assertDetected(288, "S-2", SYNC, "known.stream().allMatch(KnownRecord::isMarked)", "true");
   }
 
   @Test
   void s9_detectsALateGrantThatTheNextWriteDoesNotExclude() throws Exception {
-    assertDetected(1, "S-9", SYNC, "knowledge.raiseFloor(write.next().token());", "");
+    assertDetected(
+        1,
+        "S-9",
+        SYNC,
+        "knowledge.raiseFloor(write.next().token());",
+        "participation.notApplied(write);");
   }
 }

@@ -26,9 +26,9 @@ final class WideLockSimulation {
 
   /** The notes that an operator must be able to find. */
   static final List<String> NOTABLE_NOTES =
-      List.of(LockNames.endNote(0, 3), LockNames.endNote(1_000, 0), "the application's own");
+      List.of(LockNames.endNote(0, 3), LockNames.endNote(100, 0), "the application's own");
 
-  private static final long FAULTS_END_NANOS = 2_000 * MILLI;
+  private static final long FAULTS_END_NANOS = 1_500 * MILLI;
   private static final long RECOVERY_NANOS = 10 * LockProcess.TTL_MILLIS * MILLI;
 
   private enum Fault {
@@ -104,7 +104,7 @@ final class WideLockSimulation {
         scheduler.at(random.nextLong(FAULTS_END_NANOS), () -> inject(fault));
       }
     }
-    for (long i = random.between(8, 24); i > 0; i--) {
+    for (long i = random.between(6, 18); i > 0; i--) {
       scheduler.at(random.nextLong(FAULTS_END_NANOS), this::call);
     }
     scheduler.runUntil(FAULTS_END_NANOS);
@@ -160,7 +160,7 @@ final class WideLockSimulation {
     unrecovered.remove(belief.election());
     boolean hasFaults = scheduler.now() < FAULTS_END_NANOS;
     long longest =
-        hasFaults && random.chance(notablePercent) ? 1_500 : random.chance(80) ? 10 : 250;
+        hasFaults && random.chance(notablePercent) ? 1_500 : random.chance(90) ? 10 : 150;
     String note = random.chance(notablePercent) ? any(NOTABLE_NOTES) : LockNames.endNote(5, 0);
     process.machine.after(
         random.between(3, longest) * MILLI, () -> process.replica.unlock(belief.election(), note));
@@ -169,6 +169,13 @@ final class WideLockSimulation {
   /** Whether to lose or delay a message. */
   boolean losesMessage() {
     return scheduler.now() < FAULTS_END_NANOS && random.index(1_000) < lossesPerThousand;
+  }
+
+  /**
+   * Unread grants are few, and can be late for longer than other writes, so they get more faults.
+   */
+  boolean breaksUnreadGrant() {
+    return scheduler.now() < FAULTS_END_NANOS && random.index(200) < lossesPerThousand;
   }
 
   void notifyAllOf(String key) {
@@ -228,7 +235,7 @@ final class WideLockSimulation {
       rival.machine.after(25 * MILLI, () -> rival.replica.unlock(key, ""));
     }
     scheduler.after(40 * MILLI, () -> store.rollBack((int) random.between(1, 5), isFailover));
-    rival.machine.after(random.between(40, 200) * MILLI, () -> rival.replica.lock(key, false));
+    rival.machine.after(random.between(40, 500) * MILLI, () -> rival.replica.lock(key, false));
   }
 
   private void pause(LockProcess process) {
