@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 
 /**
  * The statements with which {@link PostgresBatches} writes, for one row or for several. Both forms
- * have the same conditions, parameters and results. They differ only in how they unpack the arrays,
- * because {@code unnest} sets up a tuple store for each, which a single row does not need.
+ * have the same conditions, parameters and results. They differ only in {@code w}, the table of the
+ * writes. A single row is inlined as parameters, which saves the server its tuple stores and their
+ * scans.
  *
  * <p>Source: PostgreSQL's "Data-Modifying Statements in WITH", "The Locking Clause" and "INSERT"
  * (ON CONFLICT).
@@ -34,18 +35,21 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
   /** The {@code expected} version of an insert that may also replace a marked row. */
   private static final long MISSING_OR_MARKED = -1;
 
-  /** Keeps the writes whose server and cluster id match. The last parameter is the lock timeout. */
-  private static final String WRITES =
-      "WITH w AS MATERIALIZED (SELECT * FROM %s AS "
-          + COLUMNS
-          + (" WHERE server IN ('', " + PostgresStoreDialect.SERVER + ")")
+  private static final String IS_THERE = " server IN ('', " + PostgresStoreDialect.SERVER + ")";
+
+  /**
+   * Whether a write's server and cluster id match. The last parameter is the lock timeout. It is
+   * not part of {@code w}, because the planner does not inline a query with a volatile function.
+   */
+  private static final String IS_ALLOWED =
+      IS_THERE
           // With stringtype=unspecified, a plain string makes the driver commit between two parts.
           + (" AND (?::text[])[1] = (" + StoreStatements.FIND_CLUSTER + ")")
-          + " AND set_config('lock_timeout', ?::text, true) <> ''),";
+          + " AND set_config('lock_timeout', ?::text, true) <> ''";
 
-  /** The writes that have succeeded and have a grant id. */
+  /** The successful writes with a grant id. Inlined in a batch, a claim could lock for a miss. */
   private static final String GRANTS =
-      (", grants AS (SELECT *, (" + StoreStatements.FIND_CLUSTER + ") AS cluster FROM w")
+      (", grants AS %s (SELECT *, (" + StoreStatements.FIND_CLUSTER + ") AS cluster FROM w")
           + " WHERE grant_id <> '' AND name = ANY (ARRAY(SELECT election FROM done))),";
 
   private static final String CLAIMED =
@@ -61,7 +65,7 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
       " free AS MATERIALIZED (SELECT w.*, l.place FROM w,"
           + " LATERAL (SELECT ctid AS place FROM incumbent_election e"
           + " WHERE e.election = w.name AND e.version = w.expected"
-          + " FOR NO KEY UPDATE SKIP LOCKED) l),"
+          + (" FOR NO KEY UPDATE SKIP LOCKED) l WHERE" + IS_ALLOWED + "),")
           + " done AS (UPDATE incumbent_election e SET version = f.version, token = f.token,"
           + " holder = f.holder, body = f.body FROM free f"
           + " WHERE e.ctid = f.place AND e.version = f.expected"
@@ -72,7 +76,7 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
   /** A row that has the expected version in the snapshot, and was not changed, was locked. */
   private static final String UPDATED =
       " ARRAY(SELECT n FROM done)::text, ARRAY(SELECT n FROM w"
-          + " WHERE n NOT IN (SELECT n FROM done) AND expected ="
+          + (" WHERE n <> ALL (ARRAY(SELECT n FROM done)) AND" + IS_THERE + " AND expected =")
           + " (SELECT version FROM incumbent_election e WHERE e.election = w.name))::text,"
           + (" (" + StoreStatements.FIND_CLUSTER + ")");
 
@@ -89,11 +93,9 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
    */
   private static final String INSERT =
       " done AS (INSERT INTO incumbent_election AS e (election, version, token, holder, body)"
-          + " SELECT name, version, token, holder, body FROM w"
-          + (" WHERE (SELECT expected = "
-              + MISSING_OR_MARKED
-              + " AND "
-              + MARKED_BELOW.formatted("w"))
+          + " SELECT name, version, token, holder, body FROM w WHERE"
+          + IS_ALLOWED
+          + (" AND (SELECT expected = " + MISSING_OR_MARKED + " AND " + MARKED_BELOW.formatted("w"))
           + " FROM incumbent_election e WHERE e.election = w.name) IS NOT FALSE"
           + " ORDER BY n ON CONFLICT (election) DO UPDATE SET version = EXCLUDED.version,"
           + " token = EXCLUDED.token, holder = EXCLUDED.holder, body = EXCLUDED.body"
@@ -114,20 +116,20 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
           + " (SELECT set_config('lock_timeout', ?::text, true) || count(*) FROM done)";
 
   static PostgresWrites ofOneRow(PostgresSchema schema) {
-    return of(schema, "(SELECT " + parameters("(?::%s[])[1]") + ", 1)");
+    return of(schema, "NOT MATERIALIZED", "(SELECT " + parameters("(?::%s[])[1]") + ", 1)");
   }
 
   static PostgresWrites ofSeveralRows(PostgresSchema schema) {
-    return of(schema, "unnest(" + parameters("?::%s[]") + ") WITH ORDINALITY");
+    return of(schema, "MATERIALIZED", "unnest(" + parameters("?::%s[]") + ") WITH ORDINALITY");
   }
 
   private static String parameters(String format) {
     return ARRAYS.stream().map(format::formatted).collect(Collectors.joining(", "));
   }
 
-  private static PostgresWrites of(PostgresSchema schema, String rows) {
-    String writes = WRITES.formatted(rows);
-    String grants = schema.qualify(GRANTS);
+  private static PostgresWrites of(PostgresSchema schema, String materialized, String rows) {
+    String writes = "WITH w AS %s (SELECT * FROM %s AS %s),".formatted(materialized, rows, COLUMNS);
+    String grants = schema.qualify(GRANTS.formatted(materialized));
     return new PostgresWrites(
         new WriteSql(schema.qualify(writes + UPDATE), grants, schema.qualify(UPDATED)),
         new WriteSql(schema.qualify(writes + INSERT), grants, schema.qualify(INSERTED)));
