@@ -10,6 +10,7 @@ import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.fencing.Claim;
@@ -52,7 +53,7 @@ final class JointGrants {
     source = DataSourceAround.unknown(database.dataSource());
     FencedScene scene = FencedScene.created(database, FencedDataSource.builder(source));
     coordinator = JdbcProvider.connect(source, ClientConfig.of("kit"), "joint_claims");
-    Claim first = grant(key(0), () -> Scene.PLENTY);
+    Claim first = grant(key(0), () -> Scene.PLENTY, () -> {});
     scene.dataSource().fence().claim(first);
     space = new TokenSpace(first.space().cluster(), key(1));
     assertThat(offer().table()).isNotEmpty();
@@ -67,23 +68,28 @@ final class JointGrants {
     return JointClaims.of(source).findOffer(space, List.of("database")).orElseThrow();
   }
 
-  /** A new client has not cached the key, and learns a large enough token from another. */
-  private Claim grantAgain(Supplier<Duration> remaining) throws Exception {
-    if (isUnread) {
-      coordinator.close();
-      coordinator = JdbcProvider.connect(source, ClientConfig.of("kit"), "joint_claims");
-      grant(key(0), remaining);
+  /**
+   * A new client has not cached the key, and learns a large enough token from another. The former
+   * one closes during the hold, because that writes the record, and would remove its marker.
+   */
+  Claim grantAgain(Supplier<Duration> remaining) throws Exception {
+    if (!isUnread) {
+      return grant(space.election(), remaining, () -> {});
     }
-    Claim claim = grant(space.election(), remaining);
-    if (isUnread) {
-      var read = coordinator.elections().find(space.election(), Freshness.LINEARIZABLE);
-      assertThat(Await.answer(read).value().orElseThrow().view().history()).hasSize(1);
-    }
-    return claim;
+    Coordinator former = coordinator;
+    coordinator = JdbcProvider.connect(source, ClientConfig.of("kit"), "joint_claims");
+    grant(key(0), remaining, () -> {});
+    return grant(space.election(), remaining, former::close);
+  }
+
+  List<ElectionView.Past> history() throws Exception {
+    var read = coordinator.elections().find(space.election(), Freshness.LINEARIZABLE);
+    return Await.answer(read).value().orElseThrow().view().history();
   }
 
   /** Acquires and releases the lock, and leaves the call of the real fence to the kit. */
-  private Claim grant(ElectionName lock, Supplier<Duration> remaining) throws Exception {
+  private Claim grant(ElectionName lock, Supplier<Duration> remaining, Runnable whileHeld)
+      throws Exception {
     JointClaims joint = JointClaims.of(source);
     if (isFaulty) {
       joint
@@ -100,6 +106,7 @@ final class JointGrants {
                 .build(),
             it -> {
               granted.complete(new Claim(it.space(), it.token(), it.grant(), remaining));
+              whileHeld.run();
             });
     Claim claim = Await.answer(granted);
     Await.answer(candidacy.finished());
