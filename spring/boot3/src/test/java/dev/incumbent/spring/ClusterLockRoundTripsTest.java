@@ -16,9 +16,9 @@ class ClusterLockRoundTripsTest {
 
   private static final int CALLS = 20;
 
-  /** The grant with its claim, the check, the statement, the commit and the release. */
+  /** The read, the grant with its claim, the check, the statement, the commit and the release. */
   @Test
-  void aCallTakesFiveOnANewKeyAndOnAKnownOne() {
+  void aCallTakesSixOnANewKeyAndOnAKnownOne() {
     String url = SCHEMAS.create() + "&socketFactory=" + CountingSockets.class.getName();
     try (Replica a = Replica.start(List.of(Orders.class), "a", url)) {
       JdbcTemplate jdbc = a.bean(JdbcTemplate.class);
@@ -26,14 +26,14 @@ class ClusterLockRoundTripsTest {
       for (int keys : List.of(Integer.MAX_VALUE, CALLS)) {
         // Repeats, because the startup and background work add requests to some rounds.
         Await.until(
-            () -> "5 requests for each call, but the total is " + CountingSockets.REQUESTS,
+            () -> "6 requests for each call, but the total is " + CountingSockets.REQUESTS,
             () -> {
               CountingSockets.REQUESTS.set(0);
               for (int i = 0; i < CALLS; i++) {
                 a.bean(Orders.class).charge(key.getAndIncrement() % keys, jdbc);
               }
               System.out.println("TRIPS " + keys + " " + CountingSockets.REQUESTS);
-              return CountingSockets.REQUESTS.get() <= 5 * CALLS;
+              return CountingSockets.REQUESTS.get() <= 6 * CALLS;
             });
       }
     }

@@ -66,7 +66,7 @@ final class SpringRequestTest {
       starter = onNewAndUsedKeys(context.getBean(Counters.class)::increment);
     }
 
-    assertThat(starter).containsOnly(new Counts(5, 3));
+    assertThat(starter).containsOnly(new Counts(6, 3));
     assertThat(withoutSpring(url)).isEqualTo(starter);
   }
 

@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  *
  * <p>The coordinator learns of a wait or a timeout only when that replica next acquires and
  * releases a key of the group, however much later, and keeps as few as four releases of each
- * election. In a wide group, the next grant can discard them if none has a timeout, or a wait or a
- * hold of 100 ms or more.
+ * election.
  *
  * @param name the election's, or {@code GROUP/lock/*}
  */

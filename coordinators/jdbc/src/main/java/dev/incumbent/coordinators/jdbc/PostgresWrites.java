@@ -1,7 +1,5 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
-import dev.incumbent.core.machine.PlainRecords;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -11,8 +9,7 @@ import java.util.stream.Collectors;
  * writes. A single row is inlined as parameters, which saves the server its tuple stores and their
  * scans.
  *
- * <p>Source: PostgreSQL's "Data-Modifying Statements in WITH", "The Locking Clause" and "INSERT"
- * (ON CONFLICT).
+ * <p>Source: PostgreSQL's "Data-Modifying Statements in WITH" and "The Locking Clause".
  */
 record PostgresWrites(WriteSql update, WriteSql insert) {
   /** A statement, in the parts between which a fence's claim goes. */
@@ -32,9 +29,6 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
   private static final List<String> ARRAYS =
       List.of("text", "int8", "int8", "int8", "text", "bytea", "text", "int4", "text");
 
-  /** The {@code expected} version of an insert that may also replace a marked row. */
-  private static final long MISSING_OR_MARKED = -1;
-
   private static final String IS_THERE = " server IN ('', " + PostgresStoreDialect.SERVER + ")";
 
   /**
@@ -47,9 +41,9 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
           + (" AND (?::text[])[1] = (" + StoreStatements.FIND_CLUSTER + ")")
           + " AND set_config('lock_timeout', ?::text, true) <> ''";
 
-  /** The successful writes with a grant id. Inlined in a batch, a claim could lock for a miss. */
+  /** The writes that have succeeded and have a grant id. */
   private static final String GRANTS =
-      (", grants AS %s (SELECT *, (" + StoreStatements.FIND_CLUSTER + ") AS cluster FROM w")
+      (", grants AS (SELECT *, (" + StoreStatements.FIND_CLUSTER + ") AS cluster FROM w")
           + " WHERE grant_id <> '' AND name = ANY (ARRAY(SELECT election FROM done))),";
 
   private static final String CLAIMED =
@@ -80,29 +74,11 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
           + " (SELECT version FROM incumbent_election e WHERE e.election = w.name))::text,"
           + (" (" + StoreStatements.FIND_CLUSTER + ")");
 
-  /** Whether the row {@code e} has the {@link PlainRecords#marker}, and a token below this one. */
-  private static final String MARKED_BELOW =
-      ("e.version = " + PlainRecords.MARKER_BASE)
-          + (" - mod(e.token::numeric * " + PlainRecords.MARKER_FACTOR)
-          + (", " + PlainRecords.MARKER_MODULUS + ")::int8 AND e.token < %s.token");
-
-  /**
-   * The condition of {@code DO UPDATE} decides, because it sees the row's latest version (S-1,
-   * S-2). The same test on the snapshot only keeps a miss from locking the row, which costs a
-   * commit.
-   */
   private static final String INSERT =
-      " done AS (INSERT INTO incumbent_election AS e (election, version, token, holder, body)"
-          + " SELECT name, version, token, holder, body FROM w WHERE"
-          + IS_ALLOWED
-          + (" AND (SELECT expected = " + MISSING_OR_MARKED + " AND " + MARKED_BELOW.formatted("w"))
-          + " FROM incumbent_election e WHERE e.election = w.name) IS NOT FALSE"
-          + " ORDER BY n ON CONFLICT (election) DO UPDATE SET version = EXCLUDED.version,"
-          + " token = EXCLUDED.token, holder = EXCLUDED.holder, body = EXCLUDED.body"
-          + (" WHERE " + MARKED_BELOW.formatted("EXCLUDED"))
-          + (" AND e.election = ANY (ARRAY(SELECT name FROM w WHERE expected = "
-              + MISSING_OR_MARKED
-              + "))")
+      " done AS (INSERT INTO incumbent_election (election, version, token, holder, body)"
+          + (" SELECT name, version, token, holder, body FROM w WHERE" + IS_ALLOWED)
+          + " AND (SELECT 1 FROM incumbent_election e WHERE e.election = w.name) IS NULL"
+          + " ORDER BY n ON CONFLICT (election) DO NOTHING"
           + TOLD_UNLESS.formatted("election = ANY (ARRAY(SELECT name FROM w WHERE quiet > 0))")
           + ", election)";
 
@@ -129,14 +105,9 @@ record PostgresWrites(WriteSql update, WriteSql insert) {
 
   private static PostgresWrites of(PostgresSchema schema, String materialized, String rows) {
     String writes = "WITH w AS %s (SELECT * FROM %s AS %s),".formatted(materialized, rows, COLUMNS);
-    String grants = schema.qualify(GRANTS.formatted(materialized));
+    String grants = schema.qualify(GRANTS);
     return new PostgresWrites(
         new WriteSql(schema.qualify(writes + UPDATE), grants, schema.qualify(UPDATED)),
         new WriteSql(schema.qualify(writes + INSERT), grants, schema.qualify(INSERTED)));
-  }
-
-  /** The write's element of the array {@code expected}. */
-  static long expected(RowWrite write) {
-    return write.hints().unread() ? MISSING_OR_MARKED : write.ifVersion();
   }
 }

@@ -27,7 +27,7 @@ import java.util.Optional;
  *
  * <p>The token is a counter in the body, which only the state machine increases: by one for each
  * grant, or above a floor. It never decreases, because each write replaces exactly the version from
- * which it was computed, or a marked row with a smaller token ({@link PostgresWrites}).
+ * which it was computed.
  */
 record StoreRows(StoreDialect dialect, StoreTimeouts timeouts, StoreIdentity identity) {
   Sighting sight(PooledConnection session, ElectionName election) throws SQLException {

@@ -1,6 +1,5 @@
 package dev.incumbent.core.records.call;
 
-import dev.incumbent.core.machine.PlainRecords;
 import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.StoredRecord;
@@ -17,10 +16,6 @@ public record KnownRecord(long version, RecordState state, long eventNumber) {
     return stored
         .map(it -> RecordState.decode(name, it.body()))
         .orElseGet(() -> RecordState.none(name));
-  }
-
-  public boolean isMarked() {
-    return version == PlainRecords.marker(state.lastToken());
   }
 
   public KnownRecord at(long newEvent) {

@@ -15,8 +15,6 @@ import java.util.function.BiConsumer;
  * @param baseVersion the version that it replaces; 0 for a new record
  * @param eventNumber the number of the event at which it was sent
  * @param rollCall the request for which it drops all waiters ({@code DeadProcessWatch})
- * @param unread whether it is a grant that replaces any missing or plain record with a smaller
- *     token ({@code UnreadGrants}). Its {@code baseVersion} is 0
  */
 public record PendingWrite(
     long baseVersion,
@@ -24,8 +22,7 @@ public record PendingWrite(
     RecordWrite write,
     List<Asked> asked,
     long eventNumber,
-    Optional<Asked> rollCall,
-    boolean unread) {
+    Optional<Asked> rollCall) {
 
   public void forEachResult(BiConsumer<Asked, OperationResult> action) {
     for (int i = 0; i < asked.size(); i++) {
@@ -35,17 +32,7 @@ public record PendingWrite(
 
   /** Returns a copy that is marked as the roll call for this request. */
   public PendingWrite asRollCall(Asked request) {
-    return new PendingWrite(
-        baseVersion, next, write, asked, eventNumber, Optional.of(request), unread);
-  }
-
-  public PendingWrite asUnread() {
-    return new PendingWrite(baseVersion, next, write, asked, eventNumber, rollCall, true);
-  }
-
-  /** Whether it can still take effect after the record was in this state, barring a rollback. */
-  public boolean canFollow(KnownRecord read) {
-    return unread ? read.state().lastToken() < next.token() : read.version() == baseVersion;
+    return new PendingWrite(baseVersion, next, write, asked, eventNumber, Optional.of(request));
   }
 
   /**

@@ -100,11 +100,6 @@ public final class ServerChanges {
     return !inDoubt && !mayBeLate && server.equals(expected);
   }
 
-  /** The server of the last read; empty if it is unknown, or another may have replaced it. */
-  public Optional<String> steadyServer() {
-    return server.filter(it -> isSteady(server));
-  }
-
   /** When the reply arrived that showed the latest change. */
   public long sinceNanos() {
     return sinceNanos;

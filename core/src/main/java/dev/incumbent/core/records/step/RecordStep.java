@@ -21,7 +21,6 @@ public final class RecordStep {
 
   private final RandomSource random;
   private final FutureTimestamps futureTimestamps = new FutureTimestamps();
-  private final UnreadGrants unreadGrants = new UnreadGrants();
   private final StoreCapabilities capabilities;
 
   private final long startNanos;
@@ -89,10 +88,6 @@ public final class RecordStep {
 
   public StoreCapabilities capabilities() {
     return capabilities;
-  }
-
-  public UnreadGrants unreadGrants() {
-    return unreadGrants;
   }
 
   public long pollNanos() {

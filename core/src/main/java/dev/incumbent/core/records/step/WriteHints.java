@@ -8,9 +8,7 @@ import java.util.Optional;
  *
  * @param quiet whether no other candidate waits for it, so that it needs no notification
  * @param grant the grant that it makes to the writer
- * @param unread whether this insert may also replace a record that has a smaller token and that
- *     token's {@linkplain dev.incumbent.core.machine.PlainRecords#marker marker} as its version
  */
-public record WriteHints(boolean quiet, Optional<SessionEvent.Granted> grant, boolean unread) {
-  public static final WriteHints NONE = new WriteHints(false, Optional.empty(), false);
+public record WriteHints(boolean quiet, Optional<SessionEvent.Granted> grant) {
+  public static final WriteHints NONE = new WriteHints(false, Optional.empty());
 }

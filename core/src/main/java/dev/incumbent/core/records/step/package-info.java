@@ -5,7 +5,7 @@
  *
  * <p>This package decides nothing about elections, and uses no other package of {@code records}.
  * All the others get the time and random numbers from it, and act only through it, which keeps them
- * deterministic. It also holds what their records share, such as the guess of {@code UnreadGrants}.
+ * deterministic.
  *
  * <p>Start with {@link dev.incumbent.core.records.step.RecordStep}.
  */

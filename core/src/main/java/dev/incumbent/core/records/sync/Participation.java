@@ -116,23 +116,6 @@ public final class Participation {
     return !requests.pending().isEmpty();
   }
 
-  /**
-   * Whether a single campaign is all that the session has in this election, and it does not yield
-   * to another client, whose request a guessed state would hide (K-4).
-   */
-  boolean mayGrantUnread(Optional<KnownRecord> known) {
-    return requests.pending().size() == 1
-        && requests.pending().getFirst().is(Operation.Campaign.class)
-        && !reported.hasPart()
-        && unconfirmed.isEmpty()
-        && known.stream().allMatch(it -> requests.yieldsUntil(it.state()).isEmpty());
-  }
-
-  /** See {@link UnconfirmedWrites#hasUnread}. */
-  boolean hasUnreadAttempt() {
-    return unconfirmed.hasUnread();
-  }
-
   /** Requests a write for the renewal that arrived at this event number. */
   public void renew(long renewal) {
     requestedEvent = Math.max(requestedEvent, renewal);
@@ -258,7 +241,7 @@ public final class Participation {
         !before.turns().isEmpty()
             || before.withdrawn().isPresent()
             || requests.yields.mayHaveRequested();
-    return new WriteHints(after.isLock() && isShort && !isAwaited, grant, write.unread());
+    return new WriteHints(after.isLock() && isShort && !isAwaited, grant);
   }
 
   void sent(PendingWrite write) {
@@ -269,10 +252,6 @@ public final class Participation {
   /** Discards a write that definitely had no effect. */
   void notApplied(PendingWrite write) {
     unconfirmed.remove(write);
-  }
-
-  void conflicted(PendingWrite write) {
-    unconfirmed.conflicted(write);
   }
 
   /** Handles a write that is known to have taken effect. */
@@ -300,12 +279,8 @@ public final class Participation {
   void resolve(KnownRecord read) {
     unconfirmed.confirmedBy(read.state()).ifPresent(this::confirmed);
     boolean mayBeStale = step.capabilities().staleReads();
-    boolean wasUnread = unconfirmed.hasUnread();
     for (Asked lost : unconfirmed.dropOutdated(read, session.id(), mayBeStale)) {
-      OperationResult answer = read.state().answerTo(session.id(), lost.sequence());
-      // A record rarely shows that an unread grant has missed, and the key may well be free.
-      boolean isRepeated = wasUnread && !read.state().hasAnswer(session.id(), lost.sequence());
-      conclude(lost, isRepeated ? OperationResult.Failed.CONTENDED : answer, false);
+      conclude(lost, read.state().answerTo(session.id(), lost.sequence()), false);
     }
   }
 

@@ -178,11 +178,6 @@ final class RecordKnowledge {
     return rollbacks.floor();
   }
 
-  /** Makes every further write store at least this token. */
-  void raiseFloor(long token) {
-    rollbacks.saw(token);
-  }
-
   Optional<QueriedRecord> queried() {
     return queried;
   }
@@ -280,7 +275,6 @@ final class RecordKnowledge {
     if (servers.changedAfter(answeredEvent)) {
       rollbacks.serverChanged(servers.sinceNanos());
       state().ifPresent(this::guard);
-      state().filter(this::awaitsResumption).ifPresent(this::keepActs);
     }
     answeredEvent = step.eventNumber();
     if (!continuity.seen(server, step.nanos(), failedCalls, patienceNanos)) {
@@ -290,7 +284,6 @@ final class RecordKnowledge {
 
   void wasRead(KnownRecord read) {
     rollbacks.saw(read.state().lastToken());
-    step.unreadGrants().follow(read.state());
     if (!step.capabilities().staleReads()) {
       guardQueriedLease(read.state(), read.eventNumber());
     }
@@ -307,7 +300,7 @@ final class RecordKnowledge {
     } else if (part.get().stream().noneMatch(Participation::isActive)) {
       newestBeforeDoubt = Optional.empty();
       guard(best.get());
-      keepActs(best.get());
+      lostActs = lostActs.map(it -> healed(best.get(), it)).or(() -> best);
       accept(read, false);
     } else {
       doubt(read, best.get());
@@ -352,20 +345,6 @@ final class RecordKnowledge {
     gate.rolledBack(deadlines.heartbeats().hintOfAnother(best));
     // After a rollback, a different write may reuse an index that was already seen.
     restartTimers();
-  }
-
-  /**
-   * An unread grant can hide that a failover has lost a pause, so a waiter keeps it (S-1). An idle
-   * client does not, because it may have missed a resumption and a removal, which look the same.
-   */
-  private boolean awaitsResumption(RecordState best) {
-    return best.isPaused()
-        && step.unreadGrants().appliesTo(name)
-        && part.get().filter(it -> it.reported().hasPart()).isPresent();
-  }
-
-  private void keepActs(RecordState best) {
-    lostActs = Optional.of(lostActs.map(it -> healed(best, it)).orElse(best));
   }
 
   private void reviewLostActs(RecordState now) {

@@ -1,6 +1,5 @@
 package dev.incumbent.core.records.sync;
 
-import dev.incumbent.core.machine.PlainRecords;
 import dev.incumbent.core.machine.RecordEntry;
 import dev.incumbent.core.machine.RecordEntry.RecordWrite;
 import dev.incumbent.core.machine.RecordState;
@@ -60,14 +59,11 @@ record RecordSpace(RecordStep step, KnownRecord known) {
 
   PendingWrite attempt(RecordWrite whole, RecordState.Fitted fitted, List<Asked> requests) {
     RecordState after = fitted.record();
-    long version =
-        step.unreadGrants().marks(known.state(), after)
-            ? PlainRecords.marker(after.lastToken())
-            : step.nextVersion(known.version());
+    long version = step.nextVersion(known.version());
     StoredRecord next =
         new StoredRecord(version, after.lastToken(), after.holderName(), fitted.body());
     RecordWrite write = new RecordWrite(after, whole.mark(), whole.results());
     return new PendingWrite(
-        known.version(), next, write, requests, step.eventNumber(), Optional.empty(), false);
+        known.version(), next, write, requests, step.eventNumber(), Optional.empty());
   }
 }

@@ -10,6 +10,7 @@ import dev.incumbent.core.records.call.KnownRecord;
 import dev.incumbent.core.records.call.PendingWrite;
 import dev.incumbent.core.records.call.StoreCallTable;
 import dev.incumbent.core.records.call.StoreDenials;
+import dev.incumbent.core.records.call.StoreRetryTimer;
 import dev.incumbent.core.records.heartbeat.HeartbeatWatch;
 import dev.incumbent.core.records.heartbeat.Heartbeats;
 import dev.incumbent.core.records.step.MonotonicTimes;
@@ -33,7 +34,6 @@ import java.util.function.BooleanSupplier;
  * <pre>
  * state         event                                        next          action
  * isReady       never read, notified, poll due, or in doubt  isBusy        read
- * isReady       the same, for a wide key's campaign          isBusy        grant (UnreadGrants)
  * isReady       notified with a record that replaces a read  isReady       accept it (CarriedRecords)
  * isReady       a write is due                               isBusy        compare-and-set
  * isReady       the same, but another's heartbeats renew it  isReady       end them (HeartbeatGate)
@@ -64,6 +64,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** A call that takes longer than the TTL divided by this counts as failed. */
   private static final int CALLS_A_LEASE = 4;
 
+  private static final int RENEWALS_A_LEASE = 5;
+
   private static final long LEAST_TTL_MILLIS = LeaseTimings.MIN_TTL.toMillis();
 
   private final RecordStep step;
@@ -73,7 +75,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   private final Listener listener;
   private final ElectionName name;
   private final PollSchedule polls;
-  private final RecordRetries retries;
+  private final StoreRetryTimer readRetries;
+  private final StoreRetryTimer writeRetries;
   private final WriteConflicts conflicts;
   private final StaleReadGuard staleReads;
   private final RecordKnowledge knowledge;
@@ -113,6 +116,9 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** The room in the window that the call in flight occupies. Present exactly while busy. */
   private Optional<CallWindow.Slot> slot = Optional.empty();
 
+  /** The event number of the last read that failed or returned an unreadable record. */
+  private long failedReadEvent;
+
   /** The last read, or the renewal that replaced it. If reads can be stale, the last write. */
   private Optional<ConfirmedState> confirmed = Optional.empty();
 
@@ -130,13 +136,14 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     this.listener = listener;
     this.name = name;
     this.polls = new PollSchedule(step);
-    this.retries = new RecordRetries(step, calls, this);
-    this.conflicts = new WriteConflicts(step, calls.denials(), name, retries.writes);
+    this.readRetries = new StoreRetryTimer(step);
+    this.writeRetries = new StoreRetryTimer(step);
+    this.conflicts = new WriteConflicts(step, calls.denials(), name, writeRetries);
     this.staleReads = new StaleReadGuard(step);
     this.knowledge =
         new RecordKnowledge(
             step, name, this::part, staleReads, heartbeats, this, () -> listener.accepted(this));
-    this.cover = new HeartbeatCover(step, this, knowledge, polls, retries.reads);
+    this.cover = new HeartbeatCover(step, this, knowledge, polls, readRetries);
   }
 
   public ElectionName name() {
@@ -213,7 +220,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   public void forget() {
     knowledge.gate().stop();
     stopCarrying();
-    state().ifPresent(step.unreadGrants()::follow);
   }
 
   /** See {@link Participation#binds}. */
@@ -238,8 +244,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   /** Returns a test of whether the changes notified so far have been read, or are unreadable. */
   public BooleanSupplier catchUp() {
     long wanted = polls.wantedEvent();
-    return () ->
-        !isActive() || retries.hasReadFailedSince(wanted) || knowledge.isKnownSince(wanted);
+    return () -> !isActive() || failedReadEvent >= wanted || knowledge.isKnownSince(wanted);
   }
 
   /** See {@link ObservedDeadlines#suspect}. */
@@ -283,7 +288,11 @@ public final class RecordSync implements HeartbeatWatch.Follower {
   }
 
   private boolean isReady() {
-    return !isBusy && !retries.isBackingOff();
+    return !isBusy && !isBackingOff();
+  }
+
+  private boolean isBackingOff() {
+    return readRetries.isWaiting() || writeRetries.isWaiting();
   }
 
   /** The watch of a heartbeat record belongs to its {@link HeartbeatWatch}. */
@@ -341,8 +350,11 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     if (isBusy) {
       return OptionalLong.empty();
     }
-    if (retries.isBackingOff()) {
-      return OptionalLong.of(retries.atNanos());
+    if (readRetries.isWaiting()) {
+      return OptionalLong.of(readRetries.atNanos());
+    }
+    if (writeRetries.isWaiting()) {
+      return OptionalLong.of(writeRetries.atNanos());
     }
     if (staleReads.isWaiting()) {
       return OptionalLong.of(staleReads.atNanos());
@@ -369,7 +381,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       stopCarrying();
     }
     knowledge.known().ifPresent(this::followHeartbeats);
-    hasPass = calls.window().updatePass(name, !retries.isBackingOff() && awaitsTimer());
+    hasPass = calls.window().updatePass(name, !isBackingOff() && awaitsTimer());
     if (!isReady() || staleReads.isWaiting() || awaitsRenewal()) {
       return;
     }
@@ -385,10 +397,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       knowledge
           .gate()
           .admit(due, known.get().state(), knowledge.deadlines())
-          .ifPresent(it -> write(it, state().orElseThrow()));
-    }
-    if (admitted && !isBusy && mustRead() && mayGrantUnread()) {
-      step.unreadGrants().guess(name, knowledge.floor()).ifPresent(this::grantUnread);
+          .ifPresent(this::write);
     }
     if (admitted && !isBusy && mustRead()) {
       isBusy = true;
@@ -404,33 +413,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     if (!knowledge.gate().isWaiting()) {
       unfollowHeartbeats();
     }
-  }
-
-  /**
-   * Whether a read could only show that the record is no longer plain, or that the server has
-   * changed. The store checks both. A miss or a failure asks for a read, and so ends this.
-   */
-  private boolean mayGrantUnread() {
-    Optional<KnownRecord> known = knowledge.known();
-    return step.unreadGrants().appliesTo(name)
-        && part.filter(it -> it.mayGrantUnread(known)).isPresent()
-        && !observed
-        && !knowledge.mustHeal()
-        && calls.servers().steadyServer().isPresent()
-        && polls.wantedEvent() <= known.map(KnownRecord::eventNumber).orElse(0L)
-        && known.stream().allMatch(KnownRecord::isMarked);
-  }
-
-  /**
-   * Plans as if the current server had just returned that state, so the waits after a failover or a
-   * rollback apply (S-2). Only a grant is sent: any other answer needs a real read.
-   */
-  private void grantUnread(RecordState guessed) {
-    answeredBy(calls.servers().steadyServer());
-    planner(new KnownRecord(0, guessed, 0))
-        .next(writeContext())
-        .filter(it -> it.write().after().lease().isPresent())
-        .ifPresent(it -> write(it.asUnread(), guessed));
   }
 
   private void followHeartbeats(KnownRecord known) {
@@ -532,7 +514,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       answered(false);
       knowledge.readFailed();
       loseIfGone(failure);
-      retries.readFailed(failure, "record '" + name + "' cannot be read: " + failure.message());
+      readFailed(failure, "record '" + name + "' cannot be read: " + failure.message());
     }
   }
 
@@ -541,11 +523,23 @@ public final class RecordSync implements HeartbeatWatch.Follower {
         server, calls.servers(), calls.failures(), polls.intervalNanos() + longestCallNanos());
   }
 
-  long longestCallNanos() {
+  /** Counts the failure if the store has answered since the last one, and so is not down. */
+  private void readFailed(Failure failure, String cause) {
+    String call = StoreDenials.recordOf(name);
+    if (calls.answeredEvent() > failedReadEvent && !calls.isPaused()) {
+      calls.denials().failed(call, true, false, Failure.of(failure.code(), cause));
+    }
+    failedReadEvent = step.eventNumber();
+    cover.readFailed();
+    backOff(
+        failure, readRetries, calls.denials().isDenied(call) ? call : StoreDenials.readOf(name));
+  }
+
+  private long longestCallNanos() {
     return ttlNanos() / CALLS_A_LEASE;
   }
 
-  long ttlNanos() {
+  private long ttlNanos() {
     long ttlMillis =
         part.map(it -> it.session().ttlMillis())
             .or(() -> state().flatMap(RecordState::lease).map(RecordState.Lease::ttlMillis))
@@ -558,7 +552,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     try {
       RecordState state =
           knowledge.stateAt(version).orElseGet(() -> KnownRecord.decode(name, stored));
-      retries.reads.succeeded();
+      readRetries.succeeded();
       calls.denials().succeeded(StoreDenials.recordOf(name));
       polls.wasRead(state, part.isPresent() && part.get().session().isSweep());
       boolean changed = knowledge.stateAt(version).isEmpty();
@@ -575,14 +569,16 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       if (staleReads.mustReadAgain()) {
         polls.want();
       }
-      conflicts.wasRead(version).ifPresent(retries::writeFailed);
+      conflicts
+          .wasRead(version)
+          .ifPresent(it -> backOff(it, writeRetries, StoreDenials.writeOf(name)));
     } catch (CodecException e) {
       String cause = "record '" + name + "' is unreadable: " + e.getMessage();
-      retries.readFailed(Failure.of(FailureCode.UNAVAILABLE, cause), cause);
+      readFailed(Failure.of(FailureCode.UNAVAILABLE, cause), cause);
     }
   }
 
-  private void write(PendingWrite write, RecordState before) {
+  private void write(PendingWrite write) {
     isBusy = true;
     Participation participation = part.orElseThrow();
     boolean renews = binds(); // Once it is sent, a campaign binds too.
@@ -590,7 +586,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     WriteHints hints =
         knowledge.mustHeal() || !step.usesHints
             ? WriteHints.NONE
-            : participation.hintsFor(before, write);
+            : participation.hintsFor(state().orElseThrow(), write);
     if (!hints.quiet()) {
       polls.writing();
     }
@@ -620,9 +616,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     public void wasSet(boolean done) {
       answered(true);
       polls.wrote(done);
-      if (write.unread()) {
-        wasSetUnread(done);
-      }
       if (done) {
         conflicts.writeWorks();
         if (step.capabilities().staleReads()) {
@@ -635,21 +628,10 @@ public final class RecordSync implements HeartbeatWatch.Follower {
         knowledge.wasWritten(participation, write);
       } else {
         conflicts.conflicted(write.baseVersion());
-        participation.conflicted(write);
+        participation.notApplied(write);
         knowledge.wasNotWritten();
         boolean leads = participation.binds(knowledge.known());
         staleReads.refuted(leads ? participation.session().ttlMillis() : Long.MAX_VALUE);
-      }
-    }
-
-    /** A success stands for the read that was due. */
-    private void wasSetUnread(boolean done) {
-      if (done) {
-        step.unreadGrants().succeeded();
-        confirmed = ConfirmedState.of(sentNanos, write.write().after());
-        polls.wasRead(write.write().after(), false);
-      } else {
-        step.unreadGrants().missed();
       }
     }
 
@@ -669,13 +651,10 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       polls.wrote(false);
       if (failure.code().surelyNotApplied()) {
         participation.notApplied(write);
-      } else if (write.unread()) {
-        // It could otherwise arrive after the next release, and grant its campaign again (S-9).
-        knowledge.raiseFloor(write.next().token());
       }
       knowledge.wasNotWritten();
       loseIfGone(failure);
-      retries.writeFailed(failure);
+      backOff(failure, writeRetries, StoreDenials.writeOf(name));
     }
   }
 
@@ -688,6 +667,28 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       step.warn("the leadership of '" + name + "' is lost: " + failure.message());
       part.orElseThrow().reported().sync(RecordState.none(name), false);
       touched();
+    }
+  }
+
+  /**
+   * Reads and writes back off separately, because a successful read does not show that writes work.
+   */
+  private void backOff(Failure failure, StoreRetryTimer retries, String call) {
+    boolean denied = calls.denials().isDenied(call);
+    // NO_QUORUM fails a user's call immediately, whereas UNAVAILABLE is retried until its timeout.
+    Failure rejection =
+        denied ? Failure.of(FailureCode.NO_QUORUM, failure.message()) : step.unavailable(failure);
+    // Whatever this call's outcome, requests outside the unconfirmed writes were not applied.
+    part.ifPresent(it -> it.requests().unavailable(rejection));
+    // An unconfirmed grant blocks the renewals of all elections, as a leadership does.
+    if (denied && !binds()) {
+      retries.denied();
+    } else if (calls.isPaused() && binds()) {
+      retries.retryIn(Math.min(calls.pauseLeftNanos(), ttlNanos() / RENEWALS_A_LEASE));
+    } else if (part.isPresent()) {
+      retries.failed(longestCallNanos());
+    } else {
+      retries.failed();
     }
   }
 

@@ -14,9 +14,7 @@ import java.util.TreeMap;
 
 /**
  * The writes whose outcome is not known yet. They all replace the same version, so the store
- * accepts at most one of them. The exception is an unread grant, which can replace any plain record
- * with a smaller token. The writes that follow it store at least its token, so it excludes them
- * too.
+ * accepts at most one of them.
  *
  * <p>A write is recognized by its random number, which appears in the record that it produced and
  * in the markers of at least the next {@value #MAX} records. Once the record has advanced without
@@ -34,19 +32,11 @@ final class UnconfirmedWrites {
    */
   private final List<PendingWrite> attempts = new ArrayList<>();
 
-  /**
-   * Whether the write that would have excluded the unread grant has lost a race. That grant is then
-   * forgotten at the next read: on a busy key, it would block the session's renewals indefinitely.
-   * If it still arrives, it ends as an orphan or with its lease.
-   */
-  private boolean isUnreadOvertaken;
-
   boolean isEmpty() {
     return attempts.isEmpty();
   }
 
   void add(PendingWrite write) {
-    isUnreadOvertaken &= !write.unread();
     attempts.add(write);
     if (attempts.size() > MAX) {
       attempts.remove(0);
@@ -57,11 +47,6 @@ final class UnconfirmedWrites {
     attempts.remove(write);
   }
 
-  void conflicted(PendingWrite write) {
-    remove(write);
-    isUnreadOvertaken = hasUnread();
-  }
-
   void clear() {
     attempts.clear();
   }
@@ -69,11 +54,6 @@ final class UnconfirmedWrites {
   /** Whether any of them would make the session the holder. */
   boolean mayGrant(SessionId session) {
     return !isEmpty() && attempts.stream().anyMatch(it -> it.write().after().isHeldBy(session));
-  }
-
-  /** Whether one is an unread grant, which only a further write can keep from taking effect. */
-  boolean hasUnread() {
-    return attempts.stream().anyMatch(PendingWrite::unread);
   }
 
   boolean contain(Asked asked) {
@@ -92,10 +72,9 @@ final class UnconfirmedWrites {
    * their outcome is unknown, or an attempt beyond the last {@value #MAX} has applied them.
    */
   List<Asked> dropOutdated(KnownRecord read, SessionId session, boolean mayBeStale) {
-    attempts.removeIf(it -> isUnreadOvertaken && it.unread() && it.canFollow(read));
     TreeMap<Long, Asked> settled = new TreeMap<>();
     for (PendingWrite write : List.copyOf(attempts)) {
-      if (!write.canFollow(read)) {
+      if (write.baseVersion() != read.version()) {
         attempts.remove(write);
         boolean unknown = mayBeStale || read.state().has(write.write().mark()).isEmpty();
         write.asked().stream()
@@ -103,18 +82,13 @@ final class UnconfirmedWrites {
             .forEach(it -> settled.put(it.sequence(), it));
       }
     }
-    // If the unread grant can still take effect, no later attempt has.
-    return settled.values().stream().filter(it -> !contain(it)).toList();
+    return List.copyOf(settled.values());
   }
 
   void checkInvariants() {
     for (PendingWrite write : attempts) {
-      PendingWrite last = attempts.getLast();
       check(
-          write.unread()
-              ? write.next().token() <= last.next().token()
-              : write.baseVersion() == last.baseVersion(),
-          "at most one attempt can succeed");
+          write.baseVersion() == attempts.get(0).baseVersion(), "at most one attempt can succeed");
     }
   }
 }

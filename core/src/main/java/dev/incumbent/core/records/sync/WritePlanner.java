@@ -90,8 +90,7 @@ final class WritePlanner {
         return joint;
       }
       RecordWrite write = known.state().apply(entry);
-      // A request is not rejected without a write while its unread grant can still take effect.
-      boolean isDueAnyway = !due.decided().isEmpty() || now.mustHeal() || part.hasUnreadAttempt();
+      boolean isDueAnyway = !due.decided().isEmpty() || now.mustHeal();
       RecordState.Fitted fitted = space.fit(write);
       boolean large = fitted.mayNeedMoreThan(step.capabilities().largestBodyBytes());
       Optional<Failure> tooLong =

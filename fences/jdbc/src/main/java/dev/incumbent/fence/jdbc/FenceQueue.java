@@ -14,16 +14,11 @@ package dev.incumbent.fence.jdbc;
  */
 final class FenceQueue {
   /** Installed triggers and users' scripts contain this key, so it must not change. */
-  static final String KEY = key("scope", "tableoid");
+  static final String KEY = "hashtextextended(scope, CAST(tableoid AS bigint))";
 
   static final String SHARED = "pg_advisory_xact_lock_shared(" + KEY + ")";
 
   static final String EXCLUSIVE = "pg_advisory_xact_lock(" + KEY + ")";
 
   private FenceQueue() {}
-
-  /** The key of a row, from expressions for its scope and its table's oid. */
-  static String key(String scope, String table) {
-    return "hashtextextended(" + scope + ", CAST(" + table + " AS bigint))";
-  }
 }

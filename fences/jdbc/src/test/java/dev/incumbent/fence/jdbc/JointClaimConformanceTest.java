@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("postgresql")
 final class JointClaimConformanceTest extends FenceKit {
-  private final JointGrants grants = new JointGrants(false);
+  private final JointGrants grants = new JointGrants();
 
   @Override
   protected FenceUnderTest fence() throws Exception {

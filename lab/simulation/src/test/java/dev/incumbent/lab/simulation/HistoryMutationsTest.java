@@ -134,7 +134,11 @@ class HistoryMutationsTest {
   /** Fixed in 0.4. */
   @Test
   void s1_detectsAnIdleClientThatForgetsAPause() throws Exception {
-    assertFound("S-1", "records/sync/RecordKnowledge", "keepActs(best.get());", "");
+    assertFound(
+        "S-1",
+        "records/sync/RecordKnowledge",
+        "lostActs = lostActs.map(it -> healed(best.get(), it)).or(() -> best);",
+        "");
   }
 
   /** Fixed in 0.3. */

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.coordinators.jdbc.JdbcProvider;
-import dev.incumbent.election.ElectionView;
-import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.TableProtection;
@@ -147,50 +145,6 @@ final class PostgresWideLocksTest {
     execute(server.url(), TableProtection.of("payment").locks("new").sql());
     before.assertCannotWrite();
     after.lock(WAIT, after::write);
-  }
-
-  /** Neither replica has the other's last write in its cache, so only a read would show it. */
-  @Test
-  @Tag("ci")
-  void s1_aKeyThatChangesHandsIsGrantedUnreadUnlessItHasANotableEnd() throws Exception {
-    Incumbent incumbent = connect(server.url(), 30);
-    Locks one = Locks.builder(incumbent, "new").wide().build();
-    Locks other = Locks.builder(connect(server.url(), 30), "new").wide().build();
-    int[] key = {0};
-
-    // A busy machine can make a wait or a hold too long to be discarded.
-    Await.until(() -> {
-      long first = callAndRelease(incumbent, one, ++key[0], "");
-      callAndRelease(incumbent, other, -key[0], "");
-      long second = callAndRelease(incumbent, other, key[0], "");
-      assertThat(second).isGreaterThan(first);
-      return view(incumbent, one, key[0]).history().size() == 1;
-    });
-
-    callAndRelease(incumbent, one, 0, "worth keeping");
-    callAndRelease(incumbent, other, 0, "");
-    assertThat(view(incumbent, one, 0).history()).hasSize(2);
-  }
-
-  private static long callAndRelease(Incumbent reader, Locks locks, int key, String note)
-      throws Exception {
-    long token =
-        locks.call(
-            key,
-            WAIT,
-            lock -> {
-              if (!note.isEmpty()) {
-                lock.annotateEnd(note);
-              }
-              return lock.token().value();
-            });
-    Await.until(() -> view(reader, locks, key).holder().isEmpty());
-    return token;
-  }
-
-  private static ElectionView view(Incumbent reader, Locks locks, int key) throws Exception {
-    var read = reader.coordinator().elections().find(locks.electionOf(key), Freshness.LINEARIZABLE);
-    return read.get().value().orElseThrow().view();
   }
 
   /** The grant's statement makes the claim, and a turn of the protocol takes its receipt. */

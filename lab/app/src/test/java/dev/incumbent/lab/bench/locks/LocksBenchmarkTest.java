@@ -92,8 +92,8 @@ class LocksBenchmarkTest {
                     Math.round(median(it, "commits"))))
         .containsExactly(
             "update: 5 round trips, 3 commits",
-            "used-key: 5 round trips, 3 commits",
-            "new-key: 5 round trips, 3 commits");
+            "used-key: 6 round trips, 3 commits",
+            "new-key: 6 round trips, 3 commits");
   }
 
   @Test

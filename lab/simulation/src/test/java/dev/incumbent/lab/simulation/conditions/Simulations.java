@@ -1,7 +1,6 @@
 package dev.incumbent.lab.simulation.conditions;
 
 import dev.incumbent.lab.simulation.SimKind;
-import dev.incumbent.lab.simulation.locks.WideLockSeeds;
 import dev.incumbent.lab.simulation.renewals.IdleSeeds;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -34,9 +33,6 @@ public final class Simulations implements Supplier<Map<String, List<BitSet>>> {
     List<BitSet> seeds = new ArrayList<>();
     IdleSeeds.run(IDLE_SEEDS, () -> seeds.add(Hits.take()));
     bySimulation.put("idle", seeds);
-    List<BitSet> lockSeeds = new ArrayList<>();
-    WideLockSeeds.run(SEEDS, () -> lockSeeds.add(Hits.take()));
-    bySimulation.put("wide lock", lockSeeds);
     return bySimulation;
   }
 }

@@ -21,7 +21,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
 /** Creates replicas that run the classes of the last release, in a class loader of their own. */
-public final class LastRelease extends URLClassLoader {
+final class LastRelease extends URLClassLoader {
   private static final String COMMIT = "44f634b7";
 
   private static final Path ROOT = Path.of("..", "..");
@@ -51,7 +51,7 @@ public final class LastRelease extends URLClassLoader {
    * Compiles the release from the git history, and caches it under {@code target}. As for the other
    * tests of mixed versions, {@code INCUMBENT_JAR_<commit>} can name a ready jar instead.
    */
-  public static synchronized LastRelease load()
+  static synchronized LastRelease load()
       throws IOException, InterruptedException, ReflectiveOperationException {
     String ready = System.getenv().getOrDefault("INCUMBENT_JAR_" + COMMIT, "");
     Path classes = ready.isEmpty() ? Path.of("target", "released-" + COMMIT) : ROOT.resolve(ready);
@@ -128,7 +128,7 @@ public final class LastRelease extends URLClassLoader {
     return (plan.seed() / 2 + process) % 2 == 0;
   }
 
-  public Replica newReplica(Replica.Settings settings, Surroundings surroundings) {
+  Replica newReplica(Replica.Settings settings, Surroundings surroundings) {
     try {
       return constructor.newInstance(settings, surroundings);
     } catch (ReflectiveOperationException e) {

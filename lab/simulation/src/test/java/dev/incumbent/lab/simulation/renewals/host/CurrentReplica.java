@@ -1,6 +1,5 @@
 package dev.incumbent.lab.simulation.renewals.host;
 
-import dev.incumbent.core.records.step.StoreAction;
 import dev.incumbent.lab.simulation.renewals.port.Surroundings;
 
 /** Adds the settings that the last release lacks. */
@@ -13,13 +12,5 @@ public final class CurrentReplica extends HostedReplica {
     if (settings.polls()) {
       node.pollQuiescentRecords();
     }
-    if (settings.usesHints()) {
-      node.grantUnread();
-    }
-  }
-
-  @Override
-  boolean isUnread(StoreAction.CompareAndSet write) {
-    return write.hints().unread();
   }
 }

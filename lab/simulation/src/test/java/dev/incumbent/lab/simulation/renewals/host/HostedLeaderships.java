@@ -4,7 +4,6 @@ import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.core.session.RenewedLease;
-import dev.incumbent.election.EndReason;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.lab.simulation.renewals.port.Belief;
@@ -50,18 +49,6 @@ final class HostedLeaderships {
     } else if (action instanceof ClientAction.Ended it) {
       find(it.candidacy(), it.token()).ifPresent(Leadership::end);
     }
-  }
-
-  /** Lets that candidacy's work return by itself. Returns whether it was running. */
-  boolean finish(long candidacy, String note) {
-    Leadership leadership = byCandidacy.get(candidacy);
-    if (leadership == null || !leadership.working) {
-      return false;
-    }
-    leadership.working = false;
-    var end = Optional.of(new ClientEvent.StatedEnd(EndReason.RESIGNED, "", note));
-    client.accept(new ClientEvent.WorkReturned(candidacy, leadership.grant.token(), end));
-    return true;
   }
 
   private void promote(ClientAction.Promote action) {

@@ -36,7 +36,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -113,19 +112,10 @@ public class HostedReplica implements Replica {
 
   @Override
   public void campaign(String election, Mode mode, boolean onlyIfVacant) {
-    campaign(election, mode, onlyIfVacant, onlyIfVacant);
-  }
-
-  @Override
-  public void lock(String election, boolean onlyIfVacant) {
-    campaign(election, Mode.AFTER_LEASE, onlyIfVacant, true);
-  }
-
-  private void campaign(String election, Mode mode, boolean onlyIfVacant, boolean once) {
     if (closing || candidacies.values().stream().anyMatch(it -> it.election().equals(election))) {
       return;
     }
-    candidacies.put(++lastNumber, new Candidacy(election, mode, once));
+    candidacies.put(++lastNumber, new Candidacy(election, mode, onlyIfVacant));
     List<String> fences = mode == Mode.AFTER_LEASE ? List.of() : List.of(HostedLeaderships.FENCE);
     Operation.Campaign campaign =
         new Operation.Campaign(
@@ -147,7 +137,8 @@ public class HostedReplica implements Replica {
         new ClientEvent.Campaign(
             lastNumber,
             campaign,
-            new CandidacySettings(none, !once, 0, none, Optional.empty(), preference, outages)));
+            new CandidacySettings(
+                none, !onlyIfVacant, 0, none, Optional.empty(), preference, outages)));
   }
 
   @Override
@@ -157,37 +148,6 @@ public class HostedReplica implements Replica {
         .map(it -> new ClientEvent.Leave(it.getKey()))
         .findFirst()
         .ifPresent(this::toClient);
-  }
-
-  @Override
-  public void unlock(String election, String note) {
-    candidacies.entrySet().stream()
-        .filter(it -> it.getValue().election().equals(election))
-        .map(Map.Entry::getKey)
-        .findFirst()
-        .filter(it -> !leaderships.finish(it, note))
-        .ifPresent(it -> toClient(new ClientEvent.Leave(it)));
-  }
-
-  @Override
-  public void sweep() {
-    toNode(new StoreEvent.SweepRequested());
-  }
-
-  @Override
-  public void pause(String election) {
-    change(new Operation.Operate(new ElectionName(election), new OperatorAct.Pause()));
-  }
-
-  @Override
-  public void raiseFloor(String election, long above) {
-    OperatorAct act = new OperatorAct.RaiseFloor(above, false);
-    change(new Operation.Operate(new ElectionName(election), act));
-  }
-
-  @Override
-  public void remove(String election) {
-    change(new Operation.Remove(new ElectionName(election)));
   }
 
   @Override
@@ -362,12 +322,8 @@ public class HostedReplica implements Replica {
       StoredRecord next = it.next();
       ByteBuffer body = ByteBuffer.wrap(next.body().toArray());
       Row row = new Row(next.version(), next.token(), next.holder(), body);
-      String name = it.election().value();
-      if (isUnread(it)) {
-        surroundings.writeUnread(it.call(), name, row, it.server(), it.hints().quiet());
-      } else {
-        surroundings.write(it.call(), name, it.ifVersion(), row, it.server(), it.hints().quiet());
-      }
+      surroundings.write(
+          it.call(), it.election().value(), it.ifVersion(), row, it.server(), it.hints().quiet());
     } else if (action instanceof StoreAction.ListNames it) {
       surroundings.list(it.call(), it.prefix(), it.after(), it.ping() ? 0 : it.limit());
     } else if (action instanceof StoreAction.Watch it) {
@@ -411,11 +367,6 @@ public class HostedReplica implements Replica {
     if (!(action instanceof ClientAction.Send)) {
       surroundings.trace(action::toString);
     }
-  }
-
-  /** The last release has no such writes. */
-  boolean isUnread(StoreAction.CompareAndSet write) {
-    return false;
   }
 
   private void answer(long call, Optional<Result> result) {

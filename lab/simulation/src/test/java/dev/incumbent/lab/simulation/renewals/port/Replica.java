@@ -59,21 +59,6 @@ public interface Replica {
   /** Closes that election's candidacy, and then campaigns again. */
   void resign(String election);
 
-  /** Campaigns for one grant, as a lock's call does. It is ignored while the last one lasts. */
-  void lock(String election, boolean onlyIfVacant);
-
-  /** Lets that election's work return with a note, or ends the campaign if no work is running. */
-  void unlock(String election, String note);
-
-  /** Starts the sweep for the locks of dead holders. */
-  void sweep();
-
-  void pause(String election);
-
-  void raiseFloor(String election, long above);
-
-  void remove(String election);
-
   void revoke(String election, long token);
 
   void confirmDead(String election, long token);

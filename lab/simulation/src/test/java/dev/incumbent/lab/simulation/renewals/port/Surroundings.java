@@ -25,12 +25,6 @@ public interface Surroundings {
   void write(
       long call, String name, long ifVersion, Row next, Optional<String> server, boolean quiet);
 
-  /** Writes a row in place of a missing or marked one. Only the keys of wide groups need this. */
-  default void writeUnread(
-      long call, String name, Row next, Optional<String> server, boolean quiet) {
-    throw new UnsupportedOperationException("an unread grant of '" + name + "'");
-  }
-
   void list(long call, String prefix, String after, int limit);
 
   void watch(String name, boolean on);
