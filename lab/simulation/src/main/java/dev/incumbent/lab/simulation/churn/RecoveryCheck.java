@@ -13,6 +13,7 @@ import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.store.SimStore;
+import dev.incumbent.session.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -174,15 +175,24 @@ final class RecoveryCheck {
     return Optional.empty();
   }
 
-  /** The cluster grants to the waiter of a crashed process until its session has expired. */
+  /**
+   * The cluster grants to the waiter of a crashed process until its session has expired. That
+   * waiter's lock delay follows.
+   */
   private boolean isHeldByDeadSession(int election) {
     return world
         .coordinator
         .election(SimApplication.electionName(election))
-        .flatMap(ElectionView::holder)
-        .map(holder -> Optional.of(holder.session()))
+        .map(RecoveryCheck::blockingSession)
+        .filter(Optional::isPresent)
         .filter(session -> clients().stream().noneMatch(it -> it.session().equals(session)))
         .isPresent();
+  }
+
+  private static Optional<SessionId> blockingSession(ElectionView view) {
+    return view.conditions().lockDelay().isPresent()
+        ? view.history().stream().findFirst().map(ElectionView.Past::session)
+        : view.holder().map(ElectionView.Holder::session);
   }
 
   private void probe(SimClient client, int election) {

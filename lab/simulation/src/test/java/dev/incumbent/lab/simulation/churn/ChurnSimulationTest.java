@@ -33,6 +33,11 @@ class ChurnSimulationTest {
     assertNoViolationIn(Long.getLong("seeds.from", 1), Long.getLong("seeds.count", SEEDS));
   }
 
+  @Test
+  void anAttemptMayFailDuringTheLockDelayOfADeadWaiter() {
+    assertNoViolationIn(1_097_545_510, 1);
+  }
+
   /** The negative seeds do so. */
   @Test
   @Tag("simulation")

@@ -78,7 +78,8 @@ class IdleSimulationTest {
 
   /**
    * They have garbage in a slot that was an election, a rollback that a standby discovers at the
-   * takeover, and the deleted heartbeat record of a dead holder.
+   * takeover, the deleted heartbeat record of a dead holder, and a stalled query of a heartbeat
+   * that was rolled back.
    */
   @Test
   @Tag("simulation")
@@ -89,6 +90,9 @@ class IdleSimulationTest {
 
         assertThat(journal.violations).as("seed %d", seed).isEmpty();
       }
+      Plan stalledQuery = Plan.of(2_737_833_534L);
+      assertThat(IdleSimulation.run(stalledQuery, Optional.of(release), false).violations)
+          .isEmpty();
     }
   }
 
