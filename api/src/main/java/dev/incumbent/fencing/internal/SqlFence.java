@@ -5,7 +5,7 @@ import dev.incumbent.fencing.Claim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** A fence whose check another process can run on its own database connection. */
 public interface SqlFence {
@@ -45,7 +45,7 @@ public interface SqlFence {
    *
    * @param callbacks runs whatever is user code, such as a counter (C-2)
    */
-  default boolean adoptClaim(Claim claim, Executor callbacks) {
+  default boolean adoptClaim(Claim claim, Consumer<Runnable> callbacks) {
     return false;
   }
 

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -71,7 +71,7 @@ final class ElectionRows {
   }
 
   /** Like {@link #claim}, if the grant has left a receipt. Only PostgreSQL does, with one row. */
-  boolean adoptClaim(Claim claim, Executor callbacks) {
+  boolean adoptClaim(Claim claim, Consumer<Runnable> callbacks) {
     boolean isClaimed = table.adoptClaim(claim, callbacks);
     if (isClaimed) {
       remember(claim);
