@@ -78,8 +78,8 @@ class IdleSimulationTest {
 
   /**
    * They have garbage in a slot that was an election, a rollback that a standby discovers at the
-   * takeover, the deleted heartbeat record of a dead holder, and a stalled query of a heartbeat
-   * that was rolled back.
+   * takeover, the deleted heartbeat record of a dead holder, a stalled query of a heartbeat that
+   * was rolled back, and a lost notification of a record's wake-up.
    */
   @Test
   @Tag("simulation")
@@ -94,6 +94,8 @@ class IdleSimulationTest {
       assertThat(IdleSimulation.run(stalledQuery, Optional.of(release), false).violations)
           .isEmpty();
     }
+    assertThat(IdleSimulation.run(Plan.of(2_737_869_000L), Optional.empty(), false).violations)
+        .isEmpty();
   }
 
   private static void assertNoViolation(

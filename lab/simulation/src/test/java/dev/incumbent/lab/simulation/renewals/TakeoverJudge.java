@@ -49,8 +49,10 @@ final class TakeoverJudge {
     boolean isNext = waiters.stream().anyMatch(it -> it.name.equals(record.waiters().get(0)));
     long turnsNanos =
         isNext ? 0 : waiters.stream().mapToLong(it -> it.ttlNanos).max().orElseThrow() / 2;
+    // A waiter that misses the write that wakes a record still takes it for quiescent.
+    boolean wasQuiescent = world.store.at(record.name, record.sentNanos).hint().isPresent();
     boolean missedLastWrite =
-        record.hint().isPresent()
+        (record.hint().isPresent() || wasQuiescent)
             && waiters.stream()
                 .anyMatch(it -> it.subscription.lostUnnoticed(record.name, record.sentNanos));
     long leaseNanos = ttlNanos + ttlNanos / 4 + (missedLastWrite ? ttlNanos / 2 : 0);
