@@ -12,6 +12,10 @@ import javax.net.SocketFactory;
 public final class CountingSockets extends SocketFactory {
   public static final AtomicInteger REQUESTS = new AtomicInteger();
 
+  /** Leaves out background threads, which may borrow a connection as soon as it is returned. */
+  public static final ThreadLocal<AtomicInteger> OWN_REQUESTS =
+      ThreadLocal.withInitial(AtomicInteger::new);
+
   @Override
   public Socket createSocket() {
     return new Socket() {
@@ -21,6 +25,7 @@ public final class CountingSockets extends SocketFactory {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             REQUESTS.incrementAndGet();
+            OWN_REQUESTS.get().incrementAndGet();
             out.write(bytes, offset, length);
           }
         };

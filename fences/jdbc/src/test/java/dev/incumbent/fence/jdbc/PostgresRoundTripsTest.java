@@ -60,7 +60,7 @@ final class PostgresRoundTripsTest {
 
   private static int count(DataSource source, FencedScene scene, String first) throws SQLException {
     try (Connection connection = source.getConnection()) {
-      CountingSockets.REQUESTS.set(0);
+      CountingSockets.OWN_REQUESTS.get().set(0);
       connection.setAutoCommit(false);
       execute(connection, first);
       for (int i = 1; i < 10; i++) {
@@ -69,6 +69,6 @@ final class PostgresRoundTripsTest {
       connection.commit();
       connection.setAutoCommit(true);
     }
-    return CountingSockets.REQUESTS.get();
+    return CountingSockets.OWN_REQUESTS.get().get();
   }
 }
