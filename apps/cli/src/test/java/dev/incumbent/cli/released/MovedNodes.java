@@ -45,7 +45,7 @@ final class MovedNodes implements AutoCloseable {
     try {
       for (Path directory : folders) {
         movePorts(directory, ports);
-        moved.nodes.add(startNode(directory));
+        moved.nodes.add(startNode(directory, folders.length > 1));
       }
       for (Node node : moved.nodes) {
         assertThat(node.awaitReady(Duration.ofSeconds(60)))
@@ -70,11 +70,16 @@ final class MovedNodes implements AutoCloseable {
     nodes.forEach(Node::close);
   }
 
-  private static Node startNode(Path directory) throws IOException {
+  private static Node startNode(Path directory, boolean hasPeers) throws IOException {
     Matcher own = OWN_ADDRESSES.matcher(read(directory.resolve("node")));
     assertThat(own.find()).as("the identity in %s names its node", directory).isTrue();
-    return Node.start(
-        NodeConfig.of(own.group(2), directory).raftPort(Integer.parseInt(own.group(3))).build());
+    NodeConfig.Builder config =
+        NodeConfig.of(own.group(2), directory).raftPort(Integer.parseInt(own.group(3)));
+    if (hasPeers) {
+      // By default, a stall of 450 ms loses the quorum, and reads then fail immediately (S-10).
+      config.electionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(3));
+    }
+    return Node.start(config.build());
   }
 
   /** In the same order as the old ones, because members are listed in the order of addresses. */
