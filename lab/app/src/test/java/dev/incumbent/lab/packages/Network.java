@@ -57,7 +57,25 @@ final class Network implements AutoCloseable {
     assertThat(new ProcessBuilder(link.split(" ")).start().waitFor()).as(link).isZero();
     bridge.run("ip link set " + port + " master br0 up");
     host.run("ip address add " + address(host) + "/24 dev eth0; ip link set eth0 up");
+    installJava(host);
     return host;
+  }
+
+  /** Debian 12 has no Java 25, so this registers the test's JDK as a vendor's package would. */
+  private static void installJava(Host host) throws Exception {
+    host.write(
+        "/tmp/jdk/DEBIAN/control",
+        """
+        Package: test-jdk
+        Version: 1
+        Architecture: all
+        Maintainer: none
+        Provides: java25-runtime-headless
+        Description: The JDK that runs the tests
+        """);
+    Path homes = Files.createDirectories(host.file("/tmp/jdk/usr/lib/jvm"));
+    Files.createSymbolicLink(homes.resolve("test-jdk"), Path.of(System.getProperty("java.home")));
+    host.run("dpkg-deb --build /tmp/jdk /tmp/jdk.deb; dpkg -i /tmp/jdk.deb");
   }
 
   String address(Host host) {
