@@ -185,17 +185,22 @@ final class LockCall {
   }
 
   private void acquireBy(long deadlineNanos) throws InterruptedException {
-    if (!isNamed()) {
-      config.width().requireUnambiguous(config, deadlineNanos);
-    }
+    requireWidth(deadlineNanos);
     while (holds.size() < targets.size()) {
       LockTarget target = targets.get(holds.size());
       boolean holdsKey = outer != null || !holds.isEmpty();
       holds.add(LockQueue.acquire(config, target, wait.isZero(), holdsKey, deadlineNanos));
+      requireWidth(deadlineNanos);
       // A signal keeps its first cause, so a maximum hold hides a later loss.
       if (isExpired() || holds.stream().anyMatch(LockCall::isEnding)) {
         release();
       }
+    }
+  }
+
+  private void requireWidth(long deadlineNanos) throws InterruptedException {
+    if (!isNamed()) {
+      config.width().requireUnambiguous(config, !holds.isEmpty(), deadlineNanos);
     }
   }
 

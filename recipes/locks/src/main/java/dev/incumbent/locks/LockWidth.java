@@ -15,9 +15,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A group's width, and the guard against a name that has the other one (K-3). Thread-safe. */
+/**
+ * A group's width, and the guard against a name that has the other one (K-3). Thread-safe.
+ *
+ * <p>A client checks twice. The check before its first campaign keeps a mistake from leaving an
+ * election behind, which would make the name unusable. The check after its first grant is the one
+ * that excludes: each of two clients has stored its own election by then, so the later check finds
+ * the other's.
+ */
 final class LockWidth {
-  private static final Map<Coordinator, Map<String, CompletableFuture<Widths>>> CLIENTS =
+  private static final Map<Coordinator, Map<String, Check>> CLIENTS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /** A client that uses more names than this checks them again. */
@@ -25,24 +32,36 @@ final class LockWidth {
 
   private record Widths(boolean wide, boolean narrow) {}
 
+  private record Check(CompletableFuture<Widths> answer, boolean followsGrant) {}
+
   final boolean isWide;
-  private final Map<String, CompletableFuture<Widths>> checks;
+  private final Map<String, Check> checks;
 
   LockWidth(Coordinator coordinator, boolean isWide) {
     this.isWide = isWide;
     checks = CLIENTS.computeIfAbsent(coordinator, any -> new ConcurrentHashMap<>());
   }
 
-  /** A client's callers share the first answer, which also decides between their own widths. */
-  void requireUnambiguous(LockConfig config, long deadlineNanos) throws InterruptedException {
+  /**
+   * A client's callers share an answer, which also decides between their own widths.
+   *
+   * @param isGranted whether the caller holds an election of the group
+   */
+  void requireUnambiguous(LockConfig config, boolean isGranted, long deadlineNanos)
+      throws InterruptedException {
     while (CoordinatorWiring.of(config.coordinator()).supportsWideLocks()) {
       if (checks.size() > MAX_NAMES) {
         checks.clear();
       }
-      var check =
-          checks.computeIfAbsent(config.name(), it -> find(config.coordinator().elections(), it));
+      Check check =
+          checks.compute(
+              config.name(),
+              (name, known) ->
+                  known != null && (known.followsGrant || !isGranted)
+                      ? known
+                      : new Check(find(config.coordinator().elections(), name), isGranted));
       try {
-        Widths used = check.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        Widths used = check.answer.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         if (isWide ? used.narrow : used.wide) {
           String message =
               used.wide && used.narrow

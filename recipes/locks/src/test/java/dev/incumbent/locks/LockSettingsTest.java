@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.incumbent.Incumbent;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.internal.CoordinatorWiring;
 import dev.incumbent.election.internal.LockNames;
@@ -23,6 +24,7 @@ import dev.incumbent.store.LeaseStore;
 import dev.incumbent.testing.Await;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -109,6 +111,37 @@ class LockSettingsTest extends LockFixture {
             return group(two, name, wide).call(2, LONG, it -> it);
           };
       group(one, name, wide).call(1, LONG, body);
+    }
+  }
+
+  @Test
+  void k3_admitsAtMostOneOfTwoWidthsThatAreFirstUsedTogether() throws Exception {
+    List<Call<Boolean>> calls = new ArrayList<>();
+    for (StressReplica client : List.of(one, two)) {
+      // Delays the campaigns, but not the listings that precede them.
+      client.serviceMillis = 200;
+      Locks locks = group(client, "orders", client == two);
+      calls.add(start(() -> isAdmitted(locks)));
+    }
+    List<Boolean> admitted = List.of(calls.get(0).answer(), calls.get(1).answer());
+
+    assertThat(admitted).contains(false);
+    assertThat(isAdmitted(group(one, "orders", false))).isEqualTo(admitted.get(0));
+    assertThat(isAdmitted(group(two, "orders", true))).isEqualTo(admitted.get(1));
+    Await.until(() ->
+        Await.answer(one.elections().list("orders/", "", 9, Freshness.LINEARIZABLE))
+            .value()
+            .elections()
+            .stream()
+            .allMatch(it -> it.view().holder().isEmpty()));
+  }
+
+  private static boolean isAdmitted(Locks locks) throws InterruptedException {
+    try {
+      return locks.call(1, LONG, it -> true);
+    } catch (RejectedException e) {
+      assertThat(e).hasMessageContaining("width");
+      return false;
     }
   }
 
