@@ -225,6 +225,7 @@ final class KubernetesGuideTest {
         .getEnv()
         .forEach(it -> environment.put(it.getName(), it.getValue() == null ? name : it.getValue()));
     environment.put("KUBECONFIG", namespace.kubeconfig(spec.getServiceAccountName()).toString());
+    environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
     environment.put("SERVER_ADDRESS", "127.0.0.1");
     environment.putAll(changes);
     Replica pod = Replica.start(name, jar, environment, logs);

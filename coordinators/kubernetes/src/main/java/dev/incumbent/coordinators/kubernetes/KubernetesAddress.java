@@ -18,9 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param config contains credentials; never printed
  * @param file the kubeconfig that the URI names, if any
  * @param pod the pod to label while it leads; empty for none
+ * @param isIncidental whether only the default kubeconfig's current context leads here, outside a
+ *     pod. That is often production, on a developer's machine
  */
 record KubernetesAddress(
-    Config config, @Nullable String file, String namespace, Optional<String> pod) {
+    Config config,
+    @Nullable String file,
+    String namespace,
+    Optional<String> pod,
+    boolean isIncidental) {
   static final String FORM =
       "expected kubernetes:/ (the namespace of the pod or of the kubeconfig's context) or"
           + " kubernetes://NAMESPACE, optionally with ?context=NAME, kubeconfig=FILE or"
@@ -52,11 +58,28 @@ record KubernetesAddress(
     Config config = config(label, settings);
     String given = Optional.ofNullable(parts.group("namespace")).orElse("");
     String own = Optional.ofNullable(config.getNamespace()).orElse("default");
+    boolean isIncidental =
+        given.isEmpty()
+            && !settings.containsKey(CONTEXT)
+            && !settings.containsKey(KUBECONFIG)
+            && Utils.getSystemPropertyOrEnvVar(Config.KUBERNETES_SERVICE_HOST_PROPERTY) == null
+            && Kubeconfigs.contextOf(null, config).isPresent();
     return new KubernetesAddress(
         config,
         settings.get(KUBECONFIG),
         require(label, "namespace", given.isEmpty() ? own : given, NAMESPACE),
-        Optional.ofNullable(settings.get(POD_NAME)).map(it -> require(label, POD_NAME, it, POD)));
+        Optional.ofNullable(settings.get(POD_NAME)).map(it -> require(label, POD_NAME, it, POD)),
+        isIncidental);
+  }
+
+  void requireMayCampaign() {
+    if (isIncidental) {
+      throw new IllegalArgumentException(
+          ("coordinator 'kubernetes:/' does not campaign outside a pod, because it could take the"
+                  + " work from the pods of namespace '%s' in the current context '%s'. Name the"
+                  + " namespace that you mean, as in kubernetes://NAMESPACE")
+              .formatted(namespace, config.getCurrentContext().getName()));
+    }
   }
 
   /** Reads the same context again. {@link Config#refresh} would lose its proxy. */

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.kubernetes;
 
+import dev.incumbent.client.store.CandidateGuard;
 import dev.incumbent.coordinators.kubernetes.SeenLeases.SeenLease;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
@@ -51,7 +52,7 @@ import java.util.function.Consumer;
  * <p>If another elector's Lease is deleted, candidates that had seen it wait for its full duration.
  * A process that starts later does not wait. A request is abandoned after 3/16 of the TTL.
  */
-final class KubernetesLeaseStore implements LeaseStore {
+final class KubernetesLeaseStore implements LeaseStore, CandidateGuard {
   /**
    * A call may take a quarter of the lease. The smallest lease therefore suits only an API server
    * that stays well within Kubernetes' latency SLO for writes, 1 s at the 99th percentile.
@@ -63,6 +64,7 @@ final class KubernetesLeaseStore implements LeaseStore {
   /** One name for all API servers: they share one etcd, which has every acknowledged write. */
   private static final String SERVERS = "kubernetes";
 
+  private final KubernetesAddress address;
   private final String namespace;
   private final ScheduledExecutorService timer =
       Daemon.timer(work -> Daemon.thread("incumbent-kubernetes-timer", work));
@@ -75,8 +77,9 @@ final class KubernetesLeaseStore implements LeaseStore {
       new AtomicReference<>(Optional.empty());
 
   private KubernetesLeaseStore(
-      String namespace, LeaseApi api, Duration callTimeout, Optional<LeaderPod> pod) {
-    this.namespace = namespace;
+      KubernetesAddress address, LeaseApi api, Duration callTimeout, Optional<LeaderPod> pod) {
+    this.address = address;
+    this.namespace = address.namespace();
     this.api = api;
     this.callTimeout = callTimeout;
     this.id =
@@ -92,7 +95,12 @@ final class KubernetesLeaseStore implements LeaseStore {
   static KubernetesLeaseStore open(KubernetesAddress address, Duration callTimeout) {
     LeaseApi api = LeaseApi.open(address, callTimeout);
     Optional<LeaderPod> pod = address.pod().map(it -> LeaderPod.start(api::pods, it));
-    return new KubernetesLeaseStore(address.namespace(), api, callTimeout, pod);
+    return new KubernetesLeaseStore(address, api, callTimeout, pod);
+  }
+
+  @Override
+  public void requireMayCampaign() {
+    address.requireMayCampaign();
   }
 
   @Override

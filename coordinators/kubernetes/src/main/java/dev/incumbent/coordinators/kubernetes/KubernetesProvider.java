@@ -14,6 +14,9 @@ import java.util.Optional;
  * Provides elections in Kubernetes Leases, for the URIs {@code kubernetes:/} and {@code
  * kubernetes://NAMESPACE}.
  *
+ * <p>Outside a pod, a campaign throws {@link IllegalArgumentException} unless the URI names a
+ * namespace, a context or a kubeconfig. Reads and an operator's actions use the current context.
+ *
  * <p>Credentials come from the pod's service account or from the kubeconfig. Incumbent never prints
  * them, nor the output of a credential program.
  *
