@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jetbrains.annotations.ApiStatus;
 
 /**
@@ -45,6 +47,13 @@ public final class S3Conditions {
 
   private static final String NO_SUCH_ETAG = "0".repeat(32);
 
+  /**
+   * SeaweedFS before 4.18 checks a condition and writes in separate steps. Only a race would show
+   * that, which delays other clients for seconds on a correct server: see {@link S3AtomicityProbe}.
+   */
+  private static final Pattern NOT_ATOMIC =
+      Pattern.compile("SeaweedFS \\w+ ([0-3]\\.\\d+|4\\.(?:0\\d|1[0-7]))\\b");
+
   private enum Probe {
     ABSENT("If-None-Match", Optional.empty()),
     QUOTED("If-Match", Optional.of('"' + NO_SUCH_ETAG + '"')),
@@ -70,7 +79,7 @@ public final class S3Conditions {
   private final Set<Probe> passed = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean waived = new AtomicBoolean();
   private final ReentrantLock probing = new ReentrantLock();
-  private Optional<Probe> failed = Optional.empty();
+  private Optional<String> failed = Optional.empty();
   private long failedNanos;
   private volatile boolean scratchDenied;
   private volatile EtagForm form = EtagForm.UNKNOWN;
@@ -89,7 +98,7 @@ public final class S3Conditions {
    * Probes the server, unless it has passed before or the scratch object is not writable.
    *
    * @param timeLeft called before each request; throws if no time is left
-   * @throws StoreDeniedException if the server ignores a condition
+   * @throws StoreDeniedException if the server ignores a condition, or is known not to be atomic
    */
   public void verify(Supplier<Duration> timeLeft) {
     require(Probe.ABSENT, timeLeft);
@@ -108,18 +117,22 @@ public final class S3Conditions {
           && !passed.contains(probe)
           && lands(probe, timeLeft)
           && lands(probe, timeLeft)) {
-        failed = Optional.of(probe);
-        failedNanos = System.nanoTime();
+        reject(
+            "the server ignores %s on a PUT of %s".formatted(probe.header, bucket.uriOf(scratch)),
+            "a server that supports conditional writes");
       }
       if (failed.isPresent()) {
-        throw new StoreDeniedException(
-            ("the server ignores %s on a PUT of %s, so it can elect two leaders and cannot hold a"
-                    + " fence: use a server that supports conditional writes")
-                .formatted(failed.get().header, bucket.uriOf(scratch)));
+        throw new StoreDeniedException(failed.get());
       }
     } finally {
       probing.unlock();
     }
+  }
+
+  private void reject(String cause, String remedy) {
+    failed =
+        Optional.of(cause + ", so it can elect two leaders and cannot hold a fence: use " + remedy);
+    failedNanos = System.nanoTime();
   }
 
   /** Serializes probes, because servers delay or throttle concurrent PUTs to one key. */
@@ -140,16 +153,27 @@ public final class S3Conditions {
     try {
       PutResult result = send(probe, timeLeft);
       scratchDenied = false;
-      if (result != PutResult.WRITTEN) {
+      if (result != PutResult.WRITTEN && admitsVersion()) {
         passed.add(probe);
       }
       return result == PutResult.WRITTEN;
     } catch (StoreDeniedException e) {
-      scratchDenied = true;
+      scratchDenied = admitsVersion();
       return false;
     } catch (OutcomeUnknownException e) {
       throw unverified(e.failure().message());
     }
+  }
+
+  private boolean admitsVersion() {
+    Matcher server = NOT_ATOMIC.matcher(bucket.server());
+    boolean isNotAtomic = server.lookingAt();
+    if (isNotAtomic) {
+      reject(
+          "SeaweedFS " + server.group(1) + " lets concurrent conditional PUTs all succeed",
+          "4.18 or later");
+    }
+    return !isNotAtomic;
   }
 
   private PutResult send(Probe probe, Supplier<Duration> timeLeft) {

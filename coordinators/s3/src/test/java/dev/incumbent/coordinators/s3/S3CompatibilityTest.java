@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.s3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.ServerProgram;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that differ from Amazon's general purpose buckets. */
@@ -68,6 +71,48 @@ final class S3CompatibilityTest {
     assertThatThrownBy(() -> advance(ORDERS, 0)).isInstanceOf(StoreDeniedException.class);
     assertThat(puts(S3Conditions.SCRATCH)).isEqualTo(probes);
     assertThat(puts("orders")).isEmpty();
+  }
+
+  @Test
+  void writesNoRecordToASeaweedFsWhoseWritesAreNotAtomic() throws IOException {
+    SeaweedServer old = SeaweedServer.begin(ServerProgram.OLD_WEED);
+    try (S3LeaseStore unsafe = S3Stores.open(old.url(), Duration.ofSeconds(60))) {
+      for (int i = 0; i < 2; i++) {
+        assertThatThrownBy(
+                () -> unsafe.compareAndSet(ORDERS, 0, new StoredRecord(1, 1, "anna", Bytes.EMPTY)))
+            .isInstanceOf(StoreDeniedException.class)
+            .hasMessageContainingAll("SeaweedFS 4.09", "4.18 or later");
+      }
+      assertThat(unsafe.read(ORDERS)).isEmpty();
+      assertThat(unsafe.inspect().atomicity().orElseThrow().atomic()).contains(false);
+    } finally {
+      old.stop();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SeaweedFS 8000GB 3.97, true",
+    "SeaweedFS 30GB 4.17, true",
+    "SeaweedFS 30GB 4.18, false",
+    "SeaweedFS 30GB 4.100, false",
+    "SeaweedFS 30GB 5.00, false",
+    "SeaweedFS S3, false",
+    "nginx/1.17, false"
+  })
+  void rejectsOnlyAServerThatNamesSuchAVersion(String server, boolean isRejected) {
+    String response =
+        "HTTP/1.1 412 X\r\nServer: %s\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+    quirk.set((head, real) ->
+        head.contains(S3Conditions.SCRATCH)
+            ? response.formatted(server).getBytes(UTF_8)
+            : real.send());
+    if (isRejected) {
+      assertThatThrownBy(() -> advance(ORDERS, 0)).isInstanceOf(StoreDeniedException.class);
+      assertThat(puts("orders")).isEmpty();
+    } else {
+      assertThat(advance(ORDERS, 0)).isTrue();
+    }
   }
 
   @Test
