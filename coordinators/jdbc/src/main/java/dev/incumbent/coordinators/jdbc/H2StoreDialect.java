@@ -3,11 +3,13 @@ package dev.incumbent.coordinators.jdbc;
 import dev.incumbent.coordinators.jdbc.internal.H2Mode;
 import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -101,6 +103,22 @@ final class H2StoreDialect implements StoreDialect {
   public void prepareBorrowed(Connection connection, StoreTimeouts timeouts) throws SQLException {
     H2Mode.requireSupported(connection);
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+  }
+
+  /** Adds the stored name as a seventh column. */
+  @Override
+  public String read() {
+    return StoreStatements.READ.replace(" FROM ", ", election FROM ");
+  }
+
+  @Override
+  public void requireName(ElectionName election, ResultSet row) throws SQLException {
+    H2Collation.requireName(election, row.getString(7));
+  }
+
+  @Override
+  public String inBinaryOrder(Connection connection, String query) throws SQLException {
+    return H2Collation.inBinaryOrder(connection, query);
   }
 
   /** Some compatibility modes have no LIMIT. */

@@ -267,7 +267,7 @@ final class JdbcCalls {
   }
 
   private UnavailableException unreadable(String what, SQLException e) {
-    if (MysqlChecks.isMultiPrimary(e)) {
+    if (MysqlChecks.isMultiPrimary(e) || H2Collation.isSameName(e)) {
       return new StoreDeniedException(address.explain(e), e);
     }
     if (dialect.isDenied(e)) {

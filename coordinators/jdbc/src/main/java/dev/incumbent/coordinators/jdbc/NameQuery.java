@@ -111,7 +111,8 @@ final class NameQuery {
         "SELECT election FROM incumbent_election WHERE "
             + String.join(" AND ", conditions)
             + clauses;
-    try (PreparedStatement statement = connection.prepareStatement(dialect.list(query, timeouts))) {
+    String adapted = dialect.list(dialect.inBinaryOrder(connection, query), timeouts);
+    try (PreparedStatement statement = connection.prepareStatement(adapted)) {
       for (int i = 0; i < values.size(); i++) {
         statement.setString(i + 1, values.get(i));
       }

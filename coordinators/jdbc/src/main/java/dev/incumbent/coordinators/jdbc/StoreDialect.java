@@ -1,11 +1,13 @@
 package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.election.BackendReport;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +94,9 @@ interface StoreDialect {
     return StoreStatements.READ;
   }
 
+  /** Checks that the current row of {@link #read} is not another election's. */
+  default void requireName(ElectionName election, ResultSet row) throws SQLException {}
+
   /** The statements for several elections at a time; empty if each call is sent on its own. */
   default Optional<BatchStatements> batches() {
     return Optional.empty();
@@ -99,6 +104,11 @@ interface StoreDialect {
 
   /** Adapts a {@link NameQuery}, which a server should cancel before the connection times out. */
   default String list(String query, StoreTimeouts timeouts) {
+    return query;
+  }
+
+  /** Adapts a {@link NameQuery} to a column that may not sort by character. */
+  default String inBinaryOrder(Connection connection, String query) throws SQLException {
     return query;
   }
 

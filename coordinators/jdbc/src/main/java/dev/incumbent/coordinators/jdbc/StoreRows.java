@@ -35,6 +35,7 @@ record StoreRows(StoreDialect dialect, StoreTimeouts timeouts, StoreIdentity ide
       statement.setString(1, election.value());
       try (ResultSet rows = statement.executeQuery()) {
         Optional<String> server = firstRow(rows, session.place().server());
+        dialect.requireName(election, rows);
         return new Sighting(stored(rows), server);
       }
     }
