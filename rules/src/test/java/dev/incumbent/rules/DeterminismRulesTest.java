@@ -41,9 +41,9 @@ class DeterminismRulesTest {
   void theStartersDecisionsAreDeterministic() {
     List<String> decisions =
         List.of(
-            "dev.incumbent.spring.CandidateProtocol",
-            "dev.incumbent.spring.HandOverPolicy",
-            "dev.incumbent.spring.SuspensionPolicy");
+            "dev.incumbent.spring.internal.leader.CandidateProtocol",
+            "dev.incumbent.spring.internal.leader.HandOverPolicy",
+            "dev.incumbent.spring.internal.leader.SuspensionPolicy");
 
     assertThat(decisions).allMatch(Classes.PROJECT::contain);
     DeterminismRules.areDeterministic(decisions).check(Classes.PROJECT);

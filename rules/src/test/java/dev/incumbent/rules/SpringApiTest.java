@@ -2,9 +2,10 @@ package dev.incumbent.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.spring.ClusterJobProperties;
-import dev.incumbent.spring.IncumbentProperties;
 import dev.incumbent.spring.ShardGroupProperties;
+import dev.incumbent.spring.internal.IncumbentProperties;
+import dev.incumbent.spring.internal.jobs.ClusterJobProperties;
+import dev.incumbent.spring.internal.leader.CandidateProperties;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class SpringApiTest {
   @Test
   void keepsEveryRecordedProperty() throws Exception {
     Promises actual = bound(IncumbentProperties.class);
-    SpringApi.addBound(actual, Class.forName("dev.incumbent.spring.CandidateProperties"));
+    SpringApi.addBound(actual, CandidateProperties.class);
     SpringApi.addBound(actual, ClusterJobProperties.class);
     SpringApi.addBound(actual, "incumbent.shards.*", ShardGroupProperties.class);
     // This default depends on the coordinator, so no annotation has it.

@@ -10,6 +10,7 @@ import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.AdvisedBeans.Work;
+import dev.incumbent.spring.internal.IgnoredAnnotations;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.Instant;

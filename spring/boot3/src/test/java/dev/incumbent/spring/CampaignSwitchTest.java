@@ -13,6 +13,7 @@ import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.CampaignTest.Daily;
+import dev.incumbent.spring.internal.CampaignParticipant;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.time.Instant;
@@ -316,7 +317,7 @@ class CampaignSwitchTest {
     }
   }
 
-  static class Failing implements CampaignSwitch.Participant {
+  static class Failing implements CampaignParticipant {
     @Override
     public void switchOn() {
       throw new IllegalStateException("cannot start with password=not-to-be-shown");

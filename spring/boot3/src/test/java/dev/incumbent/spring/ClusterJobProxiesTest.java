@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.spring.internal.jobs.ClusterJobProxies;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

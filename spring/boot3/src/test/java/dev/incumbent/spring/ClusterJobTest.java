@@ -18,6 +18,8 @@ import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.spi.ForwardingLeadership;
+import dev.incumbent.spring.internal.jobs.ClusterJobRegistrar;
+import dev.incumbent.spring.internal.jobs.ClusterJobsEndpoint;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import jakarta.persistence.Entity;

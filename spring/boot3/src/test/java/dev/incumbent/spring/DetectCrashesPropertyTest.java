@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
+import dev.incumbent.spring.internal.datasource.DatabaseSetup;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.spring.internal.locks.KeyOperands;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.Incumbent;
 import dev.incumbent.locks.LockListener;
 import dev.incumbent.locks.Locks;
+import dev.incumbent.spring.internal.locks.LockCounts;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;

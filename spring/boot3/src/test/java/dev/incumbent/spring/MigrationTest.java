@@ -11,6 +11,7 @@ import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.UnknownOutcome;
+import dev.incumbent.spring.internal.IgnoredAnnotations;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;

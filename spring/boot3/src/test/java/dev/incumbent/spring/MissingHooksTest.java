@@ -4,6 +4,7 @@ import static dev.incumbent.testing.ChangedLibrary.NOTHING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.spring.internal.components.ComponentControl;
 import dev.incumbent.spring.internal.jpa.OpenView;
 import dev.incumbent.testing.ChangedLibrary;
 import jakarta.persistence.EntityManager;
@@ -81,13 +82,6 @@ class MissingHooksTest {
   @Test
   void reportsNoPropertyThatSpringKafkaHasRemoved() throws Exception {
     assertThat(ChangedLibrary.run("etTransactionManager", getClass(), "bindEndpoints")).isEmpty();
-  }
-
-  @Test
-  void bindsTheConsumersOfAnEndpointsSubclass() {
-    var subclass = new KafkaMessageDrivenChannelAdapter<>(container()) {};
-
-    assertThat(ComponentControl.of("orders", subclass)).isInstanceOf(KafkaContainerControl.class);
   }
 
   static void openView(String[] libraries) {

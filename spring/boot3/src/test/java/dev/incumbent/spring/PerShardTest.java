@@ -8,6 +8,8 @@ import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.ShardOwner;
 import dev.incumbent.shards.Shards;
+import dev.incumbent.spring.internal.IncumbentProperties;
+import dev.incumbent.spring.internal.shards.PerShardPostProcessor;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.MeterRegistry;

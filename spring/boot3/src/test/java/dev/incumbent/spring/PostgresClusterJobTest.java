@@ -8,6 +8,7 @@ import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
+import dev.incumbent.spring.internal.jobs.ClusterJobsEndpoint;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.spring.internal.IncumbentProperties;
 import dev.incumbent.test.TestCoordinator;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.JobTester;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.spring.internal.datasource.Routers;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.spring.internal.IncumbentProperties;
+import dev.incumbent.spring.internal.leader.CandidateProperties;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;

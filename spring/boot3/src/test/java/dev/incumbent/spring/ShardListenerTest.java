@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
+import dev.incumbent.spring.internal.shards.ShardListeners;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import java.util.ArrayList;

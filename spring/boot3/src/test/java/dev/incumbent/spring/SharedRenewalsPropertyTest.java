@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spring.internal.IncumbentProperties;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.mock.env.MockEnvironment;

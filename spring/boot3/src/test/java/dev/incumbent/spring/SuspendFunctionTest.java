@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.spring.internal.leader.LeaderOnlyMethod;
 import kotlin.Metadata;
 import kotlin.Unit;
 import kotlin.coroutines.Continuation;

@@ -10,6 +10,8 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
+import dev.incumbent.spring.internal.leader.ElectionCandidate;
+import dev.incumbent.spring.internal.leader.WorkWatch;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.spring.internal.shards.PerShardPostProcessor;
 import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.List;

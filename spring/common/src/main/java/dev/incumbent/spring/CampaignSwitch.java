@@ -1,6 +1,7 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.spi.Secrets;
+import dev.incumbent.spring.internal.CampaignParticipant;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
@@ -30,16 +31,8 @@ import org.springframework.context.support.AbstractApplicationContext;
 public final class CampaignSwitch {
   private static final Logger LOG = System.getLogger(CampaignSwitch.class.getName());
 
-  /** One kind of work. It reads {@link #isOn} when it starts, and ignores calls until then. */
-  interface Participant {
-    void switchOn();
-
-    /** Completes when running work has ended. */
-    CompletableFuture<Void> switchOff();
-  }
-
   private final ApplicationContext context;
-  private final List<Participant> participants = new CopyOnWriteArrayList<>();
+  private final List<CampaignParticipant> participants = new CopyOnWriteArrayList<>();
   private volatile boolean on;
   private volatile boolean switchedOff;
   private volatile CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
@@ -49,7 +42,7 @@ public final class CampaignSwitch {
     this.context = context;
   }
 
-  <T extends Participant> T add(T participant) {
+  <T extends CampaignParticipant> T add(T participant) {
     participants.add(participant);
     return participant;
   }
@@ -92,7 +85,7 @@ public final class CampaignSwitch {
     CompletableFuture<Void> done = new CompletableFuture<>();
     drained = done;
     on = false;
-    var _ = allOf(participants, Participant::switchOff).thenAccept(done::complete);
+    var _ = allOf(participants, CampaignParticipant::switchOff).thenAccept(done::complete);
   }
 
   /** Starts the action for each part, and completes when all have completed. */
@@ -126,8 +119,8 @@ public final class CampaignSwitch {
     try {
       // Elections come last, because a leadership that ends at once would use up the kept calls.
       participants.stream()
-          .sorted(Comparator.comparing((Participant it) -> it instanceof LeaderElections))
-          .forEachOrdered(Participant::switchOn);
+          .sorted(Comparator.comparing((CampaignParticipant it) -> it instanceof LeaderElections))
+          .forEachOrdered(CampaignParticipant::switchOn);
     } catch (RuntimeException e) {
       switchedOff = before;
       drain();

@@ -4,6 +4,14 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.jobs.JobMetrics;
 import dev.incumbent.jobs.Jobs;
+import dev.incumbent.spring.internal.datasource.ApplicationDatabase;
+import dev.incumbent.spring.internal.datasource.DatabaseSetup;
+import dev.incumbent.spring.internal.jobs.ClusterJobProperties;
+import dev.incumbent.spring.internal.jobs.ClusterJobProxies;
+import dev.incumbent.spring.internal.jobs.ClusterJobRegistrar;
+import dev.incumbent.spring.internal.jobs.ClusterJobsEndpoint;
+import dev.incumbent.spring.internal.jobs.HiddenJobs;
+import dev.incumbent.spring.internal.jobs.TestJobSchema;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import java.util.Optional;
@@ -109,7 +117,8 @@ public class ClusterJobAutoConfiguration {
       ConfigurableApplicationContext context,
       ApplicationDatabase database,
       CampaignSwitch campaign) {
-    return campaign.add(new ClusterJobRegistrar(context, database, campaign));
+    return campaign.add(
+        new ClusterJobRegistrar(context, database, campaign, campaign::wasSwitchedOff));
   }
 
   @Configuration(proxyBeanMethods = false)

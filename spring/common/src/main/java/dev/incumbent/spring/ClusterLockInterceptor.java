@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.spring.LeaderOnlyInterceptor.GuardedCall;
+import dev.incumbent.spring.internal.BeanMethods;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
@@ -64,7 +65,7 @@ final class ClusterLockInterceptor implements MethodInterceptor {
         throw e;
       }
       Thread.currentThread().interrupt();
-      String name = LeaderOnlyMethod.name(target);
+      String name = BeanMethods.name(target);
       throw Failure.of(
               FailureCode.UNAVAILABLE,
               name + " did not run, because the wait for its lock was interrupted.")

@@ -5,7 +5,10 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.locks.LockBody;
 import dev.incumbent.locks.Locks;
 import dev.incumbent.locks.NamedLock;
+import dev.incumbent.spring.internal.BeanMethods;
+import dev.incumbent.spring.internal.FenceBeans;
 import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.spring.internal.locks.KeyOperands;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
@@ -66,9 +69,9 @@ final class ClusterLockMethod {
   private final Supplier<BoundLock> lock = SingletonSupplier.of(() -> check(this::createLock));
 
   ClusterLockMethod(Method method, ClusterLock declared, ConfigurableListableBeanFactory beans) {
-    LeaderOnlyMethod.requireNotSuspending(method, "@ClusterLock");
-    LeaderOnlyMethod.requireEffective(method, ClusterLock.class);
-    LeaderOnlyMethod.requireDoneOnReturn(method, "@ClusterLock", beans);
+    BeanMethods.requireNotSuspending(method, "@ClusterLock");
+    BeanMethods.requireEffective(method, ClusterLock.class);
+    BeanMethods.requireDoneOnReturn(method, "@ClusterLock", beans);
     this.method = method;
     this.beans = beans;
     name = resolve(declared.name());
@@ -148,7 +151,7 @@ final class ClusterLockMethod {
             .equals(List.of(other.key.isPresent(), other.fences, other.lease, other.wide))) {
       throw invalid(
           "%s also locks '%s', but differs in its fences, lease or width, or in having a key. Declare both alike, or use another name."
-              .formatted(LeaderOnlyMethod.name(other.method), name));
+              .formatted(BeanMethods.name(other.method), name));
     }
   }
 
@@ -227,7 +230,7 @@ final class ClusterLockMethod {
   }
 
   private String describe(String problem) {
-    return "@ClusterLock on " + LeaderOnlyMethod.name(method) + ": " + problem;
+    return "@ClusterLock on " + BeanMethods.name(method) + ": " + problem;
   }
 
   /** In a native image, the key needs the names and the properties of the parameters. */

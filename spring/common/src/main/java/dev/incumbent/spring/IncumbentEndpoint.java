@@ -1,6 +1,7 @@
 package dev.incumbent.spring;
 
 import dev.incumbent.spi.Secrets;
+import dev.incumbent.spring.internal.locks.LockCounts;
 import java.util.HashMap;
 import java.util.Map;
 import org.springframework.boot.actuate.endpoint.Access;

@@ -5,6 +5,10 @@ import dev.incumbent.LeadOptions;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.shards.ShardMetrics;
 import dev.incumbent.shards.Shards;
+import dev.incumbent.spring.internal.CampaignParticipant;
+import dev.incumbent.spring.internal.IncumbentProperties;
+import dev.incumbent.spring.internal.shards.PerShardPostProcessor;
+import dev.incumbent.spring.internal.shards.ShardListeners;
 import dev.incumbent.threads.internal.Daemon;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.lang.System.Logger.Level;
@@ -209,8 +213,7 @@ public class IncumbentShardsAutoConfiguration {
   }
 
   /** In the last phase: joins once the web server listens, and drains before it stops. */
-  static final class GroupLifecycle
-      implements SmartLifecycle, DisposableBean, CampaignSwitch.Participant {
+  static final class GroupLifecycle implements SmartLifecycle, DisposableBean, CampaignParticipant {
     private final List<Shards> groups;
 
     /** Those with {@code join-when-ready}. They move to {@link #groups} once, and stay there. */

@@ -1,5 +1,8 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.spring.internal.AdvisingPostProcessor;
+import dev.incumbent.spring.internal.BeanMethods;
+import dev.incumbent.spring.internal.leader.LeaderOnlyMethod;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +66,7 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
   }
 
   @Override
-  Object advise(Object bean, String beanName) {
+  protected Object advise(Object bean, String beanName) {
     Object proxy = super.advise(bean, beanName);
     if (proxy instanceof Advised advised && advised.removeAdvisor(placeholder)) {
       insertAdvisors(advised, beanName);
@@ -78,7 +81,7 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
   }
 
   @Override
-  void register(Class<?> type, String beanName) {
+  protected void register(Class<?> type, String beanName) {
     LeaderElections elections = beans.getBean(LeaderElections.class);
     List<LeaderOnlyMethod> methods = new ArrayList<>();
     for (Method method : MethodIntrospector.selectMethods(type, LeaderOnlyPostProcessor::isOurs)) {
@@ -87,10 +90,10 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
       if (isKotlinJob(method.getReturnType())
           && (interceptor.find(method).isPresent()
               || AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class))) {
-        throw new IllegalStateException(KOTLIN_JOB.formatted(LeaderOnlyMethod.name(method)));
+        throw new IllegalStateException(KOTLIN_JOB.formatted(BeanMethods.name(method)));
       }
       if (AnnotatedElementUtils.hasAnnotation(method, Unfenced.class)) {
-        LeaderOnlyMethod.requireEffective(method, Unfenced.class);
+        BeanMethods.requireEffective(method, Unfenced.class);
         elections.registerUnfenced();
       }
       if (AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class)) {
@@ -154,7 +157,7 @@ final class LeaderOnlyPostProcessor extends AdvisingPostProcessor {
       Method method = AopUtils.getMostSpecificMethod(called, type);
       return AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class)
           && !AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
-          && !LeaderOnlyMethod.isAsync(method);
+          && !BeanMethods.isAsync(method);
     }
   }
 

@@ -1,0 +1,95 @@
+package dev.incumbent.spring.internal.components;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.spring.internal.Libraries;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Starts and stops a bound component. Subclasses also bind a framework's threads to the leadership,
+ * and count their tasks, because neither framework's {@code stop} reliably waits for them.
+ *
+ * <p>Threads: one thread starts and stops; the component's threads use the other methods.
+ */
+public class ComponentControl {
+  public static final boolean HAS_KAFKA =
+      Libraries.isPresent("org.springframework.kafka.listener.MessageListenerContainer");
+  private static final boolean HAS_INTEGRATION =
+      Libraries.isPresent("org.springframework.integration.endpoint.AbstractPollingEndpoint");
+  private static final long WAIT_MILLIS = 100;
+
+  final Lifecycle component;
+  private volatile Optional<Leadership> leadership = Optional.empty();
+  private int tasks;
+
+  ComponentControl(Lifecycle component) {
+    this.component = component;
+  }
+
+  public static ComponentControl of(String name, Lifecycle component) {
+    return (HAS_KAFKA
+            ? KafkaContainerControl.find(name, component)
+            : Optional.<ComponentControl>empty())
+        .or(() -> HAS_INTEGRATION ? PollerControl.find(name, component) : Optional.empty())
+        .or(() -> ListenerContainerControl.find(component))
+        .orElseGet(() -> new ComponentControl(component));
+  }
+
+  final void start(Leadership granted) {
+    leadership = Optional.of(granted);
+    doStart();
+  }
+
+  void doStart() {
+    component.start();
+  }
+
+  /** Throws if it is running, but cannot continue under this leadership. */
+  boolean isWorking() {
+    return component.isRunning();
+  }
+
+  /** Returns when the component and its tasks have ended. */
+  final void stop() throws InterruptedException {
+    doStop();
+    leadership = Optional.empty();
+  }
+
+  void doStop() throws InterruptedException {
+    if (!component.isRunning()) {
+      return;
+    }
+    if (component instanceof SmartLifecycle smart) {
+      CountDownLatch stopped = new CountDownLatch(1);
+      smart.stop(stopped::countDown);
+      stopped.await();
+    } else {
+      component.stop();
+    }
+  }
+
+  /** Present from the start until the component has stopped. */
+  final Optional<Leadership> findLeadership() {
+    return leadership;
+  }
+
+  final synchronized void taskStarted() {
+    tasks++;
+  }
+
+  final synchronized void taskEnded() {
+    tasks--;
+    notifyAll();
+  }
+
+  /** Waits a moment if a task is running, and returns whether none is. */
+  @SuppressWarnings("WaitNotInLoop") // The callers loop, and have further conditions.
+  final synchronized boolean awaitIdle() throws InterruptedException {
+    if (tasks > 0) {
+      wait(WAIT_MILLIS);
+    }
+    return tasks == 0;
+  }
+}

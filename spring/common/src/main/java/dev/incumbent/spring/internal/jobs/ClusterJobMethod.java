@@ -1,0 +1,241 @@
+package dev.incumbent.spring.internal.jobs;
+
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.JobRun;
+import dev.incumbent.jobs.Jobs;
+import dev.incumbent.spring.ClusterJob;
+import dev.incumbent.spring.ClusterLock;
+import dev.incumbent.spring.LeaderOnly;
+import dev.incumbent.spring.Unfenced;
+import dev.incumbent.spring.internal.BeanMethods;
+import dev.incumbent.spring.internal.FenceBeans;
+import dev.incumbent.spring.internal.IncumbentProperties;
+import dev.incumbent.spring.internal.Libraries;
+import dev.incumbent.spring.internal.Misuses;
+import dev.incumbent.spring.internal.datasource.ApplicationDatabase;
+import io.micrometer.observation.ObservationRegistry;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** One {@link ClusterJob} method. The constructor rejects what would not run as declared. */
+public final class ClusterJobMethod {
+  private static final List<Class<? extends Annotation>> CONFLICTING =
+      List.of(Async.class, Scheduled.class, LeaderOnly.class);
+
+  /** ShedLock's annotation. Its advice skips the method, which would count as a success. */
+  private static final String SCHEDULER_LOCK = "SchedulerLock";
+
+  private static final ThreadLocal<@Nullable String> CURRENT_JOB = new ThreadLocal<>();
+
+  private final String label;
+  private final EmbeddedValueResolver placeholders;
+  private final JobDefinition definition;
+  private final Object bean;
+  private final Method invocable;
+  private final Optional<ClusterJobTransaction> transaction;
+  private final ClusterJobObservation observation;
+  private final Misuses misuses;
+
+  ClusterJobMethod(
+      ConfigurableListableBeanFactory beans,
+      String beanName,
+      Class<?> type,
+      Method method,
+      ClusterJob annotation) {
+    label = ClassUtils.getUserClass(type).getSimpleName() + "." + method.getName() + "()";
+    placeholders = new EmbeddedValueResolver(beans);
+    misuses = beans.getBean(Misuses.class);
+    BeanMethods.requireNotSuspending(method, "@ClusterJob");
+    BeanMethods.requireEffective(method, ClusterJob.class);
+    try {
+      requireRunnable(type, method);
+      if (!beans.isSingleton(beanName)) {
+        throw new IllegalArgumentException("Its bean is not a singleton. Move it to one that is.");
+      }
+      List<Fence> fences = FenceBeans.resolve(FenceBeans.names(annotation.fences(), beans), beans);
+      definition = define(annotation).alsoFencedBy(fences.toArray(Fence[]::new));
+      bean = beans.getBean(beanName);
+      invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+      ReflectionUtils.makeAccessible(invocable);
+      observation =
+          new ClusterJobObservation(
+              beans
+                  .getBeanProvider(ObservationRegistry.class)
+                  .getIfUnique(() -> ObservationRegistry.NOOP),
+              bean,
+              method);
+      // A test's replacement for the bean has the annotations, but no transaction.
+      boolean isReplaced =
+          !AopUtils.isAopProxy(bean)
+              && (BeanMethods.isMock(bean)
+                  || beans.getBean(IncumbentProperties.class).isUnfencedTest());
+      transaction =
+          !isReplaced && Libraries.HAS_SPRING_JDBC
+              ? ClusterJobTransaction.install(
+                  bean, type, method, ApplicationDatabase.findProxiedScope(beans, beanName))
+              : Optional.empty();
+    } catch (IllegalArgumentException | DateTimeException e) {
+      // Without the cause, because a failed start shows only the innermost message.
+      throw new IllegalStateException("@ClusterJob on " + label + ": " + e.getMessage());
+    }
+    boolean isLocked = AnnotatedElementUtils.hasAnnotation(method, ClusterLock.class);
+    if (!isLocked && bean instanceof Advised proxy && !proxy.isFrozen()) {
+      proxy.addAdvisor(0, advisor(method, this::warnOfDirectCall));
+    }
+  }
+
+  private @Nullable Object warnOfDirectCall(MethodInvocation call) throws Throwable {
+    if (!definition.name().equals(CURRENT_JOB.get())) {
+      misuses.warnOnce(
+          ClusterJob.class,
+          "%s was called directly, which is not a run of its job and can overlap one. Outside tests, call Jobs.runNow(\"%s\") instead."
+              .formatted(label, definition.name()));
+    }
+    return call.proceed();
+  }
+
+  static Advisor advisor(Method method, MethodInterceptor advice) {
+    MethodInterceptor exceptOverloads =
+        call ->
+            Arrays.equals(call.getMethod().getParameterTypes(), method.getParameterTypes())
+                ? advice.invoke(call)
+                : call.proceed();
+    NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(exceptOverloads);
+    advisor.setMappedName(method.getName());
+    return advisor;
+  }
+
+  private static void requireRunnable(Class<?> type, Method method) {
+    List<Class<?>> parameters = List.of(method.getParameterTypes());
+    if (method.getReturnType() != void.class
+        || !(parameters.isEmpty() || parameters.equals(List.of(JobRun.class)))) {
+      throw new IllegalArgumentException(
+          "The method must return void, and take a JobRun or no parameter.");
+    }
+    for (Class<? extends Annotation> other : CONFLICTING) {
+      if (AnnotatedElementUtils.hasAnnotation(method, other)
+          || AnnotatedElementUtils.hasAnnotation(type, other)) {
+        throw conflict(other.getSimpleName());
+      }
+    }
+    if (MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY).stream()
+        .anyMatch(it -> it.getType().getSimpleName().equals(SCHEDULER_LOCK))) {
+      throw conflict(SCHEDULER_LOCK);
+    }
+  }
+
+  private static IllegalArgumentException conflict(String annotation) {
+    return new IllegalArgumentException(
+        "A job has its own schedule, thread and election. Remove @" + annotation + ".");
+  }
+
+  /** The job whose attempt this thread is running. */
+  public static Optional<String> findCurrentJob() {
+    return Optional.ofNullable(CURRENT_JOB.get());
+  }
+
+  private JobDefinition define(ClusterJob annotation) {
+    String name = resolve(annotation.name());
+    String cron = resolve(annotation.cron());
+    String zone = resolve(annotation.zone());
+    JobDefinition job =
+        cron.equals(Scheduled.CRON_DISABLED)
+            ? JobDefinition.onRequest(name)
+            : zone.isEmpty()
+                ? JobDefinition.of(name, cron)
+                : JobDefinition.of(name, cron, ZoneId.of(zone));
+    job = job.catchUp(annotation.catchUp()).onUnknownOutcome(annotation.onUnknownOutcome());
+    job = annotation.adjustForDst() ? job : job.withoutDstAdjustment();
+    job = duration(annotation.skipAfter()).map(job::skipAfter).orElse(job);
+    job = duration(annotation.backoff()).map(job::backoff).orElse(job);
+    job = duration(annotation.timeout()).map(job::timeout).orElse(job);
+    job = annotation.maxAttempts() == 0 ? job : job.maxAttempts(annotation.maxAttempts());
+    return annotation.fastFailover() ? job : job.withoutFastFailover();
+  }
+
+  private String resolve(String text) {
+    return Objects.requireNonNullElse(placeholders.resolveStringValue(text), "").strip();
+  }
+
+  private Optional<Duration> duration(String text) {
+    return Optional.of(resolve(text))
+        .filter(it -> !it.isEmpty())
+        .map(DurationStyle::detectAndParse);
+  }
+
+  /** Fails the start, instead of every run, if the job has another transaction manager. */
+  void requireTransactionOn(DataSource source) {
+    Optional<String> problem = transaction.flatMap(it -> it.findProblem(source));
+    if (problem.isPresent()) {
+      throw new IllegalStateException("@ClusterJob on " + label + ": " + problem.get());
+    }
+  }
+
+  /**
+   * @param source where the job's transaction must be
+   * @param awaitsLease by a property, or because a job could call an {@link Unfenced} method
+   */
+  void schedule(Jobs jobs, DataSource source, boolean awaitsLease) {
+    if (transaction.isPresent()) {
+      jobs.scheduleWithOwnTransaction(
+          awaitsLease ? definition.withoutFastFailover() : definition,
+          observation.around(transaction.get().around(source, this::invoke)));
+    } else {
+      jobs.schedule(definition, observation.around(this::invoke));
+    }
+  }
+
+  String name() {
+    return definition.name();
+  }
+
+  void unschedule(Jobs jobs) {
+    var _ = jobs.unschedule(definition.name());
+  }
+
+  private void invoke(JobRun run) throws Exception {
+    CURRENT_JOB.set(run.job());
+    try {
+      invocable.invoke(
+          bean, invocable.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
+    } catch (InvocationTargetException e) {
+      Throwable thrown = e.getTargetException();
+      Throwable cause = thrown instanceof UndeclaredThrowableException ? thrown.getCause() : null;
+      ReflectionUtils.rethrowException(cause == null ? thrown : cause);
+    } finally {
+      CURRENT_JOB.remove();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return label;
+  }
+}

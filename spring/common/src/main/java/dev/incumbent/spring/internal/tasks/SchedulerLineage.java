@@ -1,0 +1,153 @@
+package dev.incumbent.spring.internal.tasks;
+
+import dev.incumbent.election.internal.Lineage;
+import dev.incumbent.election.internal.Submission;
+import dev.incumbent.spring.LeaderOnly;
+import dev.incumbent.spring.internal.Misuses;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.support.AbstractAutowireCapableBeanFactory;
+import org.springframework.core.NativeDetector;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Gives a scheduler's tasks their {@link Lineage}, through a proxy of its JDK timer. A {@link
+ * TaskDecorator} cannot tell that a trigger repeats, is called too late by the scheduler for
+ * virtual threads, and keeps the pooled one from removing cancelled tasks.
+ */
+final class SchedulerLineage {
+  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+  private static final MethodInterceptor CARRY = SchedulerLineage::carry;
+
+  private SchedulerLineage() {}
+
+  static void install(TaskScheduler scheduler, BeanFactory beans) {
+    if (scheduler instanceof ThreadPoolTaskScheduler pooled && NativeDetector.inNativeImage()) {
+      // It cannot create the proxy of a class.
+      var field = ExecutorLineage.decoratorField(ThreadPoolTaskScheduler.class);
+      var own = (TaskDecorator) ReflectionUtils.getField(field, pooled);
+      pooled.setTaskDecorator(task -> Lineage.carry(own == null ? task : own.decorate(task)));
+    } else if (scheduler instanceof ThreadPoolTaskScheduler
+        || scheduler instanceof SimpleAsyncTaskScheduler
+        || scheduler instanceof ConcurrentTaskScheduler) {
+      adviseTimers(scheduler, CARRY, beans);
+    }
+  }
+
+  static void adviseTimers(TaskScheduler scheduler, MethodInterceptor advice, BeanFactory beans) {
+    boolean isSimple = scheduler instanceof SimpleAsyncTaskScheduler;
+    DirectFieldAccessor fields = new DirectFieldAccessor(scheduler);
+    try {
+      for (String name :
+          isSimple
+              ? List.of("triggerExecutor", "fixedDelayExecutor")
+              : List.of("scheduledExecutor")) {
+        Object timer = fields.getPropertyValue(name);
+        if (timer != null && !(timer instanceof Advised it && it.indexOf(advice) >= 0)) {
+          ProxyFactory proxy = new ProxyFactory(timer);
+          // The pooled scheduler casts it.
+          proxy.setProxyTargetClass(
+              scheduler instanceof ThreadPoolTaskScheduler
+                  && timer instanceof ScheduledThreadPoolExecutor);
+          proxy.addAdvice(advice);
+          Object advised = proxy.getProxy();
+          fields.setPropertyValue(name, advised);
+          if (scheduler instanceof ConcurrentTaskScheduler it
+              && timer.equals(it.getConcurrentExecutor())) {
+            it.setConcurrentExecutor((ScheduledExecutorService) advised);
+          }
+        }
+      }
+    } catch (RuntimeException | LinkageError e) {
+      LOG.log(Level.DEBUG, "Cannot wrap the scheduler's timers", e);
+      String cause =
+          "The tasks that a leader schedules on a %s are not fenced on this Spring or JDK version. Wrap them with CurrentLeadership.wrap.";
+      beans
+          .getBean(Misuses.class)
+          .report("scheduler", cause.formatted(scheduler.getClass().getName()));
+    }
+  }
+
+  private static @Nullable Object carry(MethodInvocation call) throws Throwable {
+    String method = call.getMethod().getName();
+    Lineage lineage = Lineage.capture();
+    if (lineage.isEmpty() || !method.matches("execute|submit|schedule.*")) {
+      return call.proceed();
+    }
+    @Nullable Object[] arguments = call.getArguments();
+    // A trigger's task is its own future, and schedules itself again after each execution.
+    if (method.matches("schedule.+") || arguments[0] instanceof ScheduledFuture) {
+      if (arguments[0] instanceof PoolTask once) {
+        // Spring 7 decorates a fixed-delay task when it is scheduled.
+        arguments[0] = once.unwrap();
+      }
+      if (!isCreatingBean()) {
+        wrap(call, () -> lineage.renewed().enter());
+      }
+      return call.proceed();
+    }
+    if (method.equals("schedule") && arguments[1] instanceof Long delay && delay > 0) {
+      wrap(call, lineage::enter);
+      return call.proceed();
+    }
+    Submission submission = AsyncLineage.takeSubmission().orElseGet(lineage::submit);
+    wrap(call, submission::enter);
+    try {
+      Object result = call.proceed();
+      if (result instanceof Future<?> future) {
+        submission.discardWhen(future::isCancelled);
+      }
+      return result;
+    } catch (Throwable rejected) {
+      submission.discard();
+      throw rejected;
+    }
+  }
+
+  /** The schedule of a lazy bean belongs to the application, not to the work that first uses it. */
+  private static boolean isCreatingBean() {
+    String factory = AbstractAutowireCapableBeanFactory.class.getName();
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(it -> it.getClassName().equals(factory)));
+  }
+
+  private static void wrap(MethodInvocation call, Supplier<Lineage.Scope> enter) {
+    Object task = Objects.requireNonNull(call.getArguments()[0]);
+    Runnable runnable =
+        () -> {
+          Lineage.Scope scope = enter.get();
+          try (scope) {
+            ((Runnable) task).run();
+          }
+        };
+    Callable<?> callable =
+        () -> {
+          Lineage.Scope scope = enter.get();
+          try (scope) {
+            return ((Callable<?>) task).call();
+          }
+        };
+    call.getArguments()[0] =
+        call.getMethod().getParameterTypes()[0] == Runnable.class ? runnable : callable;
+  }
+}
