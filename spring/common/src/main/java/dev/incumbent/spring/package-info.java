@@ -3,56 +3,41 @@
  * LeaderOnly} for other methods that one replica runs, {@link ClusterLock} for locks, {@link
  * PerShard} for work that replicas divide, and {@link LeaderLifecycle} for components.
  *
- * <h2>The parts of this package</h2>
+ * <h2>Where the code is</h2>
  *
- * <p>They share one package so that their helpers can stay package-private. Each entry starts with
- * the class to read first.
+ * <p>This package has what applications use, and the auto-configurations that create the beans. To
+ * read the code, start with {@link IncumbentAutoConfiguration}. The rest is in {@code internal},
+ * which has what all features share, and in one package per feature below it:
+ *
+ * <pre>
+ * package     decides
+ * leader      when this replica campaigns, hands over, and repeats a skipped call
+ * jobs        how a ClusterJob method is scheduled and run
+ * locks       which values make an unreliable lock key; what Actuator shows of locks
+ * shards      how a PerShard method and a ShardListener are called
+ * components  how a LeaderLifecycle's container or poller starts, stops and is fenced
+ * tasks       what an asynchronous task inherits from the work that started it
+ * datasource  which data source is fenced, and how its pool is sized and shared
+ * jpa         what happens to a transaction or session that the caller has open
+ * </pre>
+ *
+ * <p>A few internal classes are here, because they need package-private members of the public
+ * types:
  *
  * <ul>
- *   <li><b>Startup:</b> {@link IncumbentAutoConfiguration} creates the beans from {@link
- *       IncumbentProperties} and {@code CandidateProperties}. {@code DeferredCoordinator} connects
- *       at first use. {@code IgnoredAnnotations} warns of annotations that have no effect. Every
- *       finding about the application's setup goes through {@code internal.Misuses}.
- *   <li><b>The database:</b> {@code ApplicationDatabase} chooses the data source, and {@code
- *       FencedDataSourcePostProcessor} fences it, except in {@link Unfenced} methods. {@code
- *       DatabaseSetup}, {@code PoolBudget} and {@code DefaultPool} check and size its pool. {@code
- *       OwnIncumbentSetup} serves an application that connects by itself. {@code
- *       CallerTransaction}, {@code FinishedTransaction} and the package {@code internal.jpa} handle
- *       what a caller already has open. {@code FenceBeans} finds other fences.
- *   <li><b>Elections:</b> {@code LeaderElections} has one {@code ElectionCandidate} per election,
- *       which hosts the state machine {@code CandidateProtocol}. Its {@code ElectionCampaign} holds
- *       each {@code StoppableLeadership}. {@link CampaignSwitch} takes the replica out of service.
- *       Changes are reported by {@link LeadershipStarted}, {@link LeadershipEnded}, {@link
- *       CampaignSwitched} and {@code LeadershipLog}.
- *   <li><b>Leader-only methods:</b> {@code LeaderOnlyPostProcessor} finds each {@code
- *       LeaderOnlyMethod}. {@code LeaderOnlyInterceptor} runs a call, skips it, or throws {@link
- *       NotLeadingException}. {@code PendingAnswer}, {@code RenewalDetector} and {@code
- *       SkippedCalls} handle calls while the leader is unknown or changes, and {@code TickRecords}
- *       their {@code CronTicks}.
- *   <li><b>Tasks:</b> {@code AsyncLineage}, {@code ExecutorLineage} and {@code SchedulerLineage}
- *       let a task remember the work that started it. {@code LeadershipPropagation} optionally
- *       passes the leadership itself.
- *   <li><b>Jobs:</b> {@link ClusterJobAutoConfiguration} reads {@link ClusterJobProperties}. {@code
- *       ClusterJobRegistrar} schedules each {@code ClusterJobMethod}, which runs with {@code
- *       ClusterJobTransaction} and {@code ClusterJobObservation}. {@code ClusterJobLifecycle} holds
- *       jobs at startup and shutdown. {@code TestJobSchema} isolates test contexts.
- *   <li><b>Locks:</b> {@code ClusterLockInterceptor} runs each {@code ClusterLockMethod} under a
- *       lock from {@link ClusterLocks}. {@code LockCounts} counts the calls.
- *   <li><b>Shards:</b> {@link IncumbentShardsAutoConfiguration} reads {@link ShardGroupProperties}.
- *       {@code PerShardPostProcessor} finds each {@code PerShardMethod}, and {@code ShardListeners}
- *       each {@link ShardListener}.
- *   <li><b>Components:</b> {@code BoundComponent} starts and stops one through a {@code
- *       ComponentControl}: {@code KafkaContainerControl} with its {@code RejectedRecordHandler},
- *       {@code ListenerContainerControl} or {@code PollerControl}. {@code
- *       LeaderLifecycleAutoConfiguration} keeps the context from starting it.
- *   <li><b>Failing and hanging work:</b> {@code WorkWatch} reports it from each method's {@code
- *       MethodCalls}. {@code HandOverPolicy} decides when another replica should try failing work,
- *       and {@code SuspensionPolicy} when a blocked replica leaves its work to the others.
- *   <li><b>Actuator:</b> {@link ReplicaStatus}, {@code IncumbentEndpoint}, {@link
- *       ClusterJobsEndpoint}, {@link IncumbentInfoAutoConfiguration} and {@link
- *       IncumbentMetricsAutoConfiguration}. The health indicators are in the packages {@code boot3}
- *       and {@code boot4}.
+ *   <li>{@code LeaderElections} has one candidate per election. It starts them with the context,
+ *       binds their components, and orders the shutdown.
+ *   <li>{@code LeaderOnlyPostProcessor} finds the {@link LeaderOnly}, {@link ClusterLock} and
+ *       {@link Unfenced} methods, and orders their advice.
+ *   <li>{@code LeaderOnlyInterceptor} runs a call, skips it, or throws {@link NotLeadingException}.
+ *   <li>{@code ClusterLockInterceptor} runs each {@code ClusterLockMethod}, which validates the
+ *       annotation and evaluates its key. {@link ClusterLocks} configures the lock, and rejects a
+ *       call inside a transaction.
+ *   <li>{@code IncumbentEndpoint} is the Actuator endpoint of the {@link CampaignSwitch}.
  * </ul>
+ *
+ * <p>{@link ReplicaStatus} decides what the health and info endpoints show. The health indicators
+ * are in the packages {@code boot3} and {@code boot4}.
  */
 @NullMarked
 package dev.incumbent.spring;
