@@ -1,5 +1,7 @@
 package dev.incumbent.rules;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static dev.incumbent.rules.Classes.offenders;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,9 +53,17 @@ class ArrowRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"agent", "monitor", "gameday", "spring"})
+  @ValueSource(strings = {"agent", "monitor", "gameday"})
   void thePackagesOfAnAppHaveNoCycle(String name) {
     ArrowRules.packagesHaveNoCycle(Layout.PROJECT, name).check(Classes.PROJECT);
+  }
+
+  /** A feature and its parent may use each other, and an election starts its bound components. */
+  @Test
+  void theFeaturesOfTheStarterHaveNoOtherCycle() {
+    ArrowRules.packagesHaveNoCycle(Layout.PROJECT, "spring.internal")
+        .ignoreDependency(resideInAPackage("..leader"), simpleName("BoundComponent"))
+        .check(Classes.PROJECT);
   }
 
   @Test
