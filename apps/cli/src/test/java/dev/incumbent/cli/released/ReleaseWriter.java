@@ -28,7 +28,7 @@ import javax.sql.DataSource;
 
 /**
  * Writes what a version of Incumbent stores, for the tests of later versions: run it with the jar
- * of that version, as the README beside the stored files says.
+ * of that version.
  *
  * <pre>
  * cluster PORT FOLDER  three nodes on six loopback ports from PORT, with snapshots and logs
@@ -37,6 +37,48 @@ import javax.sql.DataSource;
  * </pre>
  *
  * <p>It ends as a crash does: what was held then is still held in what it leaves behind.
+ *
+ * <p>With that jar as {@code $JAR} (the jar of 0.1 cannot record the completed run of today's
+ * {@code Story}):
+ *
+ * <pre>
+ * javac -cp "$JAR" -d classes Story.java ReleaseWriter.java
+ * write() { java -cp "$JAR:classes" dev.incumbent.cli.released.ReleaseWriter "$@"; }
+ * write cluster 17621 "$PWD"              # cluster.jsonl, and node1 to node3 for cluster.tgz
+ * write database "jdbc:sqlite:$PWD/db" .  # database.jsonl becomes sqlite.jsonl, and so on
+ * sqlite3 db "VACUUM INTO 'sqlite.db'"
+ * write database "jdbc:h2:$PWD/h2;USER=sa" .
+ * java -cp "$JAR" org.h2.tools.Script -url "jdbc:h2:$PWD/h2" -user sa -script h2.sql
+ * write database 'jdbc:postgresql://127.0.0.1:17651/postgres?user=postgres' .
+ * pg_dump -h 127.0.0.1 -p 17651 -U postgres --inserts --no-owner postgres |
+ *   grep -v '^\\' &gt;postgresql.sql
+ * write store URI STORE.jsonl
+ * </pre>
+ *
+ * <p>{@code STORE.json} is what the store then returned:
+ *
+ * <pre>
+ * etcd://HOST:PORT/incumbent       the array kvs of etcdctl get --from-key '' -w json
+ * zookeeper://HOST:PORT/incumbent  the path of each node from there down, with its data in Base64
+ * consul://HOST:PORT/incumbent     GET /v1/kv/?recurse
+ * kubernetes://default             GET /apis/coordination.k8s.io/v1/namespaces/default/leases
+ * redis://HOST:PORT                each key with its string, the members of its sorted set, or its
+ *                                  hash with values in Base64
+ * mongodb://HOST:PORT/             incumbent_elections, in canonical Extended JSON
+ * s3://bucket                      each key with its object in Base64
+ * dynamodb://elections             the array Items of a Scan
+ * </pre>
+ *
+ * <p>The one-node cluster, its backup, {@code elections.db} and their JSON files come from the
+ * commands {@code server}, {@code run}, {@code put}, {@code pause}, {@code backup}, {@code show}
+ * and {@code get}. {@code node.jsonl} comes from a server on a copy of {@code node.tgz}, and lacks
+ * {@code index}, because that server had moved on. {@code restored.tgz} comes from these commands,
+ * and then {@code kill}:
+ *
+ * <pre>
+ * incumbent restore backup.bin --data restored
+ * incumbent server --listen 127.0.0.1:17631 --data restored --bootstrap --max-ttl 1s
+ * </pre>
  */
 final class ReleaseWriter {
   private static final int NODES = 3;

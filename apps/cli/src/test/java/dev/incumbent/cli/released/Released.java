@@ -25,18 +25,69 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The stored files of each released version. Each test opens copies of its own. */
+/**
+ * The stored files of each released version. Each test opens copies of its own. A version has the
+ * files of its predecessor, except as stated. {@link ReleaseWriter} says how they were made.
+ */
 public enum Released {
+  /**
+   * {@code node.tgz} is the data directory of a one-node cluster at 127.0.0.1:17610, and {@code
+   * backup.bin} its backup. {@code restored.tgz} is a one-node cluster restored from that backup,
+   * which its identity names. {@code cluster.tgz} has three nodes that crashed: each has a
+   * snapshot, a log behind it, and space for more entries.
+   *
+   * <p>{@code elections.db} has elections in SQLite. {@code sqlite.db}, {@code h2.sql} and {@code
+   * postgresql.sql} have elections and the table of fences: {@code post} is claimed by the holder
+   * of {@code billing}, {@code ledger} by an abandoned leadership, and {@code unclaimed} by none.
+   * The JSON files have what {@code get --json} and {@code show --json} printed then, one line for
+   * each answer.
+   */
   V0_1("35dde1e"),
+  /**
+   * {@code node.tgz}, {@code backup.bin} and {@code elections.db} add the election {@code daily},
+   * with a completed run. {@code billing} has one too, in {@code cluster.tgz} and in each database.
+   * {@code restored.tgz} has format version 2 of the file {@code node}.
+   *
+   * <p>etcd 3.4.23, ZooKeeper, Consul 1.7.3 and Kubernetes 1.34.3 have the same elections as the
+   * databases.
+   */
   V0_2("7e80856c"),
+  /**
+   * {@code elections.db} adds {@code report} and {@code broken} ({@code --at 02:00}), and {@code
+   * tick} ({@code --cron}). {@code reports.tgz} is a file fence of its election {@code files}.
+   * {@code jobs.db} has elections, fences and the job table in SQLite: the jobs {@code invoices}
+   * and {@code yearly} (paused), and the shard group {@code accounts}.
+   *
+   * <p>Redis, MongoDB, S3 (SeaweedFS) and DynamoDB (dynalite) are new.
+   */
   V0_3("d789940a"),
+  /**
+   * {@code restored.tgz} stores its offset, in format version 4 of the file {@code node}. The
+   * record format is that of 0.3, so of the stores only the SQL databases are recorded again.
+   * {@code postgres.sql} has the table {@code shipment}, protected for {@code ship}, and the job
+   * {@code leap}, adjusted for DST.
+   */
   V0_4("65062365"),
+  /** The trigger function in {@code postgres.sql} takes the advisory lock. */
   V0_5("2f0aa298"),
+  /**
+   * {@code postgres.sql} adds the table {@code payment}, protected for the lock group {@code
+   * orders}.
+   */
   V0_6("1c662c70"),
+  /**
+   * {@code postgres.sql} adds the table {@code refund}, protected for the wide group {@code
+   * refunds}. {@code refunds.txt} has the election of its key 42, which must not change, and its
+   * last token.
+   */
   V0_7("7c66c5f7"),
   V0_8("ad3bf07d"),
   V0_9("502dd70a"),
   V0_10("c8d1979e"),
+  /**
+   * {@code postgres.sql} adds a heartbeat record, and the quiescent record of {@code quiescent},
+   * whose holder died. {@code quiescent.txt} has its token.
+   */
   V0_11("1a46070f"),
   V0_12("44f634b7");
 

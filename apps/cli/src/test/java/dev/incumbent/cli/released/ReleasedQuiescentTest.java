@@ -18,7 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** S-2: the quiescent records and heartbeat records that crashed holders left. */
+/**
+ * S-2: the quiescent records and heartbeat records that crashed holders left.
+ *
+ * <p>The directory {@code quiescent} has PostgreSQL's dump and the answers of {@code show --json}
+ * from a build before 0.11.0. Three processes of {@code run --shared-renewals --ttl 10s} were idle
+ * and then killed.
+ */
 @Tag("postgresql")
 @Tag("ci")
 @Timeout(180)
