@@ -25,7 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A real API server accepts the built-in cluster's manifests and the manual's examples. */
+/**
+ * A real API server accepts the built-in cluster's manifests and the manual's examples.
+ *
+ * <p>The server validates strictly. No kubelet and no cluster DNS take part.
+ */
 @Tag("packages")
 final class ClusterManifestsTest {
   private static final Path FILE = Path.of("../../apps/cli/src/dist/kubernetes/incumbent.yaml");

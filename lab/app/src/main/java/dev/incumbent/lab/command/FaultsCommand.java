@@ -30,7 +30,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code faults}: real faults on real processes in network namespaces. */
+/**
+ * {@code faults}: real faults on real processes in network namespaces.
+ *
+ * <p>The seed does not determine how the processes react. The exit code is also 1 for a fault
+ * without evidence, and 2 if namespaces cannot be created. With {@code degraded-disk-raft-leader},
+ * {@code slow-disks-election} and {@code unreachable-raft-leader}, work must resume before the
+ * healing.
+ *
+ * <p>It needs the Debian packages {@code iproute2 iptables util-linux perl-base}. Some kinds also
+ * need {@code gcc libc6-dev}, {@code libnetfilter-queue-dev} or {@code libfaketime}, and the {@code
+ * ledger} election needs {@code postgresql}. Whatever lacks its tools is reported and skipped.
+ */
 @Command(
     name = "faults",
     description = {

@@ -13,7 +13,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Installs, upgrades, removes and purges the package with dpkg. */
+/**
+ * Installs, upgrades, removes and purges the package with dpkg.
+ *
+ * <p>The units are checked with {@code systemd-analyze verify}, and their commands run with their
+ * user and environment on a read-only root. The container file's instructions run as shell
+ * commands, except the JRE's installation. That was run by hand in a minimal Debian root, where a
+ * node under {@code strace} used only system calls that the filter allows.
+ */
 @Tag("packages")
 final class DebianPackageTest {
   private static final String INSTALL = "dpkg -i incumbent_*_all.deb";

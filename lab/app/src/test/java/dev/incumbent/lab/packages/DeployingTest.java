@@ -16,7 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Types the commands of {@code docs/operations/deploying.md} on three hosts. */
+/**
+ * Types the commands of {@code docs/operations/deploying.md} on three hosts.
+ *
+ * <p>The commands run as printed, but without real {@code ssh} and {@code sudo}. A capture must
+ * show no election name, key or value.
+ */
 @Tag("packages")
 @Timeout(600)
 final class DeployingTest {

@@ -30,6 +30,9 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>To see it fail, empty {@code FailoverWatch.add} and inject {@code BLACK_HOLE:5}, or reduce
  * {@code StoreDialect.needsNewConnection} to {@code isReadOnly} and inject {@code ROTATED_USER:10}.
+ *
+ * <p>The logs of all processes, including each database server, and every second's reports stay in
+ * {@code lab/database/target}.
  */
 @Tag("long")
 class DatabaseFaultsTest {

@@ -15,6 +15,9 @@ import java.util.Map;
  * transaction. After each fault, a cell must commit again. It then borrows all connections that the
  * elections do not keep, and writes on each. At the end, it closes Incumbent and borrows the whole
  * pool.
+ *
+ * <p>{@code -Dcells=REGEX} selects the stacks by name, such as {@code agroal_2.*tls}, and {@code
+ * -Dremedies=false} leaves out the required settings.
  */
 final class StackContract {
   private final Database database;
