@@ -52,6 +52,16 @@ import java.util.Optional;
  * {@code Coordinators.foreignHolder}.
  *
  * <p>Threads: thread-safe.
+ *
+ * <p>The adapter sends its own requests with the JDK's HTTP client. You can exclude {@code
+ * kubernetes-httpclient-vertx} unless your own code needs it. Beside Vert.x 5, where that client
+ * fails, your code gets a bundled copy of fabric8's JDK client. fabric8 8 needs {@code
+ * jackson-annotations} 2.22; check your BOM's version.
+ *
+ * <p>Nothing is guaranteed for a Lease that is edited by hand, except as an error advises, or taken
+ * by an elector that does not wait. A process that starts after another elector's Lease was deleted
+ * does not wait for that elector. A lease that started within a second before an etcd restore is
+ * not protected, unless a read failed in between.
  */
 public final class KubernetesProvider implements CoordinatorProvider {
   @Override
