@@ -43,6 +43,9 @@ import java.util.function.Predicate;
  *
  * <p>To run candidates as several users, give them a common group, a set-group-ID directory and the
  * umask 007. Set the directory's group before you create the fence, or new files will not get it.
+ *
+ * <p>A replaced file loses its ACLs and extended attributes. The fence does not cover a disk that
+ * acknowledges a sync before the data is durable. Only ext4 is tested, and power loss is not.
  */
 public final class FileFence implements ContentFence {
   private record AppenderKey(GrantId grant, Path log) {}

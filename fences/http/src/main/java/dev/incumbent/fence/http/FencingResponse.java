@@ -39,6 +39,9 @@ public record FencingResponse(int status, Map<String, String> headers, String bo
    * <p>The status is 400 for a missing or malformed header, 409 if the fence rejected the caller,
    * 503 if its store was unavailable, and 500 if the outcome is unknown. All but the last state
    * that the request had no effect, so do not send them after an earlier write of the same request.
+   *
+   * <p>Do not pass it the loss of the service's own lock. That ends the caller's leadership if the
+   * two tokens are equal, or the exception names none.
    */
   public static FencingResponse of(IncumbentException error) {
     int status =
