@@ -39,6 +39,10 @@ import java.util.Optional;
  *
  * <p>jetcd's {@code autoRetry} is off, so a transaction is repeated only after etcd has rejected
  * its auth token. etcd has no clock for keys, so the time of a claim is unknown.
+ *
+ * <p>The fence does not protect reads outside its transactions. A key with an etcd lease is deleted
+ * when that lease ends, regardless of the current leader. A failover keeps the fence, unless the
+ * members run with {@code --unsafe-no-fsync}.
  */
 public final class EtcdFence extends CompareAndSetFence {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
