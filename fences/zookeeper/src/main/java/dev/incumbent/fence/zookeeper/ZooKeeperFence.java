@@ -47,6 +47,10 @@ import org.apache.zookeeper.data.ACL;
  * <p>Not guaranteed: fencing of writes that bypass this class, or across a restore of ZooKeeper.
  *
  * <p>Thread-safe. Methods block, so do not call them from a watcher or a ZooKeeper callback.
+ *
+ * <p>The fence does not protect reads. ZooKeeper deletes an ephemeral znode when its session ends,
+ * regardless of the current leader. A failover keeps the fence, unless the servers run with {@code
+ * forceSync=no}.
  */
 public final class ZooKeeperFence extends CompareAndSetFence {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
