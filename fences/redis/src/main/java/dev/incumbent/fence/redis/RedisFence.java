@@ -36,6 +36,11 @@ import java.util.OptionalLong;
  *
  * <p>The fence stores the server's replication id with each claim, and rejects all writes once that
  * id has changed.
+ *
+ * <p>The scope is only a name, and neither limits nor guards particular keys. The fence does not
+ * detect that you have restored it into a running server, with {@code RESTORE} for example. It
+ * admits a former leader whose claim is first sent after a failover that lost its successor's. That
+ * needs overlapping leaderships, as with {@code ON_SUSPICION}.
  */
 public final class RedisFence implements ContentFence {
   private static final int MAX_CONTENT_BYTES = 16 << 20;
