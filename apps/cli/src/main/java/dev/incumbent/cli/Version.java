@@ -5,7 +5,12 @@ import java.net.JarURLConnection;
 import java.net.URL;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version and, if the build knew it, the commit. Scripts read the second word. */
+/**
+ * The version and, if the build knew it, the commit. Scripts read the second word.
+ *
+ * <p>The commit is known in a git checkout or a {@code git archive}. Its hash ends in {@code
+ * -dirty} if tracked files had uncommitted changes.
+ */
 public final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() {
