@@ -20,6 +20,14 @@ import org.springframework.stereotype.Component;
  *
  * <p>It is written for Spring Batch 6. With version 5, change the imports, and replace {@code
  * JobOperator.start} with {@code JobLauncher.run}.
+ *
+ * <p>Batch's tables and your own must be in the fenced {@code DataSource}. With Boot 4, use {@code
+ * spring-boot-starter-batch-jdbc}. The launcher must be synchronous, as by default, and only this
+ * job may start it: set {@code spring.batch.job.enabled=false}. Steps must run on the job's thread,
+ * or on one of Spring's executor beans. The method needs {@code maxAttempts} and no {@code
+ * Transactional}, and the readers must save their position.
+ *
+ * <p>An execution that Batch has marked {@code UNKNOWN} needs an operator.
  */
 @Component
 class BatchLauncher {
