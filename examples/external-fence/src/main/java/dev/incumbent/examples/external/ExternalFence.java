@@ -38,6 +38,15 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * restored, the next call claims again.
  *
  * <p>If calls are nested, both tokens are checked. The same name is reentrant.
+ *
+ * <p>With an outdated answer, a former holder can claim again, and the rightful holder's call
+ * fails. Their writes still do not interleave. That happens if the question reads a local flag,
+ * such as {@code hasLeadership()}. It also happens if a ShedLock holder pauses between its lock and
+ * its claim, because ShedLock cannot be asked.
+ *
+ * <p>Each name keeps a row and memory, so use Incumbent's locks for a name per order or customer.
+ * For code that asks {@code CurrentLeadership}, {@code requireValid()} always passes, and the stop
+ * signal is never set.
  */
 public final class ExternalFence {
   private static final SecureRandom RANDOM = new SecureRandom();
