@@ -50,6 +50,10 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>Threads: with {@link SideBySide}, checks run concurrently unless they need the backend
  * exclusively.
+ *
+ * <p>The checks wait for conditions instead of notifications, so a polling coordinator passes too.
+ * Test what is specific to your technology, such as failover, isolation levels and pools, beside
+ * them.
  */
 @ResourceLock(providers = BackendUse.class)
 public abstract class CoordinatorKit extends RevocationChecks {
