@@ -60,14 +60,14 @@ final class DeterminismRules {
   /** The decisions of the job scheduler, which the simulation runs. */
   static final List<String> JOB_DECISIONS =
       Stream.of(
-              "JobCursor",
-              "JobDispatcher",
-              "JobLoad",
+              "internal.schedule.JobCursor",
+              "internal.polling.JobDispatcher",
+              "internal.polling.JobLoad",
               "JobPlan",
-              "JobRow",
-              "JobTimeline",
-              "ScheduleChanges",
-              "ScheduleConflict",
+              "internal.schedule.JobRow",
+              "internal.schedule.JobTimeline",
+              "internal.schedule.ScheduleChanges",
+              "internal.schedule.ScheduleConflict",
               "ScheduleWriteBack",
               "SecondaryDelay")
           .map(name -> "dev.incumbent.jobs." + name)

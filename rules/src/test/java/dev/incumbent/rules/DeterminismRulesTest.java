@@ -51,7 +51,9 @@ class DeterminismRulesTest {
 
   @Test
   void detectsTheThreadAroundTheJobSchedulersDecisions() {
-    ArchRule rule = DeterminismRules.areDeterministic(List.of("dev.incumbent.jobs.JobScheduler"));
+    ArchRule rule =
+        DeterminismRules.areDeterministic(
+            List.of("dev.incumbent.jobs.internal.polling.JobScheduler"));
 
     assertThat(offenders(rule, Classes.PROJECT)).contains("JobScheduler");
   }

@@ -3,6 +3,7 @@ package dev.incumbent.jobs;
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.fence.jdbc.LeaderConnections;
+import dev.incumbent.jobs.internal.JobSettings;
 import dev.incumbent.threads.internal.Daemon;
 import dev.incumbent.threads.internal.ThreadStarts;
 import java.time.Duration;
@@ -18,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * connections are closed, so that it keeps no locks.
  */
 final class JobAttempt {
-  /** How long a cancelled attempt has to return before it is left behind. */
-  static final Duration CANCEL_GRACE = Duration.ofSeconds(5);
 
   /** A database that does not answer must not delay the result. Closing continues afterwards. */
   private static final Duration ABORT_WAIT = Duration.ofSeconds(1);
@@ -105,7 +104,7 @@ final class JobAttempt {
     if (how == Ending.TIMED_OUT || how == Ending.STOPPED) {
       giveUp(connections);
     } else {
-      thread.join(CANCEL_GRACE.toMillis());
+      thread.join(JobSettings.CANCEL_GRACE.toMillis());
     }
     return how;
   }
@@ -116,7 +115,7 @@ final class JobAttempt {
     thread.interrupt();
     Thread _ = inBackground(connections::cancelStatements);
     try {
-      thread.join(CANCEL_GRACE.toMillis());
+      thread.join(JobSettings.CANCEL_GRACE.toMillis());
     } finally {
       inBackground(connections::abort).join(ABORT_WAIT.toMillis());
     }

@@ -2,7 +2,11 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
-import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.jobs.internal.schedule.JobCursor;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.JobTimeline;
+import dev.incumbent.jobs.internal.table.JobTable;
+import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -1,7 +1,12 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.election.internal.CoordinatorWiring;
-import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.jobs.internal.JobSettings;
+import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
+import dev.incumbent.jobs.internal.table.JobTable;
+import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import dev.incumbent.periodic.JobSchedule;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -13,10 +18,16 @@ import java.time.ZoneId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Stores one replica's definition of a job in the job's row, and reports what it finds there. */
-final class JobDeployment {
+/**
+ * Stores one replica's definition of a job in the job's row, and reports what it finds there.
+ *
+ * @hidden
+ */
+@ApiStatus.Internal
+public final class JobDeployment {
   private static final Logger LOG = System.getLogger(Jobs.class.getName());
   private static final int MAX_TRIES = 10;
 
@@ -42,8 +53,8 @@ final class JobDeployment {
    *
    * @param isDrained if true, the replica runs nothing, so it neither needs nor takes the job
    */
-  void start(boolean isDrained) throws SQLException {
-    Reading reading = settings.store().autoCommit((table, it) -> store(table, it, isDrained));
+  public void start(boolean isDrained) throws SQLException {
+    Reading reading = settings.access().autoCommit((table, it) -> store(table, it, isDrained));
     JobRow row = reading.row(name).orElseThrow();
     Optional<CronSchedule> schedule = plan.schedule(row);
     JobInfo info = JobPlan.info(schedule, row, reading.now());
@@ -107,7 +118,7 @@ final class JobDeployment {
     row.ifPresent(this::logStoredZone);
     Optional<JobRow> rewound = row.flatMap(it -> JobPlan.rewound(it, reading.now()));
     if (row.isEmpty()) {
-      Reading _ = settings.store().autoCommit((table, it) -> store(table, it, false));
+      Reading _ = settings.access().autoCommit((table, it) -> store(table, it, false));
     } else if (rewound.isPresent()) {
       var _ = update(rewound.get());
     } else if (settings.cronEnabled()) {
@@ -128,7 +139,7 @@ final class JobDeployment {
   }
 
   private boolean update(JobRow row) throws SQLException {
-    return settings.store().autoCommit((table, connection) -> table.updateJob(connection, row));
+    return settings.access().autoCommit((table, connection) -> table.updateJob(connection, row));
   }
 
   /** Returns the job's row as it then is. Tries again if it was written at the same time. */

@@ -11,6 +11,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fencing.internal.SecondConnections;
+import dev.incumbent.jobs.internal.table.JobTableAccess;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -28,7 +29,7 @@ public final class JobRun {
   private final RunRecord record;
   private final WatchedLeadership leadership;
   private final boolean hasOwnKey;
-  private final JobStore store;
+  private final JobTableAccess access;
   private final BooleanSupplier shuttingDown;
   private final long startNanos = System.nanoTime();
   private volatile boolean cancelled;
@@ -41,12 +42,12 @@ public final class JobRun {
       RunRecord record,
       boolean hasOwnKey,
       Leadership leadership,
-      JobStore store,
+      JobTableAccess access,
       BooleanSupplier shuttingDown) {
     this.record = record;
     this.hasOwnKey = hasOwnKey;
     this.leadership = new WatchedLeadership(leadership);
-    this.store = store;
+    this.access = access;
     this.shuttingDown = shuttingDown;
   }
 
@@ -159,7 +160,7 @@ public final class JobRun {
             // The transaction began under the job's lock, and checks both.
             LeadershipFrame.set(caller);
           }
-          return store.table(connection).complete(connection, record, succeeded);
+          return access.table(connection).complete(connection, record, succeeded);
         };
     try {
       return CurrentLeadership.call(leadership, () -> FencedDataSource.withFence(write));

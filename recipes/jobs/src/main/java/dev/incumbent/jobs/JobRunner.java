@@ -9,7 +9,11 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.internal.EarlyEnds;
 import dev.incumbent.jobs.JobAttempt.Ending;
-import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.jobs.internal.JobSettings;
+import dev.incumbent.jobs.internal.runner.JobResultWriter;
+import dev.incumbent.jobs.internal.runner.JobStepWriter;
+import dev.incumbent.jobs.internal.runner.RemoteWorker;
+import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +32,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: {@link #lead} and {@link #outlastStandbys} on the leader's thread, for one leadership
  * at a time; the rest on any thread.
+ *
+ * @hidden
  */
-final class JobRunner {
+@ApiStatus.Internal
+public final class JobRunner {
   /** This replica stops campaigning for a job that has left so many threads behind. */
-  static final int MAX_HUNG_THREADS = 3;
+  public static final int MAX_HUNG_THREADS = 3;
 
   /** Enough for a takeover and for conflicts with operators. The next poll continues. */
   private static final int MAX_STEPS = 5;
@@ -124,93 +132,93 @@ final class JobRunner {
     return transactional && job.fastFailover() ? config.fastFailover() : config;
   }
 
-  CampaignConfig campaign() {
+  public CampaignConfig campaign() {
     return campaign;
   }
 
-  CampaignConfig campaignIfVacant() {
+  public CampaignConfig campaignIfVacant() {
     return campaignIfVacant;
   }
 
-  JobPlan plan() {
+  public JobPlan plan() {
     return plan;
   }
 
-  JobDeployment deployment() {
+  public JobDeployment deployment() {
     return deployment;
   }
 
-  JobReporter reporter() {
+  public JobReporter reporter() {
     return reporter;
   }
 
-  String name() {
+  public String name() {
     return plan.job().name();
   }
 
   /** Zero if the job needs the client's ordinary TTL. */
-  Duration longerTtl() {
+  public Duration longerTtl() {
     return longerTtl(Instant.now());
   }
 
-  Duration longerTtl(Instant now) {
+  public Duration longerTtl(Instant now) {
     Duration takeover = TTL.multipliedBy(worker.leasesToTakeOver());
     return plan.needsShorterLease(now, takeover) ? Duration.ZERO : TTL;
   }
 
-  boolean hasTooManyHungThreads() {
+  public boolean hasTooManyHungThreads() {
     return hungThreads() >= MAX_HUNG_THREADS;
   }
 
-  int hungThreads() {
+  public int hungThreads() {
     hung.removeIf(it -> !it.isAlive());
     return hung.size();
   }
 
   /** Starts no further attempt, and lets a running one finish. Waits for {@link #checkRow}. */
-  synchronized void retire() {
+  public synchronized void retire() {
     retired = true;
   }
 
-  boolean isRetired() {
+  public boolean isRetired() {
     return retired;
   }
 
   /** Never after {@link #retire}, so that a job that is then removed stays removed. */
-  synchronized void checkRow(Reading reading) throws SQLException {
+  public synchronized void checkRow(Reading reading) throws SQLException {
     if (!retired) {
       deployment.check(reading);
     }
   }
 
   /** Like {@link #checkRow}, never after {@link #retire}. */
-  synchronized void rejoin(Reading reading) throws SQLException {
+  public synchronized void rejoin(Reading reading) throws SQLException {
     if (!retired) {
       deployment.rejoin(reading);
     }
   }
 
-  boolean isRunning(RunRecord run) {
+  public boolean isRunning(RunRecord run) {
     return current.filter(it -> it.isOf(run)).isPresent();
   }
 
   /** Stops the running attempt if an operator has cancelled its run (J-5). */
-  void stopIfCancelled(RunRecord latest) {
+  public void stopIfCancelled(RunRecord latest) {
     current.filter(it -> latest.isCancelled() && it.isOf(latest)).ifPresent(JobAttempt::stop);
   }
 
   /** Starts no further attempt, and lets {@link JobRun#throwIfStopping} throw. */
-  void shutDown() {
+  public void shutDown() {
     shuttingDown = true;
   }
 
   /** Cancels the running attempt. */
-  void cancel() {
+  public void cancel() {
     cancelled = true;
     current.ifPresent(JobAttempt::stop);
   }
 
-  void lead(Leadership leadership) throws SQLException, InterruptedException {
+  public void lead(Leadership leadership) throws SQLException, InterruptedException {
     if (worker.reserve(leadership)) {
       try {
         runIfDue(leadership);
@@ -224,7 +232,8 @@ final class JobRunner {
    * After a run that was long enough to get standbys, keeps the election until their next polls
    * have shown them the result. Otherwise each would be elected in turn, and claim the fence.
    */
-  void outlastStandbys(Leadership leadership, Duration shortRun) throws InterruptedException {
+  public void outlastStandbys(Leadership leadership, Duration shortRun)
+      throws InterruptedException {
     Duration time = settings.pollInterval().plus(shortRun);
     Optional<RunRecord> run =
         reporter
@@ -246,7 +255,7 @@ final class JobRunner {
       for (RunRecord run : written.get()) {
         if (run.state() == RunState.RUNNING) {
           attempt(
-              new JobRun(run, hasOwnKey(run), leadership, settings.store(), () -> shuttingDown));
+              new JobRun(run, hasOwnKey(run), leadership, settings.access(), () -> shuttingDown));
           return;
         }
         reporter.report(run, null);
@@ -259,7 +268,7 @@ final class JobRunner {
     return run.requestedAt().equals(Optional.of(run.scheduledFor()))
         || (run.isManual()
             && run.attempts() > 1
-            && settings.store().autoCommit((table, it) -> table.lacksRevision(it, run)));
+            && settings.access().autoCommit((table, it) -> table.lacksRevision(it, run)));
   }
 
   private void attempt(JobRun run) throws SQLException, InterruptedException {
@@ -269,7 +278,7 @@ final class JobRunner {
     if (cancelled) {
       attempt.stop();
     }
-    worker.start(run, transactional, settings.database().schema());
+    worker.start(run, run.record(), transactional, settings.database().schema());
     Ending ending;
     boolean hasEndedEarly;
     EarlyEnds.watch(run.leadership().grant());
@@ -278,7 +287,7 @@ final class JobRunner {
     } finally {
       hasEndedEarly = EarlyEnds.stopWatching(run.leadership().grant());
     }
-    worker.cancel(ending);
+    worker.cancel(ending == Ending.TIMED_OUT);
     current = Optional.empty();
     if (attempt.isAlive()) {
       hung.add(attempt);
@@ -292,7 +301,10 @@ final class JobRunner {
     }
     try {
       Optional<RunRecord> committed = run.findCommitted();
-      RunRecord stored = committed.isPresent() ? committed.get() : results.store(run, result);
+      RunRecord stored =
+          committed.isPresent()
+              ? committed.get()
+              : results.store(run.record(), result, run.leadership());
       if (isFinal(stored, ending)) {
         Lineage.detach(run.leadership());
       }

@@ -1,6 +1,7 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.election.Observation;
+import dev.incumbent.jobs.internal.schedule.JobRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -53,7 +54,7 @@ public final class JobTester {
                 }
                 if (run.state() == RunState.SUCCEEDED) {
                   result.complete(run);
-                } else if (!run.isOpen()) {
+                } else if (!JobRow.isOpen(run)) {
                   result.completeExceptionally(
                       new AssertionError("Job '" + job + "' failed: " + run.detail(), error));
                 }

@@ -1,6 +1,8 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.table.JobTable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.jobs.internal.schedule.JobCodec;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -43,10 +44,6 @@ public record RunRecord(
     return JobCodec.isCancellation(state, detail);
   }
 
-  boolean isOpen() {
-    return state == RunState.RUNNING || state == RunState.RETRYING;
-  }
-
   RunRecord restarted(Instant now, String newRunner, long newToken) {
     return new RunRecord(
         job,
@@ -80,11 +77,6 @@ public record RunRecord(
         runner,
         token,
         newDetail);
-  }
-
-  /** For a run whose attempt has ended. */
-  RunRecord withDetail(String newDetail) {
-    return ended(state, failures, finishedAt.orElseThrow(), retryAt, newDetail);
   }
 
   RunRecord cancelled(Instant now) {

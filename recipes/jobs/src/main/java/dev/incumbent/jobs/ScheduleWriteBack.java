@@ -1,5 +1,8 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

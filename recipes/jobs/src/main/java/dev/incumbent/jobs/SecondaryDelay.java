@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.jobs.internal.schedule.JobRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.jobs.internal.schedule.JobCodec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.jobs.JobAttempt.Ending;
+import dev.incumbent.jobs.internal.table.JobTableAccess;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.Map;
@@ -52,7 +53,12 @@ final class JobAttemptTest {
             1,
             "");
     JobRun run =
-        new JobRun(record, false, leadership, JobStore.of(new JdbcDataSource()), () -> false);
+        new JobRun(
+            record,
+            false,
+            leadership,
+            new JobTableAccess(new JdbcDataSource(), Optional.empty(), Optional.empty()),
+            () -> false);
     return new JobAttempt(run, it -> hasRun.set(true), null).run(Optional.empty());
   }
 

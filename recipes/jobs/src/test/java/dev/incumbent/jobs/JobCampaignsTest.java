@@ -11,6 +11,7 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;

@@ -3,8 +3,11 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.fence.jdbc.SqlDialect;
-import dev.incumbent.jobs.JobCursor.ClosedRange;
-import dev.incumbent.jobs.ScheduleChanges.Change;
+import dev.incumbent.jobs.internal.schedule.JobCursor.ClosedRange;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
+import dev.incumbent.jobs.internal.schedule.ScheduleChanges.Change;
+import dev.incumbent.jobs.internal.table.JobTable;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

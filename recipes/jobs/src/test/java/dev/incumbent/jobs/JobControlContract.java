@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.Freshness;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.jobs.internal.schedule.JobCodec;
 import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.Connection;

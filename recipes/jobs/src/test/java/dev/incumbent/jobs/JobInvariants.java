@@ -2,6 +2,9 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.internal.JobHold;
+import dev.incumbent.jobs.internal.problems.JobRollback;
+import dev.incumbent.jobs.internal.schedule.JobCursor;
+import dev.incumbent.jobs.internal.schedule.JobRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -176,7 +179,7 @@ final class JobInvariants {
   void cancelled(Instant time) {
     note(time, "cancelled");
     isRetryRequested = false;
-    Optional<RunRecord> open = latest.filter(RunRecord::isOpen);
+    Optional<RunRecord> open = latest.filter(JobRow::isOpen);
     if (open.isPresent()) {
       cancelledRuns.add(open.get().number());
       remember(open.get().cancelled(time));
@@ -300,7 +303,7 @@ final class JobInvariants {
     check(!cancelledRuns.contains(run.number()), "J-5: a cancelled run was retried");
     check(
         latest
-            .filter(RunRecord::isOpen)
+            .filter(JobRow::isOpen)
             .map(RunRecord::number)
             .equals(Optional.of(run.number()).filter(it -> isRetry)),
         "J-2: a run started while another was open, or an ended run started again");
@@ -417,7 +420,7 @@ final class JobInvariants {
     if (instant.isAfter(calm)) {
       check(completed.contains(instant), "J-4: " + instant + " did not succeed without faults");
     } else if (run != null) {
-      check(!run.isOpen(), "J-4: the run for " + instant + " never ended");
+      check(!JobRow.isOpen(run), "J-4: the run for " + instant + " never ended");
     } else {
       check(
           isExempt(instant) || missed.stream().anyMatch(it -> it.contains(instant)),

@@ -9,6 +9,7 @@ import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import java.nio.file.Files;

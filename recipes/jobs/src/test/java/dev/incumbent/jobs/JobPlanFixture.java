@@ -1,5 +1,9 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.schedule.JobCursor;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.ScheduleChanges;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

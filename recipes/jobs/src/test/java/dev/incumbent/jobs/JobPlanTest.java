@@ -2,6 +2,8 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.schedule.JobCursor;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -390,7 +392,7 @@ class JobPlanTest extends JobPlanFixture {
     for (int i = 1; i <= 100; i++) {
       now = hour(i).plusSeconds(1_800);
       deploy(cron(i % 2 == 0 ? "0 0 * * * *" : "0 1 * * * *"));
-      assertThat(row.changes().format()).hasSizeLessThanOrEqualTo(JobTable.MAX_DETAIL);
+      assertThat(row.changes().format()).hasSizeLessThanOrEqualTo(JobCodec.MAX_DETAIL);
     }
 
     assertThat(runAt(hour(101))).containsExactly(hour(101));

@@ -3,8 +3,10 @@ package dev.incumbent.jobs;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.jobs.JobInvariants.Coverage;
-import dev.incumbent.jobs.JobTable.Reading;
 import dev.incumbent.jobs.internal.JobHold;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.table.JobTable;
+import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Three replicas of one job, and sometimes one of another version, in virtual time, on one thread.
- * The decisions are those of {@link JobDispatcher} and {@link JobPlan}, and the SQL is {@link
+ * The decisions are those of {@code JobDispatcher} and {@link JobPlan}, and the SQL is {@link
  * JobTable}'s, on H2 in memory. The election, the fence and the threads are models. {@link
  * JobInvariants} judges what happens.
  */

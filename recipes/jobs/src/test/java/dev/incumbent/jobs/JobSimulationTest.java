@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.incumbent.jobs.JobInvariants.Coverage;
 import java.io.File;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -311,9 +312,7 @@ class JobSimulationTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("defects")
   void everyPatternMatches(String defect, String type, String sound) throws Exception {
-    assertThat(Files.readString(SOURCES.resolve(type + ".java")))
-        .as(defect)
-        .containsOnlyOnce(sound);
+    assertThat(Files.readString(sourceOf(type))).as(defect).containsOnlyOnce(sound);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -351,10 +350,16 @@ class JobSimulationTest {
     assertThat(violation).as(defect).isPresent();
   }
 
+  private static Path sourceOf(String type) throws IOException {
+    try (Stream<Path> files = Files.walk(SOURCES)) {
+      return files.filter(it -> it.endsWith(type + ".java")).findFirst().orElseThrow();
+    }
+  }
+
   /** Returns a loader that has the class with that defect in place of the real one. */
   static URLClassLoader compile(String type, String sound, String broken, Path directory)
       throws Exception {
-    String source = Files.readString(SOURCES.resolve(type + ".java"));
+    String source = Files.readString(sourceOf(type));
     assertThat(source).containsOnlyOnce(sound);
     Path file = Files.writeString(directory.resolve(type + ".java"), source.replace(sound, broken));
     String classPath = System.getProperty("java.class.path");

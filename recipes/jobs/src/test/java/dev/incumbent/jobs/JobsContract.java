@@ -13,6 +13,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.test.FenceAudit;
 import dev.incumbent.test.TestCoordinator;

@@ -3,7 +3,9 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.WorkProblem;
-import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.jobs.internal.problems.JobWatch;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

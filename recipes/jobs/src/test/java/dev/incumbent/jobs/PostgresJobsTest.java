@@ -8,6 +8,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.table.JobConnection;
+import dev.incumbent.jobs.internal.table.JobTable;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
@@ -223,7 +226,7 @@ class PostgresJobsTest extends JobControlContract {
     assertThat(column(predicateLocks)).isNotEmpty().noneMatch(it -> it.startsWith(JobTable.NAME));
     resumes.countDown();
 
-    Await.until(() -> !jobs.history("daily", 1).get(0).isOpen());
+    Await.until(() -> !JobRow.isOpen(jobs.history("daily", 1).get(0)));
     assertThat(jobs.history("daily", 1).get(0).detail()).isEmpty();
     assertThat(effects()).containsOnlyOnce("1");
   }

@@ -2,6 +2,7 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.jobs.internal.schedule.JobCodec;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
@@ -84,7 +85,7 @@ class RepeatedClockJumpTest extends JobPlanFixture {
     }
 
     assertThat(JobCodec.detailColumn(row.cursor().skips(), row.changes().format()))
-        .hasSizeLessThanOrEqualTo(JobTable.MAX_DETAIL);
+        .hasSizeLessThanOrEqualTo(JobCodec.MAX_DETAIL);
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.jobs.internal.schedule.JobCodec;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Which schedules applied when, by J-4. It follows only what the simulated replicas have, and never
- * looks at the table. Schedules are as {@link JobRow#text} gives them.
+ * looks at the table. Schedules are as {@code JobRow.text} gives them.
  */
 final class ReplicaSchedules {
   private static final Map<String, Optional<CronSchedule>> PARSED = new ConcurrentHashMap<>();

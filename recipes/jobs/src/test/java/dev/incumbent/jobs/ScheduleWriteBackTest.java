@@ -2,6 +2,7 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

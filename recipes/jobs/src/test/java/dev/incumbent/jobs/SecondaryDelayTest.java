@@ -2,6 +2,7 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.jobs.internal.schedule.JobRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,7 +2,10 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.jobs.JobPlan.Leader;
 import dev.incumbent.jobs.JobPlan.Step;
-import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.jobs.internal.polling.JobCampaign;
+import dev.incumbent.jobs.internal.polling.JobDispatcher;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of the election and the fence, and of the threads of {@link JobCandidate} and {@link
+ * A model of the election and the fence, and of the threads of {@code JobCandidate} and {@link
  * JobRunner}, a round trip at a time.
  */
 final class SimulatedCampaign implements JobCampaign {

@@ -1,10 +1,14 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.election.CoordinatorHealth;
-import dev.incumbent.jobs.JobDispatcher.Poll;
 import dev.incumbent.jobs.JobSimulation.Action;
-import dev.incumbent.jobs.JobTable.Reading;
 import dev.incumbent.jobs.internal.JobHold;
+import dev.incumbent.jobs.internal.polling.JobCampaign;
+import dev.incumbent.jobs.internal.polling.JobDispatcher;
+import dev.incumbent.jobs.internal.polling.JobDispatcher.Poll;
+import dev.incumbent.jobs.internal.polling.JobLoad;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +19,7 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /**
- * One process with one job. It hosts the real {@link JobDispatcher}, as {@link JobScheduler} does.
+ * One process with one job. It hosts the real {@link JobDispatcher}, as {@code JobScheduler} does.
  */
 final class SimulatedReplica implements JobDispatcher.Host, JobDispatcher.Job {
   private static final int SLOTS = 10;

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
-import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.jobs.internal.problems.JobWatch;
+import dev.incumbent.jobs.internal.schedule.JobCodec;
+import dev.incumbent.jobs.internal.schedule.JobRow;
+import dev.incumbent.jobs.internal.schedule.ScheduleConflict;
+import dev.incumbent.jobs.internal.table.JobTable.Reading;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

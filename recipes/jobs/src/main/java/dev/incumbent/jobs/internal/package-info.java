@@ -1,4 +1,7 @@
-/** What the agent, the command line and the starter need of jobs. Not a supported API. */
+/**
+ * What the agent, the command line and the starter need of jobs, and what all packages of jobs
+ * share: {@code JobSettings} and the log. Not a supported API.
+ */
 @ApiStatus.Internal
 @NullMarked
 package dev.incumbent.jobs.internal;

@@ -1,0 +1,57 @@
+package dev.incumbent.jobs.internal.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.threads.internal.ThreadStarts;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+
+/** HikariCP starts threads to open and to close connections, which fails in a shortage. */
+final class JobConnectionTest {
+  private static final String NO_THREAD = "unable to create native thread";
+
+  @Test
+  void reportsAPoolWithoutThreadsAsAnErrorThatIsRetried() {
+    DataSource pool =
+        proxy(
+            DataSource.class,
+            (self, method, args) -> {
+              throw new OutOfMemoryError(NO_THREAD);
+            });
+
+    assertThatThrownBy(() -> JobConnection.open(pool, true, 0))
+        .isInstanceOf(SQLException.class)
+        .hasMessageContaining(NO_THREAD);
+  }
+
+  @Test
+  void commitDoesNotLookFailedIfThePoolCannotCloseTheConnection() throws Exception {
+    try (Connection real = DriverManager.getConnection("jdbc:h2:mem:")) {
+      Connection lent =
+          proxy(
+              Connection.class,
+              (self, method, args) -> {
+                if (method.getName().equals("close")) {
+                  throw new OutOfMemoryError(NO_THREAD);
+                }
+                return method.invoke(real, args);
+              });
+      JobConnection connection =
+          JobConnection.open(proxy(DataSource.class, (self, method, args) -> lent), false, 0);
+      connection.commit();
+
+      assertThat(ThreadStarts.tries(connection::close)).isTrue();
+    }
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    ClassLoader loader = JobConnectionTest.class.getClassLoader();
+    return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, handler));
+  }
+}

@@ -1,0 +1,40 @@
+package dev.incumbent.jobs.internal.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.JobStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The JDBC fence's {@code MigrationToolsContract} applies these files with the real tools. */
+final class JobMigrationsTest {
+  @ParameterizedTest
+  @EnumSource(SqlDialect.class)
+  void runTheStatementThatTheFirstJobRuns(SqlDialect dialect) throws IOException {
+    String database = dialect.name().toLowerCase(Locale.ROOT);
+    String ddl = JobStore.ddl(dialect) + ";";
+
+    assertThat(withoutComments(read("flyway/" + database + "/R__incumbent_job.sql")))
+        .isEqualTo(ddl);
+    assertThat(read("liquibase.sql").split("(?=--changeset )", -1))
+        .filteredOn(it -> it.matches("(?s)[^\\n]* dbms:[^\\n]*\\b" + database + "\\b.*"))
+        .extracting(JobMigrationsTest::withoutComments)
+        .containsExactly(ddl);
+  }
+
+  private static String withoutComments(String script) {
+    return script.replaceAll("--.*\\n", "").strip();
+  }
+
+  private static String read(String file) throws IOException {
+    try (InputStream stream = JobStore.class.getResourceAsStream("/incumbent/job/" + file)) {
+      assertThat(stream).as(file).isNotNull();
+      return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}
