@@ -64,7 +64,7 @@ public record LeadershipFrame(
 
   /** Whether the leadership is an acquisition of a lock. */
   public boolean isLock() {
-    return leadership.candidate().value().endsWith(LockNames.CANDIDATE_SUFFIX);
+    return ElectionKind.isLockHolder(leadership.candidate());
   }
 
   /** Returns this frame and those further up the stack, innermost first. */

@@ -30,7 +30,7 @@ public final class Successors {
   /** Returns the same, or throws an {@code IncumbentException} with the code {@code NOT_FOUND}. */
   public static CandidateName require(ElectionView view) {
     // A shard has a second candidate only while it moves, however many replicas run.
-    String message = view.election().value().matches(".+/shard/[0-9]+") ? SHARD : NONE;
+    String message = ElectionKind.of(view.election()).isShard() ? SHARD : NONE;
     Failure none = Failure.of(FailureCode.NOT_FOUND, message.formatted(view.election()));
     return find(view).orElseThrow(none::toException);
   }

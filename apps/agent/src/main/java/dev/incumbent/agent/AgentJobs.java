@@ -3,6 +3,7 @@ package dev.incumbent.agent;
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.election.internal.CoordinatorWiring;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.threads.internal.Daemon;
 import java.util.ArrayList;
@@ -65,7 +66,8 @@ final class AgentJobs {
     return Stream.concat(
             problem.stream().map(it -> new WorkProblem(Kind.CANNOT_START, "jobs", it)),
             contested.stream()
-                .map(it -> new WorkProblem(Kind.CANNOT_START, "job/" + it, conflict(it))))
+                .map(it ->
+                    new WorkProblem(Kind.CANNOT_START, ElectionKind.JOB_PREFIX + it, conflict(it))))
         .toList();
   }
 

@@ -7,6 +7,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Names;
 import dev.incumbent.election.Preference;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.spi.ThisHost;
@@ -100,7 +101,7 @@ record CampaignRequest(
 
   static CampaignRequest ofWorker(ApiRequest.Body body, JobRequest job) {
     return new CampaignRequest(
-        new ElectionName("job/" + job.name()),
+        new ElectionName(ElectionKind.JOB_PREFIX + job.name()),
         body.text("name").orElseGet(ThisHost::name),
         "",
         0,

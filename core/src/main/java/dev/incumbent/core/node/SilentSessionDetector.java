@@ -7,7 +7,7 @@ import dev.incumbent.core.node.HostConfig.HostPorts;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.EndReason;
-import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import java.util.LinkedHashMap;
@@ -144,7 +144,7 @@ final class SilentSessionDetector {
   }
 
   private static Stream<Suspectable> watched(SessionView view) {
-    return view.suspectable().stream().filter(one -> !LockNames.isJob(one.election()));
+    return view.suspectable().stream().filter(one -> !ElectionKind.of(one.election()).isJob());
   }
 
   void opened(SessionId session) {
@@ -200,7 +200,7 @@ final class SilentSessionDetector {
   /** Tracks the grants and ends of {@code ON_SUSPICION} leaderships. */
   void applied(ApplyResult.SessionChange emitted) {
     if (emitted.event() instanceof SessionEvent.Granted grant
-        && !LockNames.isJob(grant.election())
+        && !ElectionKind.of(grant.election()).isJob()
         && state.state().isSuspectable(grant.election(), grant.token())) {
       hold(emitted.session(), grant.token());
     } else if (emitted.event() instanceof SessionEvent.Ended ended) {

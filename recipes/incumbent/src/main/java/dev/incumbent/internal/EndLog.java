@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.ElectionKind;
 import java.util.Locale;
 
 /**
@@ -20,7 +21,7 @@ public interface EndLog {
    */
   static void logIfUnclean(Leadership leadership, EndReason reason) {
     if (!reason.clean() || reason == EndReason.CONFIRMED_DEAD) {
-      var level = leadership.election().value().matches(".+/shard/\\d+") ? INFO : WARNING;
+      var level = ElectionKind.of(leadership.election()).isShard() ? INFO : WARNING;
       System.getLogger("dev.incumbent.losses").log(level, describeEnd(leadership, reason));
     }
   }

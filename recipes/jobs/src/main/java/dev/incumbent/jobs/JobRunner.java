@@ -3,6 +3,7 @@ package dev.incumbent.jobs;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.Lineage;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.error.IncumbentException;
@@ -126,7 +127,8 @@ public final class JobRunner {
       JobDefinition job, boolean transactional, JobSettings settings) {
     Stream<Fence> fences = Stream.concat(settings.fences().stream(), job.fences().stream());
     CampaignConfig.Builder config =
-        CampaignConfig.of(new ElectionName("job/" + job.name()), settings.candidate())
+        CampaignConfig.of(
+                new ElectionName(ElectionKind.JOB_PREFIX + job.name()), settings.candidate())
             .fencedBy(fences.distinct().toArray(Fence[]::new))
             .finishAfterLoss();
     return transactional && job.fastFailover() ? config.fastFailover() : config;

@@ -2,12 +2,13 @@ package dev.incumbent.shards;
 
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.internal.ElectionKind;
+import dev.incumbent.election.internal.ElectionKind.ShardName;
 import dev.incumbent.election.internal.LeadershipFrame;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * One shard, for as long as this member owns it.
@@ -16,8 +17,6 @@ import java.util.regex.Pattern;
  * @param leadership of the shard's election, with its fencing token
  */
 public record Shard(int number, Leadership leadership) {
-  private static final Pattern ELECTION = Pattern.compile(".+/shard/([0-9]{1,5})");
-
   /**
    * The shard under which the calling thread works: in a shard's work or hook, in {@link
    * Shards#call}, or in a {@code @PerShard} method.
@@ -26,13 +25,16 @@ public record Shard(int number, Leadership leadership) {
    */
   public static Shard current() {
     Leadership leadership = LeadershipFrame.findBeyondLocks().orElse(null);
-    Matcher name = ELECTION.matcher(leadership == null ? "" : leadership.election().value());
-    if (leadership == null || !name.matches()) {
+    Optional<ShardName> name =
+        Optional.ofNullable(leadership)
+            .flatMap(it -> ElectionKind.of(it.election()).findShardName())
+            .filter(it -> !it.isSlot());
+    if (leadership == null || name.isEmpty()) {
       throw new IllegalStateException(
           "This thread does not work for a shard. Use Shard.current() in Shards.call(), or in a"
               + " @PerShard method that is called from outside its own bean.");
     }
-    return new Shard(Integer.parseInt(name.group(1)), leadership);
+    return new Shard(name.get().number(), leadership);
   }
 
   /** Set when the shard is being handed over or was lost. The work must then return. */

@@ -1,6 +1,7 @@
 package dev.incumbent.shards;
 
 import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.internal.ElectionKind;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HexFormat;
@@ -61,7 +62,7 @@ record ShardConfig(
   }
 
   String shardPrefix() {
-    return group + "/shard/";
+    return ElectionKind.shardPrefix(group);
   }
 
   String shardElection(int shard) {
@@ -69,7 +70,7 @@ record ShardConfig(
   }
 
   String slotPrefix() {
-    return group + "/member/";
+    return ElectionKind.slotPrefix(group);
   }
 
   /** Why this member cannot join beside {@code other}. */

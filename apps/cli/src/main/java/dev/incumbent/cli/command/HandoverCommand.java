@@ -8,9 +8,9 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.Successors;
 import dev.incumbent.fencing.FencingToken;
-import dev.incumbent.monitor.health.ShardName;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ public final class HandoverCommand implements Runnable {
     Optional<CandidateName> named = Optional.ofNullable(to).map(CandidateName::new);
     try (Coordinator coordinator = options.connectWithoutBound();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
-      if (named.isPresent() && ShardName.parse(election).filter(it -> !it.isSlot()).isPresent()) {
+      if (named.isPresent() && ElectionKind.of(election).isShard()) {
         options.output().aside(Successors.SHARD.formatted(name));
       }
       Optional<ElectionView> before = named.isPresent() ? Optional.empty() : read(coordinator);

@@ -12,12 +12,12 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Names;
 import dev.incumbent.election.Read;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.format.LockOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.LockEntry;
-import dev.incumbent.monitor.health.ShardName;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.output.Output;
 import dev.incumbent.spi.Coordinators;
@@ -75,9 +75,11 @@ public final class ShowCommand implements Runnable {
       List<Elections.Listed> known = new ArrayList<>();
       known.add(read.value().orElseThrow(() -> notFound(name)));
       // Only the members know whether the group still has this shard.
-      ShardName.parse(name.value()).filter(it -> !it.isSlot()).stream()
+      ElectionKind.of(name).findShardName().filter(it -> !it.isSlot()).stream()
           .flatMap(it ->
-              ElectionMonitor.readAll(coordinator, it.slotPrefix(), freshness, output).stream())
+              ElectionMonitor.readAll(
+                  coordinator, ElectionKind.slotPrefix(it.group()), freshness, output)
+                  .stream())
           .forEach(page -> known.addAll(page.value().elections()));
       ElectionHealth it = database.judge(known).get(0);
       output.answer(() -> HealthOutput.full(it), () -> HealthOutput.json(it, read));

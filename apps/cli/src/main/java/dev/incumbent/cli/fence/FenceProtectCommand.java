@@ -6,6 +6,7 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.fence.ProtectedTables.ProtectionChange;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.ProtectedTable;
 import dev.incumbent.fence.jdbc.TableProtection;
@@ -127,7 +128,7 @@ public final class FenceProtectCommand implements Callable<Integer> {
       }
     }
     for (String job : jobs) {
-      ElectionName election = new ElectionName("job/" + job).composed();
+      ElectionName election = new ElectionName(ElectionKind.JOB_PREFIX + job).composed();
       if (!hasFence(location, election.value(), election)) {
         missing.add(NO_SCOPE.formatted(election.value()));
       }

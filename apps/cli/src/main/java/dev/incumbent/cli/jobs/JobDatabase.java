@@ -7,6 +7,7 @@ import dev.incumbent.cli.fence.DatabaseUrl;
 import dev.incumbent.cli.fence.FenceLocation;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -156,10 +157,11 @@ public final class JobDatabase {
 
   /** Says that the job of this election is paused in the table, or that this is unknown. */
   public Optional<String> describePause(ElectionName election) {
-    if (!election.value().startsWith(HealthReport.JOB_PREFIX)) {
+    ElectionKind kind = ElectionKind.of(election);
+    if (!kind.isJob()) {
       return Optional.empty();
     }
-    String job = election.value().substring(HealthReport.JOB_PREFIX.length());
+    String job = kind.findBelowJobs().orElseThrow();
     String remedy = ". Run 'incumbent jobs resume " + job + "'";
     String unknown =
         "job '" + job + "' may still be paused in its table, which was not read" + remedy;

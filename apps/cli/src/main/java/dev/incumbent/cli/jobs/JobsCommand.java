@@ -8,6 +8,7 @@ import dev.incumbent.cli.Waiting;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobStore;
@@ -15,7 +16,6 @@ import dev.incumbent.jobs.RunQueries;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.monitor.format.JobTableOutput;
-import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.output.Output;
 import dev.incumbent.output.ShellWords;
 import dev.incumbent.periodic.JobStatus;
@@ -62,7 +62,7 @@ public final class JobsCommand {
   public static final class JobNameConverter implements ITypeConverter<String> {
     @Override
     public String convert(String name) {
-      return name.replaceFirst("^" + HealthReport.JOB_PREFIX, "");
+      return name.replaceFirst("^" + ElectionKind.JOB_PREFIX, "");
     }
   }
 
@@ -121,7 +121,7 @@ public final class JobsCommand {
     }
 
     final ElectionName election() {
-      return new ElectionName(HealthReport.JOB_PREFIX + job);
+      return new ElectionName(ElectionKind.JOB_PREFIX + job);
     }
 
     /** Empty if no coordinator is given, or it cannot be read. */
@@ -372,7 +372,7 @@ public final class JobsCommand {
               database.write(
                   store -> noCatchUp ? store.resumeWithoutCatchUp(name) : store.resume(name));
           printPaused(name, false, changed);
-          resumed.add(new ElectionName(HealthReport.JOB_PREFIX + name));
+          resumed.add(new ElectionName(ElectionKind.JOB_PREFIX + name));
         } catch (CompletionException e) {
           if (!JobDatabase.isMissing(e)) {
             throw e;

@@ -1,9 +1,9 @@
 package dev.incumbent.monitor.dashboard;
 
+import dev.incumbent.election.internal.ElectionKind.ShardName;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionHealth.Kind;
 import dev.incumbent.monitor.health.ElectionHealth.Problem;
-import dev.incumbent.monitor.health.ShardName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

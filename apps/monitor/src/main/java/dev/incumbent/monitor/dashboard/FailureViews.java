@@ -1,6 +1,7 @@
 package dev.incumbent.monitor.dashboard;
 
 import com.google.gson.JsonObject;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.jobs.JobSummary.Outcome;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.internal.JobArguments;
@@ -8,7 +9,6 @@ import dev.incumbent.monitor.dashboard.Concern.Remedy;
 import dev.incumbent.monitor.dashboard.DemandCache.Answer;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ElectionJobs;
-import dev.incumbent.monitor.health.HealthReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,10 +78,10 @@ final class FailureViews {
 
   /** The table has a job's name without the prefix of its election. */
   private DashboardJobs.Failures selection(String prefix) {
-    boolean isName = text.startsWith(HealthReport.JOB_PREFIX);
+    boolean isName = text.startsWith(ElectionKind.JOB_PREFIX);
     String start = isName && text.length() > prefix.length() ? text : prefix;
     return new DashboardJobs.Failures(
-        start.substring(Math.min(start.length(), HealthReport.JOB_PREFIX.length())),
+        start.substring(Math.min(start.length(), ElectionKind.JOB_PREFIX.length())),
         isName ? "" : DashboardViews.typedText(query));
   }
 

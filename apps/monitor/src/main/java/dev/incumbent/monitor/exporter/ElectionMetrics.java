@@ -1,12 +1,12 @@
 package dev.incumbent.monitor.exporter;
 
+import dev.incumbent.election.internal.ElectionKind.ShardName;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.HealthReport;
 import dev.incumbent.monitor.health.LockEntry;
 import dev.incumbent.monitor.health.RecentError;
-import dev.incumbent.monitor.health.ShardName;
 import dev.incumbent.monitor.health.TimedRead;
 import dev.incumbent.monitor.read.ElectionMonitor;
 import dev.incumbent.monitor.read.JobMonitor;

@@ -4,6 +4,8 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
+import dev.incumbent.election.internal.ElectionKind;
+import dev.incumbent.election.internal.ElectionKind.ShardName;
 import dev.incumbent.election.internal.LockNames;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.jobs.JobInfo;
@@ -108,31 +110,28 @@ public record ElectionHealth(
   }
 
   private static Kind kindOf(ElectionView view, JobStatus records) {
-    String name = view.election().value();
+    ElectionKind named = ElectionKind.of(view.election());
     if (records.schedule().isPresent() || CronTimes.findUnreadable(view, records).isPresent()) {
       return Kind.JOB;
     }
     Optional<Kind> sharded =
-        ShardName.parse(name).map(it -> it.isSlot() ? Kind.MEMBER : Kind.SHARD);
+        named.findShardName().map(it -> it.isSlot() ? Kind.MEMBER : Kind.SHARD);
     if (sharded.isPresent()) {
       return sharded.get();
     }
-    if (LockNames.parse(name).isPresent()
+    if (LockNames.parse(named.name()).isPresent()
         && ((view.holder().isEmpty() && view.history().isEmpty()) || wasFencedLock(view))) {
       return Kind.STRIPE;
     }
     if (JobRecord.isLock(view) || wasFencedLock(view)) {
       return Kind.LOCK;
     }
-    return name.startsWith(HealthReport.JOB_PREFIX) ? Kind.JOB : Kind.SERVICE;
+    return named.isJob() ? Kind.JOB : Kind.SERVICE;
   }
 
   /** A crash leaves no mark in the history, except for the end of the candidate's name. */
   private static boolean wasFencedLock(ElectionView view) {
-    return candidates(view)
-        .findFirst()
-        .filter(it -> it.value().endsWith(LockNames.CANDIDATE_SUFFIX))
-        .isPresent();
+    return candidates(view).findFirst().filter(ElectionKind::isLockHolder).isPresent();
   }
 
   /** The holder and the earlier ones, without those that crashed before they left any mark. */
@@ -141,8 +140,7 @@ public record ElectionHealth(
         view.holder().stream().map(ElectionView.Holder::candidate),
         view.history().stream()
             .filter(it ->
-                it.candidate().value().endsWith(LockNames.CANDIDATE_SUFFIX)
-                    || !JobStatus.isCutShort(it.reason()))
+                ElectionKind.isLockHolder(it.candidate()) || !JobStatus.isCutShort(it.reason()))
             .map(ElectionView.Past::candidate));
   }
 
@@ -217,8 +215,7 @@ public record ElectionHealth(
 
   /** Whether an application waits for this lock, which a command may hold. */
   private boolean hasWaitingCall() {
-    return view().queue().stream()
-        .anyMatch(it -> it.candidate().value().endsWith(LockNames.CANDIDATE_SUFFIX));
+    return view().queue().stream().anyMatch(it -> ElectionKind.isLockHolder(it.candidate()));
   }
 
   private boolean isFlapping(Instant now) {
@@ -339,7 +336,9 @@ public record ElectionHealth(
 
   /** Present for a shard and for a member's slot. */
   public Optional<ShardName> shard() {
-    return kind == Kind.SHARD || kind == Kind.MEMBER ? ShardName.parse(name()) : Optional.empty();
+    return kind == Kind.SHARD || kind == Kind.MEMBER
+        ? ElectionKind.of(name()).findShardName()
+        : Optional.empty();
   }
 
   /** Whether this is a job whose runs are in a table that was not read. */

@@ -3,6 +3,7 @@ package dev.incumbent.monitor.health;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobStatus;
@@ -33,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record HealthReport(List<ElectionHealth> elections, Instant at) {
   public static final HealthReport EMPTY = new HealthReport(List.of(), Instant.EPOCH);
-  public static final String JOB_PREFIX = "job/";
 
   private static final int MAX_JOB_NAME = 100;
   private static final int MAX_SHARDS = 16_384;
@@ -60,13 +60,16 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
     Map<String, Elections.Listed> all = new LinkedHashMap<>();
     listing.forEach(it -> all.put(it.view().election().value(), it));
     counts.entrySet().stream()
-        .flatMap(it -> IntStream.range(0, it.getValue()).mapToObj(n -> it.getKey() + "/shard/" + n))
+        .flatMap(it ->
+            IntStream.range(0, it.getValue())
+                .mapToObj(n -> ElectionKind.shardPrefix(it.getKey()) + n))
         .filter(isExpected)
         .forEach(name -> all.computeIfAbsent(name, HealthReport::vacant));
     List<ElectionHealth> judged = new ArrayList<>();
     all.forEach((name, listed) -> {
       boolean isRetired =
-          ShardName.parse(name)
+          ElectionKind.of(name)
+              .findShardName()
               .filter(it -> it.number() >= counts.getOrDefault(it.group(), Integer.MAX_VALUE))
               .isPresent();
       JobStatus records = parse(listed.view(), earlier.get(name));
@@ -121,7 +124,8 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
     Map<String, Joined> newest = new HashMap<>();
     for (Elections.Listed listed : listing) {
       ElectionView view = listed.view();
-      ShardName.parse(view.election().value())
+      ElectionKind.of(view.election())
+          .findShardName()
           // Longer names are not those of Shards, and their shards' names could be invalid.
           .filter(it -> it.isSlot() && it.group().getBytes(StandardCharsets.UTF_8).length <= 200)
           .ifPresent(slot ->
@@ -163,7 +167,7 @@ public record HealthReport(List<ElectionHealth> elections, Instant at) {
   /** Replaces what no election name may contain. Only a row that was edited by hand has that. */
   public static String electionOf(JobInfo job) {
     String name = job.name().replaceAll("[^!-~]", "?");
-    return JOB_PREFIX + name.substring(0, Math.min(name.length(), MAX_JOB_NAME));
+    return ElectionKind.JOB_PREFIX + name.substring(0, Math.min(name.length(), MAX_JOB_NAME));
   }
 
   static Elections.Listed vacant(String name) {

@@ -12,7 +12,7 @@ import dev.incumbent.core.records.heartbeat.HeartbeatChain;
 import dev.incumbent.core.records.heartbeat.Quiescence;
 import dev.incumbent.core.records.step.RecordStep;
 import dev.incumbent.core.records.step.WriteHints;
-import dev.incumbent.election.internal.LockNames;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.error.FailureCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,7 +191,7 @@ public final class Participation {
             && requests.pending().getFirst().is(Operation.ReportPromoted.class)
             && endNanos - step.nanos() > 0
             && reported.held().filter(it -> it.predecessors().isEmpty()).isPresent()
-            && state.isBrief();
+            && state.kind().isBrief();
     return waits ? OptionalLong.of(endNanos) : OptionalLong.empty();
   }
 
@@ -228,7 +228,8 @@ public final class Participation {
    */
   WriteHints hintsFor(RecordState before, PendingWrite write) {
     RecordState after = write.write().after();
-    if (!after.isLock() && !LockNames.isJob(after.name())) {
+    ElectionKind kind = after.kind();
+    if (!kind.isLock() && !kind.isJob()) {
       return WriteHints.NONE;
     }
     var grant =
@@ -241,7 +242,7 @@ public final class Participation {
         !before.turns().isEmpty()
             || before.withdrawn().isPresent()
             || requests.yields.mayHaveRequested();
-    return new WriteHints(after.isLock() && isShort && !isAwaited, grant);
+    return new WriteHints(kind.isLock() && isShort && !isAwaited, grant);
   }
 
   void sent(PendingWrite write) {

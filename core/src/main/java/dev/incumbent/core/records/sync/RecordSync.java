@@ -503,7 +503,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
       }
       missed.wasRead(state().flatMap(RecordState::lease), sentNanos, step.nanos());
       // Only after a change, so that a single attempt to lead costs no watch.
-      boolean lasts = knowledge.deadlines().sawRenewal() && !state().orElseThrow().isBrief();
+      boolean lasts = knowledge.deadlines().sawRenewal() && !state().orElseThrow().kind().isBrief();
       if (lasts && followsAnother()) {
         calls.carried().electionWasRead(name, sentNanos);
       }

@@ -300,7 +300,7 @@ final class WritePlanner {
    * An attempt that never waits drops none, because it may be repeated at any rate.
    */
   private static List<Command> dropsBeforeRestart(RecordState state, Operation.Campaign own) {
-    if (state.isBrief() || own.onlyIfVacant() || state.turns().isEmpty()) {
+    if (state.kind().isBrief() || own.onlyIfVacant() || state.turns().isEmpty()) {
       return List.of();
     }
     return state.view().stream()

@@ -84,7 +84,7 @@ class SourceMutationsTest {
         new SourceMutation(
             "dev/incumbent/core/node/SilentSessionDetector",
             directory,
-            ".filter(one -> !LockNames.isJob(one.election()))",
+            ".filter(one -> !ElectionKind.of(one.election()).isJob())",
             ""));
   }
 

@@ -8,6 +8,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.quarkus.LeaderOnly;
@@ -105,7 +106,7 @@ final class LeaderMethods {
         // Even after the stop signal, so that work that has begun can finish as a whole.
         caller.get().requireValid();
         return body.run(caller.get());
-      } else if (caller.isPresent() && caller.get().election().value().startsWith("job/")) {
+      } else if (caller.isPresent() && ElectionKind.of(caller.get().election()).isJob()) {
         throw notRun(REJECTED, method, FROM_JOB);
       } else if (AnnotatedMethods.isInTransaction(transactions)) {
         // Hibernate would flush the method's writes at the commit, without the leadership.

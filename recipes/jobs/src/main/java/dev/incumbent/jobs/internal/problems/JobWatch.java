@@ -2,6 +2,7 @@ package dev.incumbent.jobs.internal.problems;
 
 import dev.incumbent.election.WorkProblem;
 import dev.incumbent.election.WorkProblem.Kind;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.jobs.JobRunner;
 import dev.incumbent.jobs.Jobs;
@@ -113,7 +114,8 @@ public final class JobWatch {
   /** Without a detail, the problem has ended. */
   public void set(Kind kind, Optional<String> detail) {
     detail.ifPresentOrElse(
-        it -> problems.put(kind, new WorkProblem(kind, "job/" + job, it)), () -> clear(kind));
+        it -> problems.put(kind, new WorkProblem(kind, ElectionKind.JOB_PREFIX + job, it)),
+        () -> clear(kind));
   }
 
   void clear(Kind kind) {

@@ -3,11 +3,11 @@ package dev.incumbent.spring.internal.leader;
 import dev.incumbent.LeadershipListener;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.internal.EndLog;
 import dev.incumbent.spring.LeaderOnly;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.regex.Pattern;
 
 /**
  * Logs one line when this replica starts leading an election, and one when it stops. The elections
@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
  */
 public final class LeadershipLog implements LeadershipListener, EndLog {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
-  private static final Pattern ROUTINE = Pattern.compile("job/.+|.+/(shard|member)/\\d+");
 
   @Override
   public void started(Leadership leadership) {
@@ -29,6 +28,7 @@ public final class LeadershipLog implements LeadershipListener, EndLog {
   }
 
   private static Level level(Leadership leadership) {
-    return ROUTINE.matcher(leadership.election().value()).matches() ? Level.DEBUG : Level.INFO;
+    ElectionKind kind = ElectionKind.of(leadership.election());
+    return kind.isJob() || kind.findShardGroup().isPresent() ? Level.DEBUG : Level.INFO;
   }
 }

@@ -1,5 +1,6 @@
 package dev.incumbent.spring.internal.shards;
 
+import dev.incumbent.election.internal.ElectionKind;
 import dev.incumbent.election.internal.LeadershipFrame;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.spring.PerShard;
@@ -48,7 +49,7 @@ record PerShardCallers(String method, Shards shards, Misuses misuses) {
 
   private static boolean isInShard() {
     return LeadershipFrame.findBeyondLocks()
-        .filter(it -> it.election().value().matches(".+/shard/\\d+"))
+        .filter(it -> ElectionKind.of(it.election()).isShard())
         .isPresent();
   }
 
@@ -56,7 +57,7 @@ record PerShardCallers(String method, Shards shards, Misuses misuses) {
   private Optional<String> findLeader() {
     return LeadershipFrame.findBeyondLocks()
         .map(it -> it.election().value())
-        .filter(it -> !it.startsWith(shards.name() + "/shard/"))
+        .filter(it -> !it.startsWith(ElectionKind.shardPrefix(shards.name())))
         .map(it -> "The leader of '" + it + "'");
   }
 }
