@@ -61,6 +61,29 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     void touched(RecordSync sync);
   }
 
+  /**
+   * What keeps the sync from starting a call. {@link #step} obeys it, and {@link #wakeAt} knows
+   * when it ends. If several apply, the first one counts.
+   */
+  private enum Wait {
+    /** Its call is in flight. The reply ends the wait. */
+    CALL,
+    READ_BACKOFF,
+    WRITE_BACKOFF,
+    /** A stale read is repeated after a delay ({@link StaleReadGuard}). */
+    STALE_READ,
+    /** The store asks for a pause, so a leader waits for its next renewal. */
+    PAUSE,
+    /** It is queued in the {@link CallWindow}, and has nothing urgent. */
+    WINDOW,
+    NONE;
+
+    /** A queued sync still steps, because the window may have room, or it may have a bypass. */
+    boolean blocksStep() {
+      return this != WINDOW && this != NONE;
+    }
+  }
+
   /** A call that takes longer than the TTL divided by this counts as failed. */
   private static final int CALLS_A_LEASE = 4;
 
@@ -345,26 +368,44 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     return knowledge.newer(read);
   }
 
-  /** When {@link #step()} may next have work to do, unless an event comes first. */
-  public OptionalLong wakeAt() {
+  private Wait currentWait() {
     if (isBusy) {
-      return OptionalLong.empty();
+      return Wait.CALL;
     }
     if (readRetries.isWaiting()) {
-      return OptionalLong.of(readRetries.atNanos());
+      return Wait.READ_BACKOFF;
     }
     if (writeRetries.isWaiting()) {
-      return OptionalLong.of(writeRetries.atNanos());
+      return Wait.WRITE_BACKOFF;
     }
     if (staleReads.isWaiting()) {
-      return OptionalLong.of(staleReads.atNanos());
+      return Wait.STALE_READ;
     }
     if (awaitsRenewal()) {
-      return OptionalLong.of(step.nanos() + calls.pauseLeftNanos());
+      return Wait.PAUSE;
     }
     if (isQueued && !isUrgent()) {
-      return missed.atNanos().stream().filter(it -> it - step.nanos() > 0).findFirst();
+      return Wait.WINDOW;
     }
+    return Wait.NONE;
+  }
+
+  /** When {@link #step()} may next have work to do, unless an event comes first. */
+  public OptionalLong wakeAt() {
+    return switch (currentWait()) {
+      case CALL -> OptionalLong.empty();
+      case READ_BACKOFF -> OptionalLong.of(readRetries.atNanos());
+      case WRITE_BACKOFF -> OptionalLong.of(writeRetries.atNanos());
+      case STALE_READ -> OptionalLong.of(staleReads.atNanos());
+      case PAUSE -> OptionalLong.of(step.nanos() + calls.pauseLeftNanos());
+      // A missed renewal can give the record a pass.
+      case WINDOW -> missed.atNanos().stream().filter(it -> it - step.nanos() > 0).findFirst();
+      case NONE -> nextCallAt();
+    };
+  }
+
+  /** When the next poll or write is due. */
+  private OptionalLong nextCallAt() {
     OptionalLong poll = polls.nextPollNanos(isPolled());
     Optional<KnownRecord> known = knowledge.known();
     if (part.isEmpty() || known.isEmpty() || knowledge.gate().isWaiting()) {
@@ -382,7 +423,7 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     }
     knowledge.known().ifPresent(this::followHeartbeats);
     hasPass = calls.window().updatePass(name, !isBackingOff() && awaitsTimer());
-    if (!isReady() || staleReads.isWaiting() || awaitsRenewal()) {
+    if (currentWait().blocksStep()) {
       return;
     }
     part.flatMap(it -> state().map(it::reportAt)).ifPresent(at -> at.ifPresent(polls::willWrite));
