@@ -1,5 +1,7 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.lab.simulation.churn.ChurnSimulation;
+import dev.incumbent.lab.simulation.churn.Swarm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,11 +45,31 @@ public final class SimSoak {
         return true;
       }
       for (int i = 0; i < kinds.size() && violated.isEmpty(); i++) {
-        add(kinds.get(i).run(from + done, false));
+        add(runSeed(kinds.get(i), from + done, false));
       }
       done++;
     }
     return false;
+  }
+
+  /**
+   * Runs one seed of one simulation.
+   *
+   * @param fullTrace whether the result has every line of the trace
+   */
+  public static SimRun runSeed(SimKind kind, long seed, boolean fullTrace) {
+    return switch (kind) {
+      case STEADY -> Simulation.run(SimScenario.of(seed), Mutation.NONE, fullTrace);
+      case CHURN -> ChurnSimulation.run(Swarm.of(seed), Mutation.NONE, fullTrace);
+    };
+  }
+
+  /** Reduces the violating run of a seed to the faults and features that it needs. */
+  private static SimRun shrink(SimRun violated) {
+    return switch (violated.kind()) {
+      case STEADY -> Shrinker.shrink(violated, Mutation.NONE);
+      case CHURN -> ChurnSimulation.shrink(Swarm.of(violated.scenario().seed()));
+    };
   }
 
   private void add(SimRun run) {
@@ -70,7 +92,7 @@ public final class SimSoak {
 
   /** The run that violated an invariant, shrunk to a minimal set of faults. */
   public Optional<SimRun> violated() {
-    return violated.map(run -> run.kind().shrink(run));
+    return violated.map(SimSoak::shrink);
   }
 
   /** The faults and outcomes that never occurred. Empty below {@link #FULL_COVERAGE_SEEDS}. */

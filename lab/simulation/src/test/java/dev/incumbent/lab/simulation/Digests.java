@@ -26,14 +26,14 @@ final class Digests {
     return simulation.equals("IDLE")
         ? LongStream.of(IdleSeeds.digests(from, seeds))
         : LongStream.range(from, from + seeds)
-            .map(seed -> SimKind.valueOf(simulation).run(seed, true).digest());
+            .map(seed -> SimSoak.runSeed(SimKind.valueOf(simulation), seed, true).digest());
   }
 
   static String of(long from, long seeds) {
     StringJoiner digests = new StringJoiner(" ");
     for (long seed = from; seed < from + seeds; seed++) {
       for (SimKind kind : SimKind.values()) {
-        digests.add(Long.toHexString(kind.run(seed, true).digest()));
+        digests.add(Long.toHexString(SimSoak.runSeed(kind, seed, true).digest()));
       }
     }
     return digests.toString();

@@ -1,6 +1,7 @@
 package dev.incumbent.lab.simulation.conditions;
 
 import dev.incumbent.lab.simulation.SimKind;
+import dev.incumbent.lab.simulation.SimSoak;
 import dev.incumbent.lab.simulation.renewals.IdleSeeds;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,7 +26,7 @@ public final class Simulations implements Supplier<Map<String, List<BitSet>>> {
     for (SimKind kind : SimKind.values()) {
       List<BitSet> seeds = new ArrayList<>();
       for (long seed = 1; seed <= SEEDS; seed++) {
-        kind.run(seed, false);
+        SimSoak.runSeed(kind, seed, false);
         seeds.add(Hits.take());
       }
       bySimulation.put(kind.name().toLowerCase(Locale.ROOT), seeds);
