@@ -549,6 +549,20 @@ final class IncumbentTest {
   }
 
   @Test
+  void rejectsAJobsNameOnlyForAService() {
+    Incumbent replica = replicas.add("a");
+
+    assertThatThrownBy(() -> replica.lead("job/cleanup", leadership -> {}))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("'job/cleanup' is reserved", "Stop all replicas");
+
+    CountDownLatch led = new CountDownLatch(2);
+    replica.lead("job/cleanup", LeadOptions.every(Duration.ofDays(1)), it -> led.countDown());
+    replica.lead("job/cleanup/eu", it -> led.countDown());
+    Await.until(led);
+  }
+
+  @Test
   void refusesWhatIsWrongByName() {
     Incumbent replica = replicas.add("a");
     Candidacy standing = replica.lead("mail", leadership -> leadership.stopSignal().await());

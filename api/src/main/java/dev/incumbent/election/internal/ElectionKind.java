@@ -113,4 +113,18 @@ public record ElectionKind(String name, boolean isLock) {
   private Optional<Matcher> match() {
     return Optional.of(SHARDED.matcher(name)).filter(Matcher::matches);
   }
+
+  /**
+   * Call it where a service starts: work that has no schedule and is no lock. Whatever reads,
+   * fences or deletes an election must still accept the name.
+   *
+   * @throws IllegalArgumentException if the name is a job's, for which monitoring expects no leader
+   */
+  public void requireServiceName() {
+    if (isJob()) {
+      throw new IllegalArgumentException(
+          "The election name '%s' is reserved for a scheduled job, so a service without a leader would go unreported. Stop all replicas of the service, because two names would have two leaders, and then give it a name that does not start with %s."
+              .formatted(name, JOB_PREFIX));
+    }
+  }
 }

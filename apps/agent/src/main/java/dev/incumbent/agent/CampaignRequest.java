@@ -43,6 +43,9 @@ record CampaignRequest(
     if (Names.require("name", name).getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
       throw new IllegalArgumentException("name is too long: expected at most 200 bytes");
     }
+    if (job.isEmpty() && !isLock) {
+      ElectionKind.of(election).requireServiceName();
+    }
     if (requestId.filter(it -> !it.matches("[!-~]{16,128}")).isPresent()) {
       throw new IllegalArgumentException(
           "requestId is invalid: expected 16 to 128 random ASCII characters, such as a UUID");

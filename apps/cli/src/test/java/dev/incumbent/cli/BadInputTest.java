@@ -36,6 +36,14 @@ class BadInputTest {
   }
 
   @Test
+  void refusesAServiceThatIsNamedLikeAJob() {
+    assertRefused(
+        CommandLineRun.of("run", "job/cleanup", "--coordinator", NOBODY, "--", "true"),
+        "'job/cleanup' is reserved",
+        "Stop all replicas");
+  }
+
+  @Test
   void refusesAnElectionNameThatIsTooLong() {
     assertRefused(
         CommandLineRun.of("show", "ä".repeat(128), "--coordinator", NOBODY),

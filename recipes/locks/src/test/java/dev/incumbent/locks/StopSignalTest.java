@@ -3,7 +3,10 @@ package dev.incumbent.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
@@ -140,7 +143,9 @@ class StopSignalTest extends LockFixture {
           }
         };
 
-    assertThat(Await.answer(replica.lead("job/lookalike", work).finished()))
+    CampaignConfig service =
+        CampaignConfig.of(new ElectionName("job/lookalike"), new CandidateName("a")).build();
+    assertThat(Await.answer(replica.coordinator().campaign(service, work).finished()))
         .contains(EndReason.RESIGNED);
     assertThat(Await.answer(isClean)).isTrue();
   }

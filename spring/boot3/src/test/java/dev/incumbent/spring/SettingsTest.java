@@ -76,6 +76,22 @@ class SettingsTest {
   }
 
   @Test
+  void anElectionThatIsNamedLikeAJobFailsTheStart() {
+    application
+        .withPropertyValues("incumbent.coordinator=mem:lookalike")
+        .withBean(NamedLikeAJob.class)
+        .run(it ->
+            assertThat(it.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("'job/cleanup' is reserved"));
+  }
+
+  static class NamedLikeAJob {
+    @LeaderOnly("job/cleanup")
+    void run() {}
+  }
+
+  @Test
   void periodicOptionsAreRejectedOnlyIfAMethodWouldUseThem() {
     ApplicationContextRunner periodic =
         application

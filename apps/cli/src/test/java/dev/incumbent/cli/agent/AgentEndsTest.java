@@ -131,6 +131,18 @@ class AgentEndsTest {
     }
   }
 
+  @Test
+  void rejectsAJobsNameOnlyForAService() throws Exception {
+    AgentProcess agent = start(false, "--ttl", "10s");
+    String body = "{'election':'job/cleanup'}";
+
+    var response = agent.send("POST", "/v1/candidacies", body).join();
+
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("is reserved", "Stop all replicas");
+    assertThat(lock(agent, body)).startsWith("/v1/candidacies/");
+  }
+
   private static String lock(AgentProcess agent, String body) {
     var response = agent.send("POST", "/v1/candidacies", body, "Incumbent-Lock", "true").join();
     return "/v1/candidacies/" + AgentProcess.ok(response).get("id").getAsString();

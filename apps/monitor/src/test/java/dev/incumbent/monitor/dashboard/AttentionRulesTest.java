@@ -59,6 +59,7 @@ class AttentionRulesTest {
     assertThat(kinds(new Listing("orders").led(100))).containsExactly(Kind.NO_STANDBY);
     assertThat(kinds(new Listing("orders").led(5_001).standby())).containsExactly(Kind.NO_LEADER);
     assertThat(kinds(new Listing("orders"))).containsExactly(Kind.NO_LEADER);
+    assertThat(kinds(new Listing("job/orders/eu"))).containsExactly(Kind.NO_LEADER);
   }
 
   @Test
