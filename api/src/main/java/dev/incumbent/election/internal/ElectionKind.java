@@ -80,7 +80,10 @@ public record ElectionKind(String name, boolean isLock) {
     return isLock || name.startsWith(JOB_PREFIX);
   }
 
-  /** Whether the heartbeats of its holder's session may renew the election. */
+  /**
+   * Whether the heartbeats of its holder's session may renew the election. Not a slot, because the
+   * other members judge it by its age.
+   */
   public boolean sharesRenewals() {
     return !isBrief() && !isSlot();
   }
