@@ -24,6 +24,7 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.periodic.JobRecord;
+import dev.incumbent.testing.Await;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -549,7 +550,7 @@ final class IncumbentTest {
   }
 
   @Test
-  void rejectsAJobsNameOnlyForAService() {
+  void rejectsAJobsNameOnlyForAService() throws InterruptedException {
     Incumbent replica = replicas.add("a");
 
     assertThatThrownBy(() -> replica.lead("job/cleanup", leadership -> {}))

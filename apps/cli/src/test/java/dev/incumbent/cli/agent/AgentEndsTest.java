@@ -133,7 +133,7 @@ class AgentEndsTest {
 
   @Test
   void rejectsAJobsNameOnlyForAService() throws Exception {
-    AgentProcess agent = start(false, "--ttl", "10s");
+    AgentProcess agent = start(false, "--ttl=60s", "--grace=0s");
     String body = "{'election':'job/cleanup'}";
 
     var response = agent.send("POST", "/v1/candidacies", body).join();
