@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @ApiStatus.Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a type.
 public final class JobDeployment {
   private static final Logger LOG = System.getLogger(Jobs.class.getName());
   private static final int MAX_TRIES = 10;

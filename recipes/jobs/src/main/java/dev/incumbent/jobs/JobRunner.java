@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @ApiStatus.Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a type.
 public final class JobRunner {
   /** This replica stops campaigning for a job that has left so many threads behind. */
   public static final int MAX_HUNG_THREADS = 3;
