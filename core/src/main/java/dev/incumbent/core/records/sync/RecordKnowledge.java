@@ -17,6 +17,7 @@ import dev.incumbent.election.internal.LockNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -173,9 +174,9 @@ final class RecordKnowledge {
     return continuity.server();
   }
 
-  /** The largest token seen. */
-  long floor() {
-    return rollbacks.floor();
+  WriteContext writeContext(LongConsumer readFirst) {
+    return new WriteContext(
+        rollbacks.floor(), guardNanos(), mustHeal(), lacksQueriedLease(), readFirst);
   }
 
   Optional<QueriedRecord> queried() {
@@ -190,7 +191,7 @@ final class RecordKnowledge {
   }
 
   /** Whether a query has shown a lease that the known record lacks. */
-  boolean lacksQueriedLease() {
+  private boolean lacksQueriedLease() {
     return known.isPresent()
         && queried
             .filter(it -> it.ttlMillis() > 0 && it.isAheadOf(known.get().state()))
@@ -405,7 +406,9 @@ final class RecordKnowledge {
     check(newestBeforeDoubt.isEmpty() || known.isPresent(), "a doubt has a record to repair");
     check(undone.isEmpty() || lostActs.isPresent(), "only what was lost is restored");
     check(!staleReads.isTesting() || newestBeforeDoubt.isPresent(), "only a doubt is tested");
-    check(state().map(RecordState::lastToken).orElse(0L) <= floor(), "no token is above the floor");
+    check(
+        state().map(RecordState::lastToken).orElse(0L) <= rollbacks.floor(),
+        "no token is above the floor");
     rollbacks.checkInvariants();
     staleReads.checkInvariants();
     gate.checkInvariants();

@@ -61,29 +61,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     void touched(RecordSync sync);
   }
 
-  /**
-   * What keeps the sync from starting a call. {@link #step} obeys it, and {@link #wakeAt} knows
-   * when it ends. If several apply, the first one counts.
-   */
-  private enum Wait {
-    /** Its call is in flight. The reply ends the wait. */
-    CALL,
-    READ_BACKOFF,
-    WRITE_BACKOFF,
-    /** A stale read is repeated after a delay ({@link StaleReadGuard}). */
-    STALE_READ,
-    /** The store asks for a pause, so a leader waits for its next renewal. */
-    PAUSE,
-    /** It is queued in the {@link CallWindow}, and has nothing urgent. */
-    WINDOW,
-    NONE;
-
-    /** A queued sync still steps, because the window may have room, or it may have a bypass. */
-    boolean blocksStep() {
-      return this != WINDOW && this != NONE;
-    }
-  }
-
   /** A call that takes longer than the TTL divided by this counts as failed. */
   private static final int CALLS_A_LEASE = 4;
 
@@ -368,37 +345,30 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     return knowledge.newer(read);
   }
 
-  private Wait currentWait() {
+  private CallWait currentWait() {
     if (isBusy) {
-      return Wait.CALL;
+      return CallWait.BUSY;
     }
-    if (readRetries.isWaiting()) {
-      return Wait.READ_BACKOFF;
-    }
-    if (writeRetries.isWaiting()) {
-      return Wait.WRITE_BACKOFF;
+    if (isBackingOff()) {
+      return CallWait.BACKOFF;
     }
     if (staleReads.isWaiting()) {
-      return Wait.STALE_READ;
+      return CallWait.STALE_READ;
     }
     if (awaitsRenewal()) {
-      return Wait.PAUSE;
+      return CallWait.PAUSE;
     }
-    if (isQueued && !isUrgent()) {
-      return Wait.WINDOW;
-    }
-    return Wait.NONE;
+    return isQueued && !isUrgent() ? CallWait.WINDOW : CallWait.NONE;
   }
 
   /** When {@link #step()} may next have work to do, unless an event comes first. */
   public OptionalLong wakeAt() {
     return switch (currentWait()) {
-      case CALL -> OptionalLong.empty();
-      case READ_BACKOFF -> OptionalLong.of(readRetries.atNanos());
-      case WRITE_BACKOFF -> OptionalLong.of(writeRetries.atNanos());
+      case BUSY -> OptionalLong.empty();
+      case BACKOFF ->
+          OptionalLong.of((readRetries.isWaiting() ? readRetries : writeRetries).atNanos());
       case STALE_READ -> OptionalLong.of(staleReads.atNanos());
       case PAUSE -> OptionalLong.of(step.nanos() + calls.pauseLeftNanos());
-      // A missed renewal can give the record a pass.
       case WINDOW -> missed.atNanos().stream().filter(it -> it - step.nanos() > 0).findFirst();
       case NONE -> nextCallAt();
     };
@@ -434,7 +404,8 @@ public final class RecordSync implements HeartbeatWatch.Follower {
     boolean mayWrite =
         given == WindowBypass.RACE || ((admitted || given == WindowBypass.WRITE) && !mustRead());
     if (mayWrite && known.isPresent() && part.isPresent()) {
-      Optional<PendingWrite> due = planner(known.get()).next(writeContext());
+      Optional<PendingWrite> due =
+          planner(known.get()).next(knowledge.writeContext(polls::wantSince));
       knowledge
           .gate()
           .admit(due, known.get().state(), knowledge.deadlines())
@@ -509,15 +480,6 @@ public final class RecordSync implements HeartbeatWatch.Follower {
 
   private WritePlanner planner(KnownRecord known) {
     return new WritePlanner(step, part.orElseThrow(), known, knowledge.deadlines());
-  }
-
-  private WriteContext writeContext() {
-    return new WriteContext(
-        knowledge.floor(),
-        knowledge.guardNanos(),
-        knowledge.mustHeal(),
-        knowledge.lacksQueriedLease(),
-        polls::wantSince);
   }
 
   /** A read in flight. */
