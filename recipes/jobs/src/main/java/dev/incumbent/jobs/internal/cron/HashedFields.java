@@ -52,6 +52,8 @@ public final class HashedFields {
   }
 
   /**
+   * Returns the expression with the values that each {@code H} has for this name.
+   *
    * @throws IllegalArgumentException with the reason, if the expression is malformed
    */
   public static String resolve(String expression, String name) {

@@ -189,6 +189,8 @@ public final class JobTable {
   private final String clock;
 
   /**
+   * The table in a schema, or else in the connection's current one.
+   *
    * @param clock an SQL expression that replaces the database's clock, for tests
    */
   public JobTable(SqlDialect dialect, Optional<String> schema, Optional<String> clock) {
